@@ -5,6 +5,7 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
+import dev.starling.peer.flow.StarlingPeers;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.services.Deadline;
 import java.time.Duration;
@@ -62,11 +63,15 @@ public final class PeerHttpClient {
     private PeerHttpResponse send(PeerHttpRequest request, HttpLimits applied) {
         Deadline deadline = new Deadline(host, request.timeout);
         Deadline opening = new Deadline(host, Deadline.shorter(request.timeout, applied.idleTimeout()));
-        // A server buffers what arrives during the negotiation, which would join the head and the body (see
+        // js-libp2p buffers what arrives during the negotiation, which would join the head and the body (see
         // ClientExchange).
-        Stream stream = request.body == null
-                ? opening.open(peer, request.server, PeerHttpServer.PROTOCOL)
-                : opening.openConfirmed(peer, request.server, PeerHttpServer.PROTOCOL);
+        Stream stream = opening.open(
+                peer,
+                request.server,
+                PeerHttpServer.PROTOCOL,
+                (connection, left) -> request.body == null || StarlingPeers.isStarling(connection)
+                        ? connection.open(left, PeerHttpServer.PROTOCOL)
+                        : Deadline.openConfirmed(connection, left, PeerHttpServer.PROTOCOL));
         return new ClientExchange(host, stream, request, applied, deadline).run();
     }
 

@@ -7,6 +7,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.services.Deadline;
 import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.function.IntConsumer;
 
@@ -21,10 +22,23 @@ final class RpcFrames {
 
     private RpcFrames() {}
 
-    /** Sends a request. The timeout is rounded up, so that the server's deadline is never before the caller's. */
     static void writeRequest(Stream stream, Duration timeout, byte[] payload) {
-        long timeoutMs = Math.max(1, timeout.plusNanos(999_999).toMillis());
-        write(stream, new ProtoWriter().varint(TIMEOUT_MS, timeoutMs), payload);
+        write(stream, requestHeader(timeout), payload);
+    }
+
+    static boolean isShort(byte[] payload) {
+        return payload.length <= PIECE_BYTES;
+    }
+
+    /** Encodes a request whose payload {@linkplain #isShort is short}. */
+    static byte[] shortRequest(Duration timeout, byte[] payload) {
+        return firstPiece(requestHeader(timeout), payload);
+    }
+
+    /** The timeout is rounded up, so that the server's deadline is never before the caller's. */
+    private static ProtoWriter requestHeader(Duration timeout) {
+        return new ProtoWriter()
+                .varint(TIMEOUT_MS, Math.max(1, timeout.plusNanos(999_999).toMillis()));
     }
 
     static void writeResponse(Stream stream, byte[] payload) {
@@ -39,17 +53,23 @@ final class RpcFrames {
     }
 
     private static void write(Stream stream, ProtoWriter header, byte[] payload) {
-        // A small message is a single write, and therefore a single packet.
-        int first = Math.min(payload.length, PIECE_BYTES);
-        ByteArrayOutputStream start = new ByteArrayOutputStream();
-        start.writeBytes(Varint.encode(header.length()));
-        start.writeBytes(header.toArray());
-        start.writeBytes(Varint.encode(payload.length));
-        start.write(payload, 0, first);
-        stream.write(start.toByteArray());
-        if (first < payload.length) {
-            stream.write(payload, first, payload.length - first);
+        // A short message is a single write, and therefore a single packet.
+        stream.write(firstPiece(header, payload));
+        if (!isShort(payload)) {
+            stream.write(payload, PIECE_BYTES, payload.length - PIECE_BYTES);
         }
+    }
+
+    private static byte[] firstPiece(ProtoWriter header, byte[] payload) {
+        int bytes = Math.min(payload.length, PIECE_BYTES);
+        byte[] headerPrefix = Varint.encode(header.length());
+        byte[] payloadPrefix = Varint.encode(payload.length);
+        return ByteBuffer.allocate(headerPrefix.length + header.length() + payloadPrefix.length + bytes)
+                .put(headerPrefix)
+                .put(header.toArray())
+                .put(payloadPrefix)
+                .put(payload, 0, bytes)
+                .array();
     }
 
     /** Reads the header of a request and returns the caller's timeout. */

@@ -7,10 +7,12 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
 import dev.starling.peer.Subscription;
+import dev.starling.peer.flow.RequestSender;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.services.Deadline;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -163,10 +165,24 @@ public final class RpcMethod<Q, R> {
     }
 
     private R call(Peer peer, Multiaddr server, byte[] payload, Deadline deadline) {
-        Stream stream = deadline.open(peer, server, protocol);
+        AtomicBoolean sent = new AtomicBoolean();
+        Stream stream = deadline.open(peer, server, protocol, (connection, left) -> {
+            // Over QUIC, an older server's refusal of the protocol is lost if the request arrives with the proposal.
+            if (RpcFrames.isShort(payload)
+                    && connection instanceof RequestSender sender
+                    && sender.supportsProtocol(protocol)) {
+                sent.set(true);
+                return sender.sendRequest(protocol, RpcFrames.shortRequest(left, payload));
+            }
+            return connection.open(left, protocol);
+        });
         Runnable cancelReset = deadline.resetOnExpiry(stream);
         try {
-            return decodeResponse(exchange(stream, deadline, payload), server);
+            if (!sent.get()) {
+                upload(stream, deadline, payload);
+            }
+            RpcFrames.readResponseHeader(stream);
+            return decodeResponse(RpcFrames.readFrame(stream, "response", responseBytesMax), server);
         } catch (PeerException e) {
             stream.reset();
             throw deadline.explain(e, "the call of " + protocol + " at " + server);
@@ -176,7 +192,7 @@ public final class RpcMethod<Q, R> {
         }
     }
 
-    private byte[] exchange(Stream stream, Deadline deadline, byte[] payload) {
+    private static void upload(Stream stream, Deadline deadline, byte[] payload) {
         try {
             RpcFrames.writeRequest(stream, deadline.remaining(), payload);
             stream.closeWrite();
@@ -186,8 +202,6 @@ public final class RpcMethod<Q, R> {
                 throw e;
             }
         }
-        RpcFrames.readResponseHeader(stream);
-        return RpcFrames.readFrame(stream, "response", responseBytesMax);
     }
 
     private byte[] encodeRequest(Q request) {

@@ -1,18 +1,18 @@
 package dev.starling.services;
 
-import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Connection;
 import dev.starling.peer.DrainReport.CutOff;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
+import dev.starling.peer.flow.Alarms;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.serving.InFlight;
 import dev.starling.retry.Timeouts;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 
 /** A point in time on the clock of a peer's world. Instances are immutable and thread-safe. */
 public final class Deadline {
@@ -20,12 +20,14 @@ public final class Deadline {
     public static final Duration FOREVER = Duration.ofDays(3650);
 
     private final LinkLoop loop;
+    private final Alarms alarms;
     private final Duration timeout;
     private final long atNs;
 
     /** Creates the deadline that is {@code timeout} from now. A negative timeout counts as zero. */
     public Deadline(ProtocolHost host, Duration timeout) {
         this.loop = host.eventLoop();
+        this.alarms = Alarms.of(host);
         this.timeout = timeout.isNegative() ? Duration.ZERO : shorter(timeout, FOREVER);
         this.atNs = loop.nowNs() + this.timeout.toNanos();
     }
@@ -48,21 +50,19 @@ public final class Deadline {
     /**
      * Connects to a peer if necessary and opens a stream. Both steps together end by this deadline.
      *
+     * @param opener opens the stream on the connection, within the time that is left
      * @throws PeerException with {@code TIMEOUT}, or with the codes of {@link Peer#open(Multiaddr, String...)}
      */
     @SuppressWarnings("try") // The work only has to be closed.
-    public Stream open(Peer peer, Multiaddr address, String protocol) {
+    public Stream open(Peer peer, Multiaddr address, String protocol, BiFunction<Connection, Duration, Stream> opener) {
         try (InFlight.Work unused = opening(peer, address, protocol)) {
-            return connect(peer, address).open(remainingToOpen(address), protocol);
+            return opener.apply(connect(peer, address), remainingToOpen(address));
         }
     }
 
     /** Opens a stream like {@link #open}, and waits one round trip for the remote peer to confirm the protocol. */
-    @SuppressWarnings("try") // The work only has to be closed.
     public Stream openConfirmed(Peer peer, Multiaddr address, String protocol) {
-        try (InFlight.Work unused = opening(peer, address, protocol)) {
-            return openConfirmed(connect(peer, address), address, protocol);
-        }
+        return open(peer, address, protocol, (connection, left) -> openConfirmed(connection, left, protocol));
     }
 
     /** Makes a drain wait for a request that has no stream yet. Closing the peer aborts it. */
@@ -70,10 +70,11 @@ public final class Deadline {
         return InFlight.of(ProtocolHost.of(peer)).begin(new CutOff(protocol, address.peerId(), true), () -> {});
     }
 
-    private Stream openConfirmed(Connection connection, Multiaddr address, String protocol) {
+    /** Opens a stream on a connection, and waits for the confirmation of its protocol. */
+    public static Stream openConfirmed(Connection connection, Duration timeout, String protocol) {
         try {
             // A connection waits for the answer only if it has more than one proposal.
-            return connection.open(remainingToOpen(address), protocol, protocol);
+            return connection.open(timeout, protocol, protocol);
         } catch (PeerException e) {
             throw e.code() == PeerException.Code.PROTOCOL
                     ? new PeerException(e.code(), connection.remote() + " does not support " + protocol, e)
@@ -107,18 +108,7 @@ public final class Deadline {
      * @return an action that cancels the reset
      */
     public Runnable resetOnExpiry(Stream stream) {
-        AtomicReference<LinkLoop.Timer> timer = new AtomicReference<>();
-        loop.execute(() -> {
-            LinkLoop.Timer created = loop.timer(stream::reset);
-            created.at(atNs);
-            timer.set(created);
-        });
-        return () -> loop.execute(() -> {
-            LinkLoop.Timer created = timer.get();
-            if (created != null) {
-                created.at(Env.NEVER);
-            }
-        });
+        return alarms.set(atNs, stream::reset);
     }
 
     /**

@@ -16,8 +16,9 @@ import java.util.List;
  * @param identityKey the encoded identity key
  * @param identitySig the identity key's signature over the static key
  * @param muxers the {@code stream_muxers} extension; empty if it is absent or exceeds the limit
+ * @param earlyFin whether the sender accepts a stream's FIN before it has confirmed the stream's protocol
  */
-record NoiseHandshakePayload(Bytes identityKey, Bytes identitySig, List<String> muxers) {
+record NoiseHandshakePayload(Bytes identityKey, Bytes identitySig, List<String> muxers, boolean earlyFin) {
     private static final byte[] SIGNATURE_PREFIX =
             Bytes.utf8("noise-libp2p-static-key:").toArray();
 
@@ -25,18 +26,21 @@ record NoiseHandshakePayload(Bytes identityKey, Bytes identitySig, List<String> 
     private static final int IDENTITY_SIG = 2;
     private static final int EXTENSIONS = 4;
     private static final int STREAM_MUXERS = 2;
+    /** Starling's own extension. The specification leaves the code points above 1024 for experiments. */
+    private static final int EARLY_FIN = 1837;
 
     /** Creates our payload for a handshake with the given static key. */
     static NoiseHandshakePayload of(Identity identity, byte[] staticKey, List<String> muxers) {
         return new NoiseHandshakePayload(
                 PublicKey.ed25519(identity.publicKey()).encoded(),
                 Bytes.wrap(identity.sign(signed(staticKey))),
-                muxers);
+                muxers,
+                /* earlyFin= */ true);
     }
 
     /** Returns a copy with other multiplexers, which the signature does not cover. */
     NoiseHandshakePayload with(List<String> others) {
-        return new NoiseHandshakePayload(identityKey, identitySig, others);
+        return new NoiseHandshakePayload(identityKey, identitySig, others, earlyFin);
     }
 
     /** Returns the bytes that the identity key signs. */
@@ -49,6 +53,9 @@ record NoiseHandshakePayload(Bytes identityKey, Bytes identitySig, List<String> 
         if (!muxers.isEmpty()) {
             ProtoWriter extensions = new ProtoWriter();
             muxers.forEach(muxer -> extensions.text(STREAM_MUXERS, muxer));
+            if (earlyFin) {
+                extensions.varint(EARLY_FIN, 1);
+            }
             out.message(EXTENSIONS, extensions);
         }
         return out.toArray();
@@ -58,36 +65,38 @@ record NoiseHandshakePayload(Bytes identityKey, Bytes identitySig, List<String> 
     static NoiseHandshakePayload decode(byte[] payload, int muxersMax) throws NoiseException {
         Bytes key = Bytes.EMPTY;
         Bytes signature = Bytes.EMPTY;
-        List<String> muxers = new ArrayList<>();
-        int seen = 0;
+        Extensions extensions = new Extensions();
         try {
             ProtoReader in = ProtoReader.of(payload);
             while (in.next()) {
                 switch (in.field()) {
                     case IDENTITY_KEY -> key = in.bytes(payload.length);
                     case IDENTITY_SIG -> signature = in.bytes(payload.length);
-                    case EXTENSIONS -> seen += extensions(in.message(), muxers, muxersMax);
+                    case EXTENSIONS -> extensions.read(in.message(), muxersMax);
                     default -> in.skip();
                 }
             }
         } catch (IllegalArgumentException malformed) {
             throw new NoiseException("bad-payload", String.valueOf(malformed.getMessage()));
         }
-        return new NoiseHandshakePayload(key, signature, seen > muxersMax ? List.of() : List.copyOf(muxers));
+        List<String> muxers = extensions.listed > muxersMax ? List.of() : List.copyOf(extensions.muxers);
+        return new NoiseHandshakePayload(key, signature, muxers, extensions.earlyFin);
     }
 
-    /** Adds the listed multiplexers to {@code muxers} up to the limit, and returns how many were listed. */
-    private static int extensions(ProtoReader in, List<String> muxers, int muxersMax) {
-        int seen = 0;
-        while (in.next()) {
-            if (in.field() == STREAM_MUXERS) {
-                seen++;
-                if (muxers.size() < muxersMax) {
+    /** The extensions of a payload, merged from all occurrences of their field. */
+    private static final class Extensions {
+        final List<String> muxers = new ArrayList<>();
+        int listed;
+        boolean earlyFin;
+
+        void read(ProtoReader in, int muxersMax) {
+            while (in.next()) {
+                if (in.field() == STREAM_MUXERS && ++listed <= muxersMax) {
                     muxers.add(in.text(Integer.MAX_VALUE));
                 }
+                earlyFin |= in.field() == EARLY_FIN;
             }
         }
-        return seen;
     }
 
     /** Verifies the signature over {@code staticKey}, and returns the identity key. */

@@ -58,6 +58,7 @@ public final class NoiseMachine implements Machine<LayerInput, LayerOutput<Secur
     private final FrameReader frames = FrameReader.atArrayStart(HEADER_BYTES);
     private Stage stage = Stage.NEW;
     private boolean ended;
+    private boolean remoteAcceptsEarlyFin;
     private long deadlineNs = Env.NEVER;
     private @Nullable NoiseStaticKey staticKey;
     private @Nullable HandshakeState handshake;
@@ -72,6 +73,11 @@ public final class NoiseMachine implements Machine<LayerInput, LayerOutput<Secur
     public NoiseMachine(NoiseSetup setup, Bytes prologue) {
         this.setup = setup;
         this.prologue = prologue;
+    }
+
+    /** Returns whether the remote peer has announced that it accepts a stream's FIN before it has confirmed the stream's protocol. */
+    public boolean remoteAcceptsEarlyFin() {
+        return remoteAcceptsEarlyFin;
     }
 
     @Override
@@ -173,6 +179,7 @@ public final class NoiseMachine implements Machine<LayerInput, LayerOutput<Secur
                     CloseCode.WRONG_PEER.code,
                     "expected " + setup.expected().get() + " but the remote peer is " + remoteId);
         }
+        remoteAcceptsEarlyFin = remotePayload.earlyFin();
         Optional<String> muxer;
         if (setup.initiator()) {
             muxer = firstOf(setup.muxers(), remotePayload.muxers());

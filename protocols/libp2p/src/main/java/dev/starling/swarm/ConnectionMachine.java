@@ -84,6 +84,9 @@ public final class ConnectionMachine implements ConnectionStack {
         @Override
         public void ready(Secured channel, String muxer, Env<? super ConnectionOutput> env) {
             mux = muxers.get();
+            if (upgrade.remoteAcceptsEarlyFin()) {
+                allowEarlyFin();
+            }
             env.out(new ConnectionOutput.Ready(channel, muxer));
             feedMuxer(new MuxInput.Begin(), env);
             feedMuxer(new MuxInput.Room(earlyRoom), env);
@@ -139,6 +142,21 @@ public final class ConnectionMachine implements ConnectionStack {
     @Override
     public long roomBytes() {
         return mux == null ? earlyRoom : mux.roomBytes();
+    }
+
+    @Override
+    public void allowEarlyFin() {
+        streams.allowEarlyFin();
+    }
+
+    @Override
+    public void cork() {
+        upgrade.cork();
+    }
+
+    @Override
+    public void uncork(Env<? super ConnectionOutput> env) {
+        upgrade.uncork(env);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.starling.swarm;
 
+import dev.starling.core.Env;
 import dev.starling.core.Machine;
 
 /**
@@ -25,4 +26,16 @@ public interface ConnectionStack extends Machine<ConnectionInput, ConnectionOutp
 
     /** Returns the unused send credit from {@link ConnectionInput.Room}. */
     long roomBytes();
+
+    /**
+     * Lets a stream send its FIN before the remote peer has confirmed its protocol, which saves a round trip. Call this only if the remote
+     * peer is known to accept that, because js-libp2p resets such a stream.
+     */
+    default void allowEarlyFin() {}
+
+    /** Lets the stack hold small frames back until {@link #uncork}, so that they share one encrypted record. */
+    default void cork() {}
+
+    /** Sends the frames that are held back, and holds no more. It must not be called during {@link #handle}. */
+    default void uncork(Env<? super ConnectionOutput> env) {}
 }

@@ -5,6 +5,7 @@ import dev.starling.core.LayerInput;
 import dev.starling.core.LayerOutput;
 import dev.starling.core.Machine;
 import dev.starling.mux.MultistreamMachine;
+import dev.starling.secure.NoiseMachine;
 import dev.starling.secure.Secured;
 import dev.starling.util.CloseCode;
 import java.io.ByteArrayOutputStream;
@@ -21,6 +22,11 @@ import org.jspecify.annotations.Nullable;
  * returns, so that no machine is reentered.
  */
 final class ConnectionUpgrade implements SecureLayer {
+    /** The most data that waits in a corked channel. For more, a copy would cost more than the record that it saves. */
+    private static final int CORKED_BYTES_MAX = 4000;
+
+    private static final int DEFERRED_BYTES_FIRST = 256;
+
     private final ConnectionSetup setup;
     private final Listener above;
     /** The negotiation of the security protocol, or null once it is complete. */
@@ -32,6 +38,7 @@ final class ConnectionUpgrade implements SecureLayer {
     private @Nullable MultistreamMachine muxerNegotiation;
     private @Nullable Secured secured;
     private boolean inChannel;
+    private boolean corked;
     private boolean muxerReady;
     private boolean failed;
     private @Nullable Runnable closing;
@@ -140,8 +147,30 @@ final class ConnectionUpgrade implements SecureLayer {
             }
         }));
         inChannel = false;
-        flushDeferred(env);
+        if (!mayHold(0)) {
+            flushDeferred(env);
+        }
         finish(env);
+    }
+
+    private boolean mayHold(int moreBytes) {
+        return corked && (deferred == null ? 0 : deferred.size()) + moreBytes <= CORKED_BYTES_MAX;
+    }
+
+    @Override
+    public void cork() {
+        corked = true;
+    }
+
+    @Override
+    public void uncork(Env<? super ConnectionOutput> env) {
+        corked = false;
+        flushDeferred(env);
+    }
+
+    @Override
+    public boolean remoteAcceptsEarlyFin() {
+        return channel instanceof NoiseMachine noise && noise.remoteAcceptsEarlyFin();
     }
 
     private void flushDeferred(Env<? super ConnectionOutput> env) {
@@ -159,6 +188,7 @@ final class ConnectionUpgrade implements SecureLayer {
             return;
         }
         closing = null;
+        flushDeferred(env);
         if (secured != null && !failed) {
             feedChannel(new LayerInput.EndAbove(), env);
         }
@@ -169,16 +199,17 @@ final class ConnectionUpgrade implements SecureLayer {
 
     @Override
     public void down(ByteBuffer data, Env<? super ConnectionOutput> env) {
-        if (inChannel) {
+        if (inChannel || mayHold(data.remaining())) {
             byte[] copy = new byte[data.remaining()];
             data.get(copy);
             ByteArrayOutputStream buffered = deferred;
             if (buffered == null) {
-                buffered = new ByteArrayOutputStream();
+                buffered = new ByteArrayOutputStream(DEFERRED_BYTES_FIRST);
                 deferred = buffered;
             }
             buffered.writeBytes(copy);
         } else {
+            flushDeferred(env);
             feedChannel(new LayerInput.FromAbove(data), env);
         }
     }

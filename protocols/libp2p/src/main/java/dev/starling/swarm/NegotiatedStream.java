@@ -13,12 +13,12 @@ final class NegotiatedStream {
     /** The negotiation, or null once it is complete and bytes bypass it. */
     @Nullable
     MultistreamMachine negotiation;
+    /** The number of the remote peer's proposals that were refused. */
+    int refusals;
     /** Whether the stream has been reported to the application. */
     boolean announced;
-    /**
-     * Whether the remote peer has sent its FIN. The application learns this only after the stream has been reported.
-     */
-    boolean finished;
+    /** Whether the application has closed the stream for writing during the negotiation. */
+    boolean writeClosed;
     /** Whether our FIN is deferred until the negotiation is complete. */
     boolean finishHeld;
     /** Whether the application's StopReading is deferred until the negotiation is complete. */

@@ -25,6 +25,16 @@ interface SecureLayer {
     /** Sends bytes from the multiplexer, or from its negotiation, to the remote peer. */
     void down(ByteBuffer data, Env<? super ConnectionOutput> env);
 
+    /** Implements {@link ConnectionStack#cork}. A layer without records has nothing to hold. */
+    default void cork() {}
+
+    default void uncork(Env<? super ConnectionOutput> env) {}
+
+    /** Returns whether the handshake has shown that {@link ConnectionStack#allowEarlyFin} is safe. */
+    default boolean remoteAcceptsEarlyFin() {
+        return false;
+    }
+
     void tick(Env<? super ConnectionOutput> env);
 
     long deadlineNs();

@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -41,9 +42,15 @@ final class StreamNegotiator {
      */
     private NavigableSet<NegotiatedStream> negotiating = Collections.emptyNavigableSet();
 
+    private boolean earlyFin;
+
     StreamNegotiator(Predicate<String> supported, Consumer<MuxInput> muxerQueue) {
         this.supported = supported;
         this.muxerQueue = muxerQueue;
+    }
+
+    void allowEarlyFin() {
+        earlyFin = true;
     }
 
     int count() {
@@ -103,7 +110,16 @@ final class StreamNegotiator {
     }
 
     void accepted(long number, Env<? super ConnectionOutput> env) {
-        begin(new NegotiatedStream(number, 0, false, MultistreamMachine.responder(supported)), env);
+        begin(
+                new NegotiatedStream(
+                        number, 0, false, MultistreamMachine.responder(protocol -> accepts(number, protocol))),
+                env);
+    }
+
+    private boolean accepts(long number, String protocol) {
+        boolean accepted = supported.test(protocol);
+        Objects.requireNonNull(all.get(number)).refusals += accepted ? 0 : 1;
+        return accepted;
     }
 
     private void begin(NegotiatedStream stream, Env<? super ConnectionOutput> env) {
@@ -124,7 +140,7 @@ final class StreamNegotiator {
     }
 
     private void lingerIfClosed(NegotiatedStream stream, long nowNs) {
-        if (stream.finishHeld && stream.stopReadingHeld) {
+        if (stream.writeClosed && stream.stopReadingHeld) {
             setDeadline(stream, nowNs + LINGER_NS);
         }
     }
@@ -210,6 +226,13 @@ final class StreamNegotiator {
 
     private void fail(NegotiatedStream stream, String code, String reason, Env<? super ConnectionOutput> env) {
         forget(stream.number);
+        if (stream.refusals == 1 && !CloseCode.TIMEOUT.is(code)) {
+            // This was the request or the FIN behind a lazy proposal. Over QUIC and WebRTC, a reset would discard the
+            // refusal.
+            muxerQueue.accept(new MuxInput.Finish(stream.number));
+            muxerQueue.accept(new MuxInput.StopReading(stream.number));
+            return;
+        }
         muxerQueue.accept(new MuxInput.Reset(stream.number));
         if (stream.announced) {
             env.out(new ConnectionOutput.WasReset(stream.number, code));
@@ -220,18 +243,19 @@ final class StreamNegotiator {
     }
 
     /**
-     * Defers our FIN if the stream is still negotiating, and returns whether it did. js-libp2p resets a stream that
-     * ends while it is still reading the proposal. The written data has already been sent, so this costs a round trip
-     * only if the remote handler reads to the end of the stream before it responds.
+     * Defers our FIN if the stream is still negotiating and the remote peer may be js-libp2p, which resets a stream that ends while it is
+     * still reading the proposal. Returns whether it did. The written data has already been sent, so this costs a round trip only if the
+     * remote handler reads to the end of the stream before it responds.
      */
     boolean deferFinish(long number, long nowNs) {
         NegotiatedStream stream = all.get(number);
         if (stream == null || stream.negotiation == null) {
             return false;
         }
-        stream.finishHeld = true;
+        stream.writeClosed = true;
+        stream.finishHeld = !earlyFin;
         lingerIfClosed(stream, nowNs);
-        return true;
+        return stream.finishHeld;
     }
 
     /**

@@ -120,7 +120,7 @@ final class ConnectionAttackTest {
             id += 2;
         }
         hostile.say(Hostile.data(Hostile.SYN | Hostile.FIN, id, Hostile.lines("/multistream/1.0.0", "/none")));
-        assertThat(hostile.frames()).as("an end before anything is agreed on").contains("1/8/" + id + "/0");
+        assertThat(hostile.frames()).as("an end before anything is agreed on").contains("1/4/" + id + "/0");
         assertThat(victim.log).isEmpty();
         assertThat(victim.machine.streams()).isOne();
         goesOn();

@@ -8,6 +8,7 @@ import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.hostname.HostNames;
 import dev.starling.text.Texts;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -165,6 +166,9 @@ public final class Addresses {
      * @throws PeerException with {@link PeerException.Code#BAD_ADDRESS} if they have different peer ids
      */
     public static Optional<PeerId> commonPeerId(List<Multiaddr> addresses) {
+        if (addresses.size() == 1) {
+            return addresses.getFirst().peerId();
+        }
         List<PeerId> named = addresses.stream()
                 .map(Multiaddr::peerId)
                 .flatMap(Optional::stream)
@@ -180,9 +184,9 @@ public final class Addresses {
 
     /** Returns the addresses that contain a network location, omitting those that are only {@code /p2p/ID}. */
     public static List<Multiaddr> filterDialable(List<Multiaddr> addresses) {
-        return addresses.stream()
-                .filter(address -> address.withoutPeerId().isPresent())
-                .toList();
+        List<Multiaddr> dialable = new ArrayList<>(addresses);
+        dialable.removeIf(address -> address.withoutPeerId().isEmpty());
+        return List.copyOf(dialable);
     }
 
     private static Endpoint udp(Multiaddr address) {

@@ -5,6 +5,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.holepunch.PathSignallingStream;
 import dev.starling.peer.Connection.Identified;
+import dev.starling.peer.flow.StarlingPeers;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LocalNetwork;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PathMonitor implements HostProtocol, PartialDisconnectListener {
     /** The probe protocol, in which one {@link LivenessProbe.ProbeType} is sent and echoed. */
-    static final String PROTOCOL = "/starling/pulse/1.0.0";
+    static final String PROTOCOL = StarlingPeers.PROBE_PROTOCOL;
 
     private static final int PROBES_MAX = 64;
     /** The maximum number of concurrent replacement dials to one peer. */

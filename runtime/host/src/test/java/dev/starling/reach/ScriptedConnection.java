@@ -38,9 +38,14 @@ final class ScriptedConnection {
                     case "number" -> number;
                     case "remote" -> remote.peerId().orElseThrow();
                     case "remoteAddress" -> remote.withoutPeerId().orElseThrow();
+                    case "localAddress" -> Multiaddr.parse("/ip4/192.168.1.2/tcp/4001");
                     case "relayed" -> remote.has(MultiaddrProtocol.P2P_CIRCUIT);
                     case "outbound" -> outbound;
                     case "isOpen" -> open;
+                    case "close" -> {
+                        open = false;
+                        yield null;
+                    }
                     case "loop" -> loop;
                     case "activityMonitor" -> traffic;
                     case "identified" -> identified;

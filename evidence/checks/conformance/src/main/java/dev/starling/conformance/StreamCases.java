@@ -8,6 +8,7 @@ import static java.time.Duration.ofSeconds;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
+import dev.starling.peer.flow.RequestSender;
 import java.util.Arrays;
 import java.util.List;
 
@@ -33,6 +34,10 @@ final class StreamCases {
                         "an unknown protocol and a reset fail only their streams",
                         "PROTOCOL RESET ok",
                         StreamCases::errors),
+                transport.test(
+                        "a request for an unknown protocol learns of the refusal",
+                        "PROTOCOL PROTOCOL",
+                        StreamCases::refusedRequests),
                 transport.test(
                         "a read times out, and the stream remains usable", "TIMEOUT ok", StreamCases::readTimeout),
                 transport.test(
@@ -69,6 +74,18 @@ final class StreamCases {
                 outcome(() -> pair.open("/unknown").read()),
                 outcome(() -> PeerPair.echo(reset)),
                 outcome(() -> PeerPair.echo(other)));
+    }
+
+    /** The server takes a request for the next proposal. The first one is incomplete as such, and the second one is malformed. */
+    private static String refusedRequests(PeerPair pair) {
+        pair.openEcho();
+        return refusedRequest(pair, new byte[] {9}) + " " + refusedRequest(pair, new byte[] {1, 1});
+    }
+
+    private static String refusedRequest(PeerPair pair, byte[] request) {
+        Stream stream = ((RequestSender) pair.connect()).sendRequest("/unknown", request);
+        stream.timeout(PeerPair.TIMEOUT);
+        return outcome(stream::read);
     }
 
     private static String readTimeout(PeerPair pair) {

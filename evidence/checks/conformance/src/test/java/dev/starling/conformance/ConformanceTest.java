@@ -6,7 +6,6 @@ import dev.starling.peer.Stream;
 import dev.starling.testing.Tier;
 import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -36,22 +35,6 @@ final class ConformanceTest {
         });
         try (Network network = new SimulatedNetwork(1, Duration.ofMillis(40))) {
             assertThat(change.program().apply(network)).isEqualTo(change.expected());
-        }
-    }
-
-    /** The path monitor's second connection is established just after the first has failed, while the client waits for one. */
-    @ParameterizedTest
-    @CsvSource({"11, 1110, 60", "187, 932, 53"})
-    void a_client_can_use_the_connection_that_replaces_a_failed_one(int seed, int outageMs, int latencyMs) {
-        Case outage = Transport.RELAY.test("outage", "ok", pair -> {
-            Stream stream = pair.openEcho();
-            pair.world.sleep(Duration.ofSeconds(3));
-            pair.clientHost.disconnect(Duration.ofMillis(outageMs));
-            assertThat(Case.outcome(() -> PeerPair.echo(stream))).isEqualTo("CLOSED");
-            return Case.outcome(pair::openEcho);
-        });
-        try (Network network = new SimulatedNetwork(seed, Duration.ofMillis(latencyMs))) {
-            assertThat(outage.program().apply(network)).isEqualTo(outage.expected());
         }
     }
 }

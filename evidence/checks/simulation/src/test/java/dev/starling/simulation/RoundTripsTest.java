@@ -23,6 +23,8 @@ import java.util.List;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Holds the table of round trips in docs/reference/performance.md. */
 class RoundTripsTest {
@@ -85,14 +87,16 @@ class RoundTripsTest {
                 .containsExactly(1.0, 1.0);
     }
 
-    @Test
-    void an_http_request_takes_one_round_trip() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void an_http_request_takes_one_round_trip(boolean hasBody) {
         assertThat(overTcpAndQuic((client, server) -> {
                     PeerHttpServer.start(server, _ -> true).route("/", exchange -> exchange.respond(200, "hello"));
                     connect(client, server);
+                    PeerHttpRequest get = PeerHttpRequest.to(server.peerId(), "/");
                     return () -> {
-                        try (PeerHttpResponse response =
-                                PeerHttpClient.on(client).send(PeerHttpRequest.to(server.peerId(), "/"))) {
+                        try (PeerHttpResponse response = PeerHttpClient.on(client)
+                                .send(hasBody ? get.method("POST").body(new byte[100]) : get)) {
                             assertThat(response.text()).isEqualTo("hello");
                         }
                     };
@@ -101,19 +105,38 @@ class RoundTripsTest {
     }
 
     @Test
-    void a_request_that_ends_with_its_stream_also_waits_for_the_confirmation_of_its_protocol() {
+    void a_request_that_ends_with_its_stream_takes_one_round_trip() {
         assertThat(overTcpAndQuic((client, server) -> {
                     server.handle("/echo/1.0.0", stream -> stream.write(stream.readAll(100)));
                     Connection connection = connect(client, server);
-                    return () -> {
-                        try (Stream stream = connection.open("/echo/1.0.0")) {
-                            stream.write(new byte[100]);
-                            stream.closeWrite();
-                            assertThat(stream.readAll(100)).hasSize(100);
-                        }
-                    };
+                    return () -> echo(connection);
                 }))
-                .containsExactly(2.0, 2.0);
+                .containsExactly(1.0, 1.0);
+    }
+
+    @Test
+    void the_first_request_of_a_connection_adds_one_round_trip_to_the_handshakes() {
+        assertThat(overTcpAndQuic((client, server) -> {
+                    server.handle("/echo/1.0.0", stream -> stream.write(stream.readAll(100)));
+                    return () -> echo(connect(client, server));
+                }))
+                .containsExactly(4.0, 2.0);
+    }
+
+    @Test
+    void over_tls_a_request_takes_one_round_trip_once_the_server_has_identified_itself() {
+        Peer server = world.peer(options -> options.listen(TCP).security(List.of("tls")));
+        server.handle("/echo/1.0.0", stream -> stream.write(stream.readAll(100)));
+        Connection connection = connect(world.peer(_ -> {}), server);
+        assertThat(roundTrips(() -> echo(connection))).isOne();
+    }
+
+    private static void echo(Connection connection) {
+        try (Stream stream = connection.open("/echo/1.0.0")) {
+            stream.write(new byte[100]);
+            stream.closeWrite();
+            assertThat(stream.readAll(100)).hasSize(100);
+        }
     }
 
     @Test

@@ -152,9 +152,9 @@ final class PeerRecorder implements PeerObserver {
     }
 
     @Override
-    public void streamOpened(Connection connection, long stream) {
+    public void streamOpened(Connection connection, long stream, Thread opener) {
         synchronized (recorder) {
-            Span served = recorder.servedSpan();
+            Span served = recorder.handlers.get(opener);
             if (served != null) {
                 with(connection, end -> end.with(stream, opened -> opened.span.parent = served.id));
             }

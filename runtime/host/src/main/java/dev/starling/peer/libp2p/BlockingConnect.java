@@ -5,6 +5,7 @@ import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
+import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.problems.Subcode;
 import dev.starling.peerstore.PeerBook;
 import dev.starling.retry.Timeouts;
@@ -147,12 +148,12 @@ final class BlockingConnect implements ConnectRequests.Callback {
                 && !attempt.address().has(MultiaddrProtocol.P2P_CIRCUIT);
     }
 
-    /**
-     * Blocks the application's thread until the result is available.
-     *
-     * @param cancel cancels the request after a timeout or an interrupt
-     */
-    HostedConnection await(Duration timeout, Runnable cancel) {
+    /** Submits the request, and blocks the application's thread until the result is available. */
+    HostedConnection run(ConnectRetries retries, long token, Duration timeout) {
+        LinkLoop home = host.transports().hostLoop();
+        home.execute(() -> retries.submit(
+                token, new ConnectRequests.ConnectRequest(peer, to, forceNew, timeout.toNanos(), this).asTrusted()));
+        Runnable cancel = () -> home.execute(() -> retries.cancel(token));
         // The swarm enforces the timeout. The margin allows for a busy event loop.
         Optional<HostedConnection> connection;
         try {

@@ -29,40 +29,33 @@ import org.jspecify.annotations.Nullable;
 final class ConnectionStreams {
     final StreamTable listeners = new StreamTable();
     final StreamResources resources;
+    final UsageReporter usage;
     /** The total of the data that the streams have received. Other threads read it. */
     volatile long receivedBytes;
 
     private final HostedConnection connection;
     private final Consumer<ConnectionInput> later;
-    private final Runnable useChanged;
     private final PendingStreamOpens pendingOpens = new PendingStreamOpens();
     /** The streams with new data whose readers have not been woken yet. */
     private final LazyQueue<HostedStream> unsignalled = new LazyQueue<>();
 
     private volatile int count;
     private int expendable;
-    private volatile boolean needed;
 
     /**
      * @param later queues an input for the connection's machine, to be handled after the current one
-     * @param useChanged called when {@link #count} becomes or ceases to be zero, when {@link #isNeeded} changes, and when an expendable
-     *     stream opens
+     * @param useChanged asks the swarm to take the {@link #usage}
      */
     ConnectionStreams(HostedConnection connection, Consumer<ConnectionInput> later, Runnable useChanged) {
         this.connection = connection;
         this.later = later;
         resources = new StreamResources(connection.host().budgets().get(HeapBudgets.Use.WINDOWS));
-        this.useChanged = useChanged;
+        usage = new UsageReporter(connection.loop(), useChanged);
     }
 
     /** Returns the number of streams in use. May be called from any thread. */
     int count() {
         return count;
-    }
-
-    /** Returns whether a stream is in use that is not expendable. May be called from any thread. */
-    boolean isNeeded() {
-        return needed;
     }
 
     /** Requests an outbound stream. Returns null, or the refusal if a resource limit is reached. */
@@ -99,15 +92,25 @@ final class ConnectionStreams {
             return;
         }
         switch (by) {
-            case OpenRequest.ForApplication(Pending<HostedStream> pending, StreamScope scope) -> {
-                HostedStream user = new HostedStream(connection, stream, protocol, true, new StreamMemory(scope));
+            case OpenRequest.ForApplication(Pending<HostedStream> pending, Thread opener, StreamScope scope) -> {
+                HostedStream user = new HostedStream(connection, protocol, true);
+                user.bind(stream, new StreamMemory(scope));
                 InFlight.Work work = connection.host().inFlight().opened(user);
+                connection.host().observers().streamOpened(connection, stream, opener);
                 if (pending.complete(user)) {
-                    put(stream, user);
-                    connection.host().streamOpened(user);
+                    announce(user);
                 } else {
                     work.close();
                     releaseAndReset(stream);
+                }
+            }
+            case OpenRequest.ForRequest(HostedStream user, Thread opener, StreamScope scope) -> {
+                if (user.isClosed()) {
+                    releaseAndReset(stream);
+                } else {
+                    user.bind(stream, new StreamMemory(scope));
+                    connection.host().observers().streamOpened(connection, stream, opener);
+                    announce(user);
                 }
             }
             case OpenRequest.ForProtocol(MachineStream<?> user, StreamScope scope) -> {
@@ -134,9 +137,9 @@ final class ConnectionStreams {
         switch (service) {
             case InboundStreamHandler.NonBlocking(var machines, var joined) -> serve(stream, machines, joined);
             case InboundStreamHandler.Blocking(var handler) -> {
-                HostedStream user = new HostedStream(connection, stream, protocol, false, resources.memory(stream));
-                put(stream, user);
-                host.streamOpened(user);
+                HostedStream user = new HostedStream(connection, protocol, false);
+                user.bind(stream, resources.memory(stream));
+                announce(user);
                 host.serve(user, handler);
             }
         }
@@ -175,10 +178,25 @@ final class ConnectionStreams {
         user.begin(stream);
     }
 
+    private void announce(HostedStream user) {
+        put(user.number(), user);
+        usage.onApplicationStream();
+        connection.host().streamOpened(user);
+    }
+
     private void put(long stream, StreamListener user) {
         listeners.put(stream, user);
         expendable += user.isExpendable() ? 1 : 0;
         recount(user.isExpendable());
+    }
+
+    /** Resets a stream that has failed locally. If it is not open yet, that happens when it opens. */
+    void reset(HostedStream stream, String code) {
+        if (stream.isBound()) {
+            connection.feed(new ConnectionInput.Reset(stream.number()));
+            forget(stream.number());
+            connection.host().streamClosed(stream, code);
+        }
     }
 
     void forget(long stream) {
@@ -190,12 +208,9 @@ final class ConnectionStreams {
     }
 
     private void recount(boolean report) {
-        boolean wasUsed = count > 0;
-        boolean wasNeeded = needed;
         count = listeners.count();
-        needed = count > expendable;
-        if ((report || wasUsed != count > 0 || wasNeeded != needed) && !connection.hasEnded()) {
-            useChanged.run();
+        if (!connection.hasEnded()) {
+            usage.update(new UsageReporter.Usage(count, count > expendable), report);
         }
     }
 

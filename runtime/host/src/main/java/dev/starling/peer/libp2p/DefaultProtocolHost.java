@@ -15,6 +15,7 @@ import dev.starling.peer.Shelf;
 import dev.starling.peer.StreamHandler;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.bootstrap.BootstrapStatus;
+import dev.starling.peer.flow.Alarms;
 import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.host.Mailbox;
 import dev.starling.peer.host.WaitPoint;
@@ -64,8 +65,10 @@ record DefaultProtocolHost(
         LinkLoop eventLoop,
         TransportRegistry links,
         WorldDriver driver,
-        SwarmDriver swarm)
+        SwarmDriver swarm,
+        Alarms alarms)
         implements ProtocolHost,
+                Alarms.Source,
                 ProxyDialer,
                 BootstrapStatus,
                 CarrierHost,

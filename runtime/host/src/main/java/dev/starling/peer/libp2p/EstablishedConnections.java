@@ -2,9 +2,11 @@ package dev.starling.peer.libp2p;
 
 import dev.starling.encoding.PeerId;
 import java.util.Collection;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /** The connections of a host that have completed their handshakes. This class is thread-safe. */
@@ -13,12 +15,47 @@ final class EstablishedConnections {
     /** The connections that have ended but are still sending their last data. */
     private final Set<HostedConnection> draining = ConcurrentHashMap.newKeySet();
 
+    /** The swarm's last choice for each peer whose connections have not changed since. The host's event loop writes it. */
+    private final Map<PeerId, HostedConnection> preferred = new ConcurrentHashMap<>();
+
+    private final LongAdder reused = new LongAdder();
+
     void add(HostedConnection connection) {
+        preferred.remove(connection.remote());
         established.put(connection.number(), connection);
     }
 
     boolean remove(long number) {
-        return established.remove(number) != null;
+        HostedConnection removed = established.remove(number);
+        if (removed != null) {
+            preferred.remove(removed.remote());
+        }
+        return removed != null;
+    }
+
+    /** Remembers the swarm's choice, except for a limited circuit, which the swarm stops choosing while it is still open. */
+    void prefer(HostedConnection connection) {
+        if (connection.relayLimit().isEmpty()) {
+            preferred.put(connection.remote(), connection);
+        }
+    }
+
+    /** Serves a connect request with the connection that the swarm would choose, or returns null if the swarm must be asked. */
+    @Nullable
+    HostedConnection reuse(PeerId peer) {
+        HostedConnection connection = preferred.get(peer);
+        if (connection == null || !connection.isOpen()) {
+            return null;
+        }
+        reused.increment();
+        return connection;
+    }
+
+    /** Adds the requests that {@link #reuse} has served to the swarm's counters. */
+    void counters(Map<String, Long> all) {
+        long requests = reused.sum();
+        all.computeIfPresent("swarm.connects", (name, count) -> count + requests);
+        all.computeIfPresent("swarm.connects.reached", (name, count) -> count + requests);
     }
 
     void beginDraining(HostedConnection connection) {

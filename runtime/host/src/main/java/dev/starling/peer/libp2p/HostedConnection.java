@@ -11,6 +11,8 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.RelayLimit;
 import dev.starling.peer.Stream;
 import dev.starling.peer.flow.DatagramFrames;
+import dev.starling.peer.flow.RequestSender;
+import dev.starling.peer.flow.StarlingPeers;
 import dev.starling.peer.libp2p.PendingStreamOpens.OpenRequest;
 import dev.starling.peer.libp2p.buffer.AdmissionQueue;
 import dev.starling.peer.libp2p.buffer.LazyQueue;
@@ -41,7 +43,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * methods of {@link Connection} may be called from any thread. It reports its lifecycle to the host through
  * {@link ConnectionLifecycleListener}, on the link's event loop.
  */
-final class HostedConnection implements HostConnection, LinkHandler, DatagramCarrier, Supersedable {
+final class HostedConnection implements HostConnection, LinkHandler, DatagramCarrier, RequestSender, Supersedable {
     private final Libp2pHost host;
     private final long number;
     private final Link link;
@@ -77,7 +78,6 @@ final class HostedConnection implements HostConnection, LinkHandler, DatagramCar
     private volatile boolean open = true;
     private volatile boolean over;
     private volatile boolean superseded;
-    private final AtomicBoolean usageReportPending = new AtomicBoolean();
     private boolean sentAll;
     private boolean handling;
     private boolean inBatch;
@@ -173,6 +173,7 @@ final class HostedConnection implements HostConnection, LinkHandler, DatagramCar
             return;
         }
         writer.beforeInput(input);
+        machine.cork();
         handling = true;
         try {
             for (ConnectionInput next = input; next != null; next = later.poll()) {
@@ -185,15 +186,6 @@ final class HostedConnection implements HostConnection, LinkHandler, DatagramCar
         gracefulClose.advance();
         deadlineTimer.update();
         flushSoon();
-    }
-
-    /** Resets a stream that has failed locally. May be called from any thread. */
-    void resetSoon(HostedStream stream, long id, String code) {
-        loop().execute(() -> {
-            feed(new ConnectionInput.Reset(id));
-            forget(id);
-            host.streamClosed(stream, code);
-        });
     }
 
     /** Returns whether the connection has ended without discarding written data. */
@@ -215,9 +207,12 @@ final class HostedConnection implements HostConnection, LinkHandler, DatagramCar
 
     private void flush() {
         flushAsked = false;
+        if (!over) {
+            machine.uncork(env);
+        }
         writer.flush();
-        deadlineTimer
-                .update(); // A link with its own multiplexing learns only during the flush that some data has to wait.
+        // A link with its own multiplexing learns only during the flush that some data has to wait.
+        deadlineTimer.update();
     }
 
     @Override
@@ -430,6 +425,9 @@ final class HostedConnection implements HostConnection, LinkHandler, DatagramCar
     /** Records an identify message from the remote peer, either the first one or a push. */
     void onIdentify(IdentifyMessage message, boolean recordVerified, boolean pushed) {
         host.identified(this, remoteIdentify.update(message, recordVerified, pushed), pushed);
+        if (StarlingPeers.isStarling(this)) {
+            machine.allowEarlyFin();
+        }
     }
 
     void onIdentifyFailed(String code, String reason) {
@@ -458,22 +456,8 @@ final class HostedConnection implements HostConnection, LinkHandler, DatagramCar
         return over;
     }
 
-    /**
-     * Returns whether the host must be asked to read {@link #takeUsage()}. This is false while an earlier request is still
-     * pending.
-     */
-    boolean claimUsageReport() {
-        return usageReportPending.compareAndSet(false, true);
-    }
-
     GracefulClose gracefulClose() {
         return gracefulClose;
-    }
-
-    /** Returns the number of streams in use, and clears the pending request. */
-    int takeUsage() {
-        usageReportPending.set(false);
-        return streams.count();
     }
 
     @Deprecated
@@ -548,6 +532,11 @@ final class HostedConnection implements HostConnection, LinkHandler, DatagramCar
     @Override
     public Stream open(Duration timeout, String... protocols) {
         return StreamOpener.open(this, List.of(protocols), timeout);
+    }
+
+    @Override
+    public Stream sendRequest(String protocol, byte[] request) {
+        return StreamOpener.sendRequest(host.forNewStreams(this), protocol, request);
     }
 
     @Override

@@ -2,7 +2,6 @@ package dev.starling.peer.libp2p;
 
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
-import dev.starling.peer.flow.ByteBudget;
 import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.flow.OutgoingMessage;
 import dev.starling.peer.flow.ReceiveWindow;
@@ -31,51 +30,49 @@ import org.jspecify.annotations.Nullable;
 final class HostedStream implements ApplicationStream, StreamListener, OutgoingMessage.Source {
     private static final Duration FOREVER = Duration.ofDays(3650);
     private static final int READ_MAX = 64 << 10;
-    /** Consumed bytes are reported in batches, because a window update is sent only after half a window (128 KiB). */
-    private static final int REPORT_BYTES = 64 << 10;
     /** A blocked reader is woken when this many bytes have arrived, or at the end of the link's current batch. */
     private static final int WAKE_READER_BYTES = 256 << 10;
 
+    /** Stands for the normal end, for which an exception is created only if the stream is used again. */
+    @SuppressWarnings("StaticAssignmentOfThrowable") // It is never thrown.
+    private static final PeerException RELEASED = StreamExceptions.ended("");
+
     private final HostedConnection connection;
-    private final long number;
     private final String protocol;
     private final boolean outbound;
     private final Object lock = new Object();
     private final Object writers = new Object();
     private final WaitPoint readable;
     private final WaitPoint writable;
-    private final ReceiveBuffer in = new ReceiveBuffer();
+    private final UnreadData in;
     private final SendBuffer out = new SendBuffer();
     private final OutgoingMessage outgoing = new OutgoingMessage();
-    private final StreamMemory memory;
-    private final ByteBudget.Backlog backlog;
     private final SendCredit credit;
     private Duration timeout = FOREVER;
     /** The bytes received since the readers were last woken. */
     private int unsignalledBytes;
 
-    private int unreported;
-    private long readBytes;
+    private long number;
+    private boolean bound;
     private long writtenBytes;
     private boolean ended;
     private boolean readClosed;
     private boolean writeClosed;
     private boolean finishSent;
+    private boolean stopSent;
     private volatile boolean complete;
-    private boolean pumping;
+    private final AtomicBoolean pumping = new AtomicBoolean();
     private final AtomicBoolean closeReported = new AtomicBoolean();
     private final InFlightWrites writes = new InFlightWrites();
     private @Nullable PeerException failure;
 
-    HostedStream(HostedConnection connection, long number, String protocol, boolean outbound, StreamMemory memory) {
+    HostedStream(HostedConnection connection, String protocol, boolean outbound) {
         this.connection = connection;
-        this.number = number;
         this.protocol = protocol;
         this.outbound = outbound;
-        this.memory = memory;
         HeapBudgets budgets = connection.host().budgets();
-        backlog = budgets.get(HeapBudgets.Use.BACKLOGS)
-                .backlog(this, () -> connection.loop().execute(this::evict));
+        in = new UnreadData(budgets.get(HeapBudgets.Use.BACKLOGS)
+                .backlog(this, () -> connection.loop().execute(this::evict)));
         credit = new SendCredit(budgets.get(HeapBudgets.Use.BUFFERS));
         readable = connection.host().waitPoint();
         writable = connection.host().waitPoint();
@@ -92,6 +89,23 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
 
     // ---- the connection's loop ----
 
+    /** Attaches the multiplexer's stream. Only the application of {@link #writeRequest} holds this object before that. */
+    void bind(long stream, StreamMemory memory) {
+        synchronized (lock) {
+            number = stream;
+            bound = true;
+            in.bind(memory);
+        }
+    }
+
+    boolean isBound() {
+        return bound;
+    }
+
+    void failToOpen(PeerException cause) {
+        markFailed(cause, true);
+    }
+
     @Override
     public void data(ByteBuffer data) {
         int bytes = data.remaining();
@@ -104,17 +118,11 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
             ReceiveBuffer.Piece whole = ReceiveBuffer.copyLargePiece(data);
             synchronized (lock) {
                 refused = readClosed || failure != null;
-                if (!refused && whole != null) {
-                    in.add(whole);
-                } else if (!refused) {
-                    in.put(data);
-                }
-                backlog.update(in.size());
-                full = !refused && !memory.reserve(in.size());
+                full = !refused && !in.add(whole, data);
             }
-            while (full && connection.streams.evictStalledReader(memory.refusingScope(), protocol)) {
+            while (full && connection.streams.evictStalledReader(in.refusingScope(), protocol)) {
                 synchronized (lock) {
-                    full = failure == null && !memory.reserve(in.size());
+                    full = failure == null && !in.reserve();
                 }
             }
         }
@@ -173,9 +181,14 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
     @Override
     public void writable(int bytes) {
         boolean wake;
+        boolean admitted;
         synchronized (lock) {
             credit.add(bytes);
             wake = credit.isAvailable(Integer.MAX_VALUE);
+            admitted = out.admitRequest(credit::take);
+        }
+        if (admitted) {
+            pumpSoon();
         }
         if (wake) {
             writable.signal();
@@ -239,7 +252,7 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
     @Override
     public void released() {
         complete = ended && finishSent;
-        markFailed(StreamExceptions.ended(protocol), false);
+        markFailed(complete ? RELEASED : StreamExceptions.ended(protocol), false);
         connection.host().streamClosed(this, "finished");
     }
 
@@ -261,7 +274,7 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
                 return false;
             }
             failure = cause;
-            memory.release();
+            in.releaseMemory();
             credit.release();
             out.clear();
             if (discard) {
@@ -277,20 +290,22 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
     /** The FIN follows the discarded data, so a reader must get the failure instead. The caller holds the lock. */
     private void discardUnread() {
         ended &= in.size() == 0;
-        in.clear();
-        backlog.close();
+        in.discard(/* consumed= */ false);
     }
 
-    /** Passes the written data to the multiplexer, followed by the FIN if the stream is closed for writing. */
+    /** Passes the written data to the multiplexer, followed by the closing of either direction. */
     private void pump() {
         while (true) {
             SendBuffer.Chunk chunk;
             boolean finish;
+            boolean stop;
             synchronized (lock) {
                 chunk = out.poll();
-                pumping = chunk != null;
-                finish = chunk == null && writeClosed && !finishSent && failure == null;
+                pumping.set(chunk != null);
+                finish = chunk == null && writeClosed && !out.hasRequest() && !finishSent && failure == null;
                 finishSent |= finish;
+                stop = chunk == null && bound && readClosed && !stopSent && failure == null;
+                stopSent |= stop;
             }
             if (chunk != null) {
                 connection.feed(chunk.to(number));
@@ -300,6 +315,10 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
             if (finish) {
                 connection.feed(new ConnectionInput.Finish(number));
             }
+            if (stop) {
+                report();
+                connection.feed(new ConnectionInput.StopReading(number));
+            }
             return;
         }
     }
@@ -307,8 +326,7 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
     private void report() {
         int bytes;
         synchronized (lock) {
-            bytes = unreported;
-            unreported = 0;
+            bytes = in.takeUnreported();
         }
         if (bytes > 0) {
             connection.feed(new ConnectionInput.Consumed(number, bytes));
@@ -316,6 +334,20 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
     }
 
     // ---- any thread ----
+
+    /** Call this after a change, outside the lock. */
+    private void pumpSoon() {
+        if (pumping.compareAndSet(false, true)) {
+            connection.loop().execute(this::pump);
+        }
+    }
+
+    /** Writes all that a new stream will send, before any other thread knows the stream. */
+    void writeRequest(byte[] request) {
+        out.putRequest(request);
+        writtenBytes = request.length;
+        writeClosed = true;
+    }
 
     @Override
     public String protocol() {
@@ -338,13 +370,13 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
         boolean report;
         ReceiveBuffer.Piece whole;
         synchronized (lock) {
-            whole = in.takeWhole(length);
-            bytes = whole == null ? in.take(into, offset, length) : whole.length();
+            whole = in.buffer.takeWhole(length);
+            bytes = whole == null ? in.buffer.take(into, offset, length) : whole.length();
             if (bytes == 0) {
                 bytes = endOfStreamOrThrow();
                 report = isRestToReport();
             } else {
-                report = count(bytes);
+                report = in.onRead(bytes);
             }
         }
         if (whole != null) {
@@ -356,21 +388,9 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
         return bytes;
     }
 
-    /** Counts consumed bytes and returns whether to report them to the multiplexer now. The caller holds the lock. */
-    private boolean count(int bytes) {
-        readBytes += bytes;
-        backlog.update(in.size());
-        if (in.size() == 0) {
-            memory.release();
-        }
-        boolean before = unreported >= REPORT_BYTES;
-        unreported += bytes;
-        return !before && unreported >= REPORT_BYTES;
-    }
-
     /** Returns whether unreported bytes make the multiplexer retain the ended stream. The caller holds the lock. */
     private boolean isRestToReport() {
-        return unreported > 0 && failure == null;
+        return in.hasUnreported() && failure == null;
     }
 
     private int endOfStreamOrThrow() {
@@ -404,8 +424,8 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
                 endOfStreamOrThrow();
                 report = isRestToReport();
             } else {
-                in.take(bytes, 0, bytes.length);
-                report = count(bytes.length);
+                in.buffer.take(bytes, 0, bytes.length);
+                report = in.onRead(bytes.length);
             }
         }
         if (report) {
@@ -467,7 +487,6 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
                 }
             }
             SendBuffer.Chunk whole = SendBuffer.copyLargeChunk(from, at, end - at);
-            boolean start;
             synchronized (lock) {
                 checkWritable();
                 if (whole == null) {
@@ -477,12 +496,8 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
                     out.add(whole);
                     at += whole.length();
                 }
-                start = !pumping;
-                pumping = true;
             }
-            if (start) {
-                connection.loop().execute(this::pump);
-            }
+            pumpSoon();
         }
     }
 
@@ -494,7 +509,9 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
 
     private void throwIfFailed() {
         if (failure != null) {
-            throw StreamExceptions.withCallerStack(failure);
+            throw RELEASED.equals(failure)
+                    ? StreamExceptions.ended(protocol)
+                    : StreamExceptions.withCallerStack(failure);
         }
     }
 
@@ -507,43 +524,29 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
 
     @Override
     public void closeWrite() {
-        boolean start;
-        synchronized (lock) {
-            if (writeClosed || failure != null) {
-                return;
-            }
-            writeClosed = true;
-            start = !pumping;
-            pumping = true;
-        }
-        writable.signal();
-        if (start) {
-            connection.loop().execute(this::pump);
-        }
+        shutDown(/* write= */ true, /* read= */ false);
     }
 
     @Override
     public void closeRead() {
+        shutDown(/* write= */ false, /* read= */ true);
+    }
+
+    private void shutDown(boolean write, boolean read) {
+        boolean changed;
         synchronized (lock) {
-            if (readClosed) {
-                return;
-            }
-            readClosed = true;
-            if (!ended) {
-                unreported += in.size();
-            }
-            in.clear();
-            memory.release();
-            backlog.close();
-            if (failure != null) {
-                return;
+            changed = failure == null && ((write && !writeClosed) || (read && !readClosed));
+            writeClosed |= write && failure == null;
+            if (read && !readClosed) {
+                readClosed = true;
+                in.discard(/* consumed= */ !ended);
             }
         }
-        readable.signal();
-        connection.loop().execute(() -> {
-            report();
-            connection.feed(new ConnectionInput.StopReading(number));
-        });
+        if (changed) {
+            writable.signal();
+            readable.signal();
+            pumpSoon();
+        }
     }
 
     @Override
@@ -552,9 +555,9 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
     }
 
     private void abort(PeerException cause, String code) {
-        backlog.close();
+        in.closeBacklog();
         if (markFailed(cause, true)) {
-            connection.resetSoon(this, number, code);
+            connection.loop().execute(() -> connection.streams.reset(this, code));
         }
     }
 
@@ -567,7 +570,7 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
     public StreamUsage usage() {
         synchronized (lock) {
             boolean over = in.size() == 0 && (failure != null || (writeClosed && readClosed));
-            return new StreamUsage(writtenBytes, readBytes, over, complete ? null : failure);
+            return new StreamUsage(writtenBytes, in.readBytes(), over, complete ? null : failure);
         }
     }
 
@@ -578,8 +581,7 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
 
     @Override
     public void close() {
-        closeWrite();
-        closeRead();
+        shutDown(/* write= */ true, /* read= */ true);
         outgoing.streamEnded();
     }
 

@@ -15,6 +15,7 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.ProtocolStore;
 import dev.starling.peer.StreamHandler;
 import dev.starling.peer.Subscription;
+import dev.starling.peer.flow.Alarms;
 import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.host.WorldDriver;
@@ -113,7 +114,8 @@ public final class Libp2pHost implements AutoCloseable {
         inFlight = new InFlight(() -> new Pending<>(waitPoint()), links.hostLoop()::nowNs);
         swarm = new SwarmDriver(this, links, options);
         protocols = new ProtocolRegistry(links, links.hostLoop()::execute, this::protocolFailed);
-        protocolHost = new DefaultProtocolHost(this, options.identity(), links.hostLoop(), links, driver, swarm);
+        protocolHost = new DefaultProtocolHost(
+                this, options.identity(), links.hostLoop(), links, driver, swarm, new Alarms(links.hostLoop()));
         BuiltInProtocols.of(self, records, links.hostLoop(), driver)
                 .forEach(protocol -> protocols.add(protocol, protocolHost));
         options.peerOptions().protocols().forEach(protocol -> protocols.add(protocol, protocolHost));

@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 final class PendingStreamOpens {
     /** The requester of a stream: an application or a host protocol. */
     sealed interface OpenRequest {
-        record ForApplication(Pending<HostedStream> pending, StreamScope scope) implements OpenRequest {}
+        record ForApplication(Pending<HostedStream> pending, Thread opener, StreamScope scope) implements OpenRequest {}
+
+        /** A stream that the application already holds. */
+        record ForRequest(HostedStream stream, Thread opener, StreamScope scope) implements OpenRequest {}
 
         record ForProtocol(MachineStream<?> stream, StreamScope scope) implements OpenRequest {}
 
@@ -57,8 +60,8 @@ final class PendingStreamOpens {
 
     static void fail(OpenRequest request, String code, String reason) {
         switch (request) {
-            case OpenRequest.ForApplication(Pending<HostedStream> pending, StreamScope scope) ->
-                pending.fail(new PeerException(cause(code), reason));
+            case OpenRequest.ForApplication waiting -> waiting.pending().fail(new PeerException(cause(code), reason));
+            case OpenRequest.ForRequest sent -> sent.stream().failToOpen(new PeerException(cause(code), reason));
             case OpenRequest.ForProtocol(MachineStream<?> stream, StreamScope scope) ->
                 stream.connectionLost(code, reason);
         }

@@ -4,10 +4,14 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
 import dev.starling.peer.libp2p.PendingStreamOpens.OpenRequest;
+import dev.starling.peer.serving.InFlight;
 import dev.starling.resources.Refusal;
+import dev.starling.resources.StreamScope;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Opens the streams that applications request on a connection. Runs on the application's thread. */
 final class StreamOpener {
@@ -25,7 +29,6 @@ final class StreamOpener {
             HostedConnection connection = host.forNewStreams(requested);
             try {
                 HostedStream stream = await(submit(connection, protocols), protocols, remaining, timeout);
-                host.observers().streamOpened(connection, stream.number());
                 return host.inFlight().claim(stream);
             } catch (PeerException e) {
                 remaining = timeout.minusNanos(requested.loop().nowNs() - startNs);
@@ -39,21 +42,45 @@ final class StreamOpener {
         }
     }
 
+    /** Implements {@link dev.starling.peer.flow.RequestSender}. */
+    static Stream sendRequest(HostedConnection connection, String protocol, byte[] request) {
+        connection.beforeWrite(request.length);
+        HostedStream stream = new HostedStream(connection, protocol, true);
+        stream.writeRequest(request);
+        InFlight inFlight = connection.host().inFlight();
+        inFlight.opened(stream);
+        Thread opener = Thread.currentThread();
+        submit(
+                connection,
+                List.of(protocol),
+                scope -> new OpenRequest.ForRequest(stream, opener, scope),
+                stream::failToOpen);
+        return inFlight.claim(stream);
+    }
+
     private static Pending<HostedStream> submit(HostedConnection connection, List<String> protocols) {
         Pending<HostedStream> pending = new Pending<>(connection.host().waitPoint());
+        Thread opener = Thread.currentThread();
+        submit(connection, protocols, scope -> new OpenRequest.ForApplication(pending, opener, scope), pending::fail);
+        return pending;
+    }
+
+    private static void submit(
+            HostedConnection connection,
+            List<String> protocols,
+            Function<StreamScope, OpenRequest> request,
+            Consumer<PeerException> failed) {
         connection.loop().execute(() -> {
             PeerException closed = connection.closedException();
             if (closed != null) {
-                pending.fail(closed);
+                failed.accept(closed);
                 return;
             }
-            Refusal refusal =
-                    connection.streams.requestOpen(protocols, scope -> new OpenRequest.ForApplication(pending, scope));
+            Refusal refusal = connection.streams.requestOpen(protocols, request);
             if (refusal != null) {
-                pending.fail(new PeerException(PeerException.Code.BUSY, refusal.reason()));
+                failed.accept(new PeerException(PeerException.Code.BUSY, refusal.reason()));
             }
         });
-        return pending;
     }
 
     /** Waits for one request. A stream that opens after the timeout is reset. */

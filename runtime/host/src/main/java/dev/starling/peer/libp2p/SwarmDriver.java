@@ -85,6 +85,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
     private final MdnsPeerTracker mdnsPeers;
     private final AtomicLong inbound = new AtomicLong();
     private final AtomicLong tokens = new AtomicLong();
+    private final AtomicLong queuedInputs = new AtomicLong();
     private boolean handling;
 
     SwarmDriver(Libp2pHost host, TransportRegistry links, HostOptions options) {
@@ -174,11 +175,18 @@ final class SwarmDriver implements ConnectionLifecycleListener {
             case SwarmOutput.Admit(long link) -> with(link, this::admit);
             case SwarmOutput.Keep keep -> with(keep.link(), this::establish);
             case SwarmOutput.Drop(long link, String code, String reason) -> drop(link, code, reason);
-            case SwarmOutput.Reached(long token, long link) -> requests.reached(token, live.get(link));
+            case SwarmOutput.Reached(long token, long link) -> reached(token, live.get(link));
             case SwarmOutput.Unreachable unreachable -> requests.unreachable(unreachable);
             case SwarmOutput.Presence(PeerId peer, boolean connected) ->
                 host.protocols().presence(peer, connected);
         }
+    }
+
+    private void reached(long token, @Nullable HostedConnection connection) {
+        if (connection != null) {
+            machine.connection(connection.remote()).map(live::get).ifPresent(established::prefer);
+        }
+        requests.reached(token, connection);
     }
 
     private void admit(HostedConnection connection) {
@@ -341,14 +349,13 @@ final class SwarmDriver implements ConnectionLifecycleListener {
 
     @Override
     public void usageChanged(HostedConnection connection) {
-        if (connection.claimUsageReport()) {
-            home.execute(() -> {
-                feed(new SwarmInput.Streams(connection.number(), connection.takeUsage()));
-                if (!connection.streams.isNeeded()) {
-                    machine.markExpendable(connection.number());
-                }
-            });
-        }
+        home.execute(() -> {
+            UsageReporter.Usage usage = connection.streams.usage.take();
+            feed(new SwarmInput.Streams(connection.number(), usage.streams()));
+            if (!usage.needed()) {
+                machine.markExpendable(connection.number());
+            }
+        });
     }
 
     @Override
@@ -534,15 +541,22 @@ final class SwarmDriver implements ConnectionLifecycleListener {
     }
 
     void submit(SwarmInput input) {
-        home.execute(() -> feed(input));
+        queuedInputs.incrementAndGet();
+        home.execute(() -> {
+            feed(input);
+            queuedInputs.decrementAndGet();
+        });
     }
 
     Connection connect(Optional<PeerId> peer, List<Multiaddr> to, boolean forceNew, Duration timeout) {
-        long token = tokens.incrementAndGet();
-        BlockingConnect call = new BlockingConnect(host, book, bootstrap, peer, to, forceNew);
-        home.execute(() -> retries.submit(
-                token, new ConnectRequests.ConnectRequest(peer, to, forceNew, timeout.toNanos(), call).asTrusted()));
-        HostedConnection connection = call.await(timeout, () -> home.execute(() -> retries.cancel(token)));
+        // A request must not overtake an earlier ban.
+        boolean asks =
+                forceNew || queuedInputs.get() > 0 || Thread.currentThread().isInterrupted();
+        HostedConnection known = asks || peer.isEmpty() ? null : established.reuse(peer.get());
+        HostedConnection connection = known != null
+                ? known
+                : new BlockingConnect(host, book, bootstrap, peer, to, forceNew)
+                        .run(retries, tokens.incrementAndGet(), timeout);
         OutboundOnly targets = outboundOnly;
         if (targets != null) {
             home.execute(() -> targets.add(connection));
@@ -560,6 +574,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
         home.execute(() -> {
             SortedMap<String, Long> all = new TreeMap<>();
             machine.counters().forEach((name, value) -> all.put("swarm." + name, value));
+            established.counters(all);
             bootstrap.counters(all);
             mdnsPeers.counters(all);
             bookPersister.counters(all);

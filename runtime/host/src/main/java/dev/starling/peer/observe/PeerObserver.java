@@ -35,8 +35,8 @@ public interface PeerObserver {
     /** Called on the application's thread when its attempt to connect has failed. */
     void connectFailed(PeerException cause);
 
-    /** Called on the application's thread when it has opened a stream. */
-    void streamOpened(Connection connection, long stream);
+    /** Called when a stream has opened that an application's thread has requested. */
+    void streamOpened(Connection connection, long stream, Thread opener);
 
     /** Called on the thread of a stream handler before the handler runs. */
     void handlerStarted(Connection connection, long stream);

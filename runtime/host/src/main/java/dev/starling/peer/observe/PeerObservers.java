@@ -97,9 +97,9 @@ public final class PeerObservers implements PeerObserver {
     }
 
     @Override
-    public void streamOpened(Connection connection, long stream) {
+    public void streamOpened(Connection connection, long stream, Thread opener) {
         for (PeerObserver observer : all) {
-            observer.streamOpened(connection, stream);
+            observer.streamOpened(connection, stream, opener);
         }
     }
 

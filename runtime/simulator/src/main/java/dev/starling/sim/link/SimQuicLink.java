@@ -45,7 +45,9 @@ final class SimQuicLink extends SimLink implements SecuredLink, DatagramFrames.S
     public ConnectionStack connection(ConnectionSetup setup, YamuxMachine.Growth growth) {
         PublicKey key = PublicKey.ed25519(connection().remoteHello().key());
         Secured remote = new Secured(key, key.peerId(), Optional.empty(), "/tls/1.0.0");
-        return new ConnectionMachine(
+        ConnectionStack stack = new ConnectionMachine(
                 setup, remote, QuicSettings.MUXER, new QuicModel(connection(), setup.yamux(), growth));
+        stack.allowEarlyFin();
+        return stack;
     }
 }

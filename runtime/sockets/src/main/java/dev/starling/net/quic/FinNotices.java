@@ -92,7 +92,12 @@ final class FinNotices {
     }
 
     boolean isRemoteStarling() {
-        return stream != null || channel.peerAllowedStreams(QuicStreamType.UNIDIRECTIONAL) == STREAMS;
+        return stream != null || areAllowedOn(channel);
+    }
+
+    /** Returns whether the remote peer is Starling, provided that no notice has been sent yet. */
+    static boolean areAllowedOn(QuicChannel channel) {
+        return channel.peerAllowedStreams(QuicStreamType.UNIDIRECTIONAL) == STREAMS;
     }
 
     /** Queues a notice, unless the remote peer does not accept notices or has left a full window of them unread. */

@@ -127,7 +127,11 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
     public ConnectionStack connection(ConnectionSetup setup, YamuxMachine.Growth growth) {
         QuicStreams made = new QuicStreams(this, channel, setup.yamux(), growth);
         streams = made;
-        return new ConnectionMachine(setup, remote, MUXER, made);
+        ConnectionStack stack = new ConnectionMachine(setup, remote, MUXER, made);
+        if (FinNotices.areAllowedOn(channel)) {
+            stack.allowEarlyFin();
+        }
+        return stack;
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.starling.swarm.ConnectionInput;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The send buffer of a stream, which stores written bytes in pooled chunks. Small writes share a chunk. */
@@ -47,6 +48,37 @@ public final class SendBuffer {
     }
 
     private final Deque<Chunk> waiting = new ArrayDeque<>(2);
+
+    /** A request that was written before the stream had credit, while a part of it is still waiting for that. */
+    private byte @Nullable [] request;
+
+    private int admittedBytes;
+
+    /** Takes over a message that waits for {@link #admitRequest}. */
+    public void putRequest(byte[] message) {
+        request = message;
+    }
+
+    public boolean hasRequest() {
+        return request != null;
+    }
+
+    /**
+     * Appends as much of a waiting request as there is credit for, and returns whether one was waiting.
+     *
+     * @param credit takes up to a number of bytes of credit, and returns the amount
+     */
+    public boolean admitRequest(IntUnaryOperator credit) {
+        byte[] message = request;
+        if (message == null) {
+            return false;
+        }
+        int bytes = credit.applyAsInt(message.length - admittedBytes);
+        put(message, admittedBytes, bytes);
+        admittedBytes += bytes;
+        request = admittedBytes < message.length ? message : null;
+        return true;
+    }
 
     /** Appends all the bytes. */
     public void put(byte[] from, int offset, int length) {
@@ -98,10 +130,11 @@ public final class SendBuffer {
     }
 
     public long bytes() {
-        return waiting.stream().mapToLong(Chunk::length).sum();
+        return waiting.stream().mapToLong(Chunk::length).sum() + (request == null ? 0 : request.length - admittedBytes);
     }
 
     public void clear() {
         waiting.clear();
+        request = null;
     }
 }
