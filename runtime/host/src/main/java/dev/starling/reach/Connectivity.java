@@ -5,6 +5,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
+import dev.starling.peer.listen.LimitedRelays;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.util.ArrayList;
@@ -48,6 +49,7 @@ public final class Connectivity {
                     new MappedPortNotifier(paths, mapped::addresses),
                     assistedPunch,
                     new PathMonitor(),
+                    new LimitedRelays(),
                     new HolePuncher(observed, paths),
                     new UdpTraversalService(paths, diagnostics)));
             if (options.outboundOnly()) {

@@ -9,6 +9,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.libp2p.identify.AddressSelection;
 import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.listen.LimitedRelays;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.OpenedStream;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -182,6 +183,7 @@ final class RelayReservation {
         @Override
         public void ready(RelayMessage message) {
             granted = message.reservation();
+            LimitedRelays.record(host, relay, message.limit());
         }
 
         @Override

@@ -3,6 +3,8 @@ package dev.starling.resumable;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
+import dev.starling.peer.flow.StarlingPeers;
+import dev.starling.peer.listen.LimitedRelays;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.relay.RelayCodec;
@@ -25,7 +27,7 @@ final class KnownRoutes {
      * A relay.
      *
      * @param address its address, which ends with its peer id
-     * @param limited whether it is known to limit its circuits, as public relays do
+     * @param limited whether it limits its circuits. Other implementations do so by default
      */
     record Relay(PeerId id, Multiaddr address, boolean limited) {
         Multiaddr circuitTo(PeerId peer) {
@@ -50,7 +52,8 @@ final class KnownRoutes {
             Multiaddr address = connection.remoteAddress().withPeerId(remote);
             dialed.put(remote, address);
             if (host.isBootstrapPeer(remote) && connection.supportsProtocol(RelayCodec.HOP.protocol())) {
-                bootstrapRelays.put(remote, new Relay(remote, address, /* limited= */ false));
+                bootstrapRelays.put(
+                        remote, new Relay(remote, address, /* limited= */ !StarlingPeers.isStarling(connection)));
             }
         }
     }
@@ -76,6 +79,8 @@ final class KnownRoutes {
     /** Returns the relays at which this host and the peer can probably meet. */
     List<Relay> relays(PeerId peer) {
         Map<PeerId, Relay> relays = new LinkedHashMap<>(bootstrapRelays);
+        relays.replaceAll((id, relay) ->
+                new Relay(id, relay.address(), LimitedRelays.isLimited(host, id).orElse(relay.limited())));
         Relay last = lastRelay.get(peer);
         if (last != null) {
             relays.merge(last.id(), last, (current, same) -> new Relay(last.id(), current.address(), last.limited()));

@@ -278,6 +278,19 @@ class ResumableStreamsTest {
     }
 
     @Test
+    void a_waiting_stream_asks_a_limited_relay_rarely_although_it_has_never_used_a_circuit() {
+        Peer relay = relay(new CircuitLimit(120, 128 << 10));
+        Peer server = serving(world.peer(options -> options.srp(false).listen("/ip4/0.0.0.0/tcp/4001")), ofHours(1));
+        Peer client = serving(behind(NatKind.PRC, relay), ofHours(1));
+        open(client, client.connect(server.addresses(), SOON));
+        world.run(ofSeconds(10));
+        world.crash(server);
+        world.run(ofMinutes(10));
+        assertThat(client.status().counters().get("swarm.dials.relay-no-reservation"))
+                .isBetween(40L, 100L);
+    }
+
+    @Test
     void bulk_data_moves_from_quic_to_tcp_but_a_quiet_stream_does_not() {
         world.quic().latency(ofMillis(2), ofMillis(3));
         Peer server = serving(
