@@ -15,6 +15,8 @@ final class NegotiatedStream {
     MultistreamMachine negotiation;
     /** The number of the remote peer's proposals that were refused. */
     int refusals;
+    /** Whether the remote peer's FIN has arrived during the negotiation. */
+    boolean remoteFinished;
     /** Whether the stream has been reported to the application. */
     boolean announced;
     /** Whether the application has closed the stream for writing during the negotiation. */

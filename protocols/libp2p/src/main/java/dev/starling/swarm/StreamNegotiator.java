@@ -226,7 +226,9 @@ final class StreamNegotiator {
 
     private void fail(NegotiatedStream stream, String code, String reason, Env<? super ConnectionOutput> env) {
         forget(stream.number);
-        if (stream.refusals == 1 && !CloseCode.TIMEOUT.is(code)) {
+        // A request can look like further proposals. After the remote peer's FIN, closing leaves no stream behind.
+        boolean ended = stream.refusals > 0 && stream.remoteFinished;
+        if (ended || (stream.refusals == 1 && !CloseCode.TIMEOUT.is(code))) {
             // This was the request or the FIN behind a lazy proposal. Over QUIC and WebRTC, a reset would discard the
             // refusal.
             muxerQueue.accept(new MuxInput.Finish(stream.number));
@@ -278,6 +280,7 @@ final class StreamNegotiator {
             return;
         }
         if (stream.negotiation != null) {
+            stream.remoteFinished = true;
             negotiate(stream, new LayerInput.EndBelow(), env);
         } else {
             env.out(new ConnectionOutput.Finished(number));

@@ -127,6 +127,13 @@ final class ConnectionAttackTest {
     }
 
     @Test
+    void a_refused_request_that_looks_like_a_proposal_ends_with_a_fin() {
+        hostile.say(Hostile.data(Hostile.SYN | Hostile.FIN, 3, Hostile.lines("/multistream/1.0.0", "/none", "hello")));
+
+        assertThat(hostile.frames()).contains("1/4/3/0").doesNotContain("1/8/3/0");
+    }
+
+    @Test
     void a_negotiation_that_drips_is_over_after_ten_seconds() {
         byte[] lines = Hostile.lines("/multistream/1.0.0");
         hostile.say(Hostile.frame(1, Hostile.SYN, 3, 0));

@@ -36,7 +36,7 @@ final class StreamCases {
                         StreamCases::errors),
                 transport.test(
                         "a request for an unknown protocol learns of the refusal",
-                        "PROTOCOL PROTOCOL",
+                        "PROTOCOL PROTOCOL PROTOCOL",
                         StreamCases::refusedRequests),
                 transport.test(
                         "a read times out, and the stream remains usable", "TIMEOUT ok", StreamCases::readTimeout),
@@ -76,10 +76,11 @@ final class StreamCases {
                 outcome(() -> PeerPair.echo(other)));
     }
 
-    /** The server takes a request for the next proposal. The first one is incomplete as such, and the second one is malformed. */
+    /** The server takes a request for the next proposal. The first one is incomplete as such, the second is malformed, and the third is valid. */
     private static String refusedRequests(PeerPair pair) {
         pair.openEcho();
-        return refusedRequest(pair, new byte[] {9}) + " " + refusedRequest(pair, new byte[] {1, 1});
+        return refusedRequest(pair, new byte[] {9}) + " " + refusedRequest(pair, new byte[] {1, 1}) + " "
+                + refusedRequest(pair, new byte[] {2, 'a', '\n'});
     }
 
     private static String refusedRequest(PeerPair pair, byte[] request) {
