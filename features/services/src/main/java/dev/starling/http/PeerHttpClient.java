@@ -1,11 +1,13 @@
 package dev.starling.http;
 
 import dev.starling.encoding.Multiaddr;
+import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
 import dev.starling.peer.flow.StarlingPeers;
+import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.services.Deadline;
 import java.time.Duration;
@@ -69,10 +71,17 @@ public final class PeerHttpClient {
                 peer,
                 request.server,
                 PeerHttpServer.PROTOCOL,
-                (connection, left) -> request.body == null || StarlingPeers.isStarling(connection)
+                (connection, left) -> request.body == null || isStarlingServer(connection)
                         ? connection.open(left, PeerHttpServer.PROTOCOL)
                         : Deadline.openConfirmed(connection, left, PeerHttpServer.PROTOCOL));
         return new ClientExchange(host, stream, request, applied, deadline).run();
+    }
+
+    /** Over QUIC, an older server's refusal is lost if the request arrives with the proposal, so HTTP must have been announced. */
+    private static boolean isStarlingServer(Connection connection) {
+        return connection instanceof HostConnection own
+                && StarlingPeers.isStarling(own)
+                && own.supportsProtocol(PeerHttpServer.PROTOCOL);
     }
 
     /**

@@ -17,6 +17,7 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /** Starling's client against Starling's server. */
@@ -52,6 +53,21 @@ class PeerHttpTest extends TwoPeers {
                 .isEqualTo(
                         "%s [swift, möwe]Optional[%s]",
                         client.peerId(), server.peerId().toCid().text(Multibase.BASE36));
+    }
+
+    @Test
+    void a_body_is_not_sent_to_a_peer_that_has_neither_announced_nor_confirmed_http() {
+        world.sleep(TIMEOUT);
+        AtomicBoolean written = new AtomicBoolean();
+        PeerHttpRequest request = PeerHttpRequest.to(client.peerId(), "/")
+                .method("POST")
+                .body(1, out -> {
+                    written.set(true);
+                    out.write(7);
+                });
+
+        assertFails(PeerException.Code.PROTOCOL, () -> PeerHttpClient.on(server).send(request));
+        assertThat(written).isFalse();
     }
 
     @Test
