@@ -38,6 +38,7 @@ import dev.starling.swarm.ConnectionMachine;
 import dev.starling.swarm.ConnectionOutput;
 import dev.starling.swarm.ConnectionSetup;
 import dev.starling.swarm.ConnectionStack;
+import dev.starling.util.CloseCode;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -293,8 +294,12 @@ final class HostedConnection implements HostConnection, LinkHandler, DatagramCar
             }
             case ConnectionOutput.Opened(long token, long stream, String protocol) ->
                 streams.opened(token, stream, protocol);
-            case ConnectionOutput.Refused(long token, String code, String reason) ->
+            case ConnectionOutput.Refused(long token, String code, String reason) -> {
+                if (open && CloseCode.CLOSED.is(code)) {
+                    markClosing(); // The machine refuses its pending opens before it reports its own end.
+                }
                 streams.refused(token, code, reason);
+            }
             case ConnectionOutput.Accepted(long stream, String protocol) -> streams.accepted(stream, protocol);
             case ConnectionOutput.Data(long stream, ByteBuffer data) -> {
                 activityMonitor().recordReceive();
