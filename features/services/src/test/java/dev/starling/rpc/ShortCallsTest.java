@@ -67,6 +67,21 @@ class ShortCallsTest extends TwoPeers {
     }
 
     @Test
+    void a_request_that_is_closed_before_its_stream_opens_still_arrives() {
+        Pending<byte[]> received = world.pending();
+        server.handle("/sink/1", stream -> received.complete(stream.readAll(99)));
+        Connection connection =
+                caller(USUAL.streams(USUAL.streams().outboundMax(1))).connect(address);
+        Stream blocking = connection.open(ECHO.protocol());
+
+        ((RequestSender) connection).sendRequest("/sink/1", randomBytes(9)).close();
+        world.sleep(ofSeconds(1));
+        blocking.reset();
+
+        assertThat(received.await(TIMEOUT).orElseThrow()).isEqualTo(randomBytes(9));
+    }
+
+    @Test
     void a_call_that_cannot_wait_for_a_stream_is_refused() {
         Peer caller = caller(USUAL.streams(new YamuxConfig.Streams(256, 1, 256, 1, TIMEOUT.toNanos())));
         work = ofSeconds(3);

@@ -9,13 +9,13 @@ import java.util.Random;
 import java.util.random.RandomGenerator;
 
 /** An event loop whose time passes only when a test says so. */
-final class ManualLoop implements LinkLoop {
+public final class ManualLoop implements LinkLoop {
     private final Map<Runnable, Long> deadlinesNs = new LinkedHashMap<>();
     private final RandomGenerator random = new Random(1);
     private long nowNs = Duration.ofHours(1).toNanos();
 
     /** Runs the tasks that are due within a duration, in order. */
-    void run(Duration duration) {
+    public void run(Duration duration) {
         long endNs = nowNs + duration.toNanos();
         while (!deadlinesNs.isEmpty() && Collections.min(deadlinesNs.values()) <= endNs) {
             Runnable next = Collections.min(deadlinesNs.entrySet(), Map.Entry.comparingByValue())
@@ -26,7 +26,7 @@ final class ManualLoop implements LinkLoop {
         nowNs = endNs;
     }
 
-    void runDue() {
+    public void runDue() {
         run(Duration.ZERO);
     }
 
