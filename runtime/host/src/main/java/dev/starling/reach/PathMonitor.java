@@ -9,9 +9,9 @@ import dev.starling.peer.flow.StarlingPeers;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LocalNetwork;
+import dev.starling.peer.listen.NetworkChanges;
 import dev.starling.peer.listen.PartialDisconnectListener;
 import dev.starling.peer.protocol.HostConnection;
-import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.OpenedStream;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamService;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * one. It closes the first only after proving that the path has failed and that neither side is just busy. Runs on the
  * host's event loop unless a method states otherwise.
  */
-final class PathMonitor implements HostProtocol, PartialDisconnectListener {
+final class PathMonitor implements NetworkChanges, PartialDisconnectListener {
     /** The probe protocol, in which one {@link LivenessProbe.ProbeType} is sent and echoed. */
     static final String PROTOCOL = StarlingPeers.PROBE_PROTOCOL;
 
@@ -77,6 +77,8 @@ final class PathMonitor implements HostProtocol, PartialDisconnectListener {
     /** The earliest time at which all connections may be probed again. */
     private long nextRoundNs = Long.MIN_VALUE;
 
+    private long lastChangeNs = Long.MIN_VALUE;
+
     /** Returns whether there is a direct connection to a peer that is not silent. May be called from any thread. */
     static boolean isDirect(ProtocolHost host, PeerId peer) {
         return host.connections().stream()
@@ -106,9 +108,15 @@ final class PathMonitor implements HostProtocol, PartialDisconnectListener {
     void localPathChanged() {
         ProtocolHost present = host;
         if (present != null) {
-            movedUntilNs = present.eventLoop().nowNs() + MOVED_NS;
+            lastChangeNs = present.eventLoop().nowNs();
+            movedUntilNs = lastChangeNs + MOVED_NS;
             present.connections().forEach(this::probe);
         }
+    }
+
+    @Override
+    public long lastChangeNs() {
+        return lastChangeNs;
     }
 
     @Override

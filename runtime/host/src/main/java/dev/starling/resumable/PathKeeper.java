@@ -6,6 +6,7 @@ import dev.starling.core.Env;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.libp2p.stream.CarrierHost;
 import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.listen.NetworkChanges;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.resumable.KnownRoutes.Relay;
@@ -143,6 +144,13 @@ final class PathKeeper {
 
     // ---- for the paths, during a round
 
+    /** Returns the time at which this machine's network has last changed. */
+    long networkChangedNs() {
+        return host.findProtocol(NetworkChanges.class)
+                .map(NetworkChanges::lastChangeNs)
+                .orElse(Long.MIN_VALUE);
+    }
+
     ConnectionWatch watch(HostConnection connection) {
         return watches.computeIfAbsent(connection.number(), first -> new ConnectionWatch(connection, nowNs));
     }
@@ -165,19 +173,19 @@ final class PathKeeper {
     }
 
     /**
-     * Tests the connection to a relay, and returns whether there is a usable one.
+     * Tests the connection to a relay, or dials it if there is no usable one. Returns whether there is one.
      *
-     * @param replace whether to dial the relay if there is no such connection
+     * @param hurriedNs the time of the caller's last reason to hurry
      */
-    boolean testRelay(Relay relay, boolean replace) {
+    boolean testRelay(Relay relay, long hurriedNs) {
         List<HostConnection> connections = usable(relay.id());
         if (!connections.isEmpty()) {
             watch(connections.getLast()).test(nowNs);
-        } else if (replace) {
+        } else {
             missingRelays.add(relay.id());
             relayDialers
-                    .computeIfAbsent(relay.id(), id -> new Redialer(carrierHost, id))
-                    .dial(List.of(relay.address()), /* backOff= */ false, nowNs);
+                    .computeIfAbsent(relay.id(), id -> new Redialer(this, id))
+                    .dial(List.of(relay.address()), /* sparing= */ false, hurriedNs, nowNs);
         }
         return !connections.isEmpty();
     }

@@ -3,6 +3,7 @@ package dev.starling.resumable;
 import static dev.starling.util.Nanos.MS;
 import static dev.starling.util.Nanos.SECOND;
 
+import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.PeerException;
@@ -18,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the resumable streams with one remote peer on the best working connection. Both sides send heartbeats and restore their
- * connections to relays. Only a stream's opener dials the other side and moves the stream. Runs on the host's event loop.
+ * connections to relays. Only a stream's opener moves it. The other side dials only once the opener may have backed off.
+ * Runs on the host's event loop.
  */
 final class PeerPath {
     private static final String TAG = "resumable";
@@ -33,12 +35,26 @@ final class PeerPath {
     private static final long CANDIDATE_WAIT_NS = 250 * MS;
     private static final long FIRST_SEARCH_NS = 5 * SECOND;
 
+    /** A stream is in use if it has had data this shortly before an outage was noticed, or since then. */
+    private static final long IN_USE_NS = 10 * SECOND;
+
+    /** The time before a stream's expiry in which it hurries, so that it does not expire during a backoff. */
+    private static final long LAST_CHANCE_NS = 5 * SECOND;
+
     private final PathKeeper keeper;
     private final PeerId peer;
     private final Redialer direct;
     private final Redialer relayed;
     private final BulkPath bulk;
+    private final RedialSchedule searches = new RedialSchedule();
     private long searchNs;
+    /** The time of the last round in which no stream was waiting. */
+    private long workingNs;
+    /** The time of the last reason to hurry: an outage has begun, a stream is in use, or a dial has become more likely to succeed. */
+    private long hurriedNs;
+
+    private long usedNs = Long.MIN_VALUE / 2;
+    private int connectedRelays;
     private long attachedNs;
     private long slackNs;
     private long slackEndNs;
@@ -52,10 +68,12 @@ final class PeerPath {
     PeerPath(PathKeeper keeper, PeerId peer, long nowNs) {
         this.keeper = keeper;
         this.peer = peer;
-        direct = new Redialer(keeper.carrierHost, peer);
-        relayed = new Redialer(keeper.carrierHost, peer);
+        direct = new Redialer(keeper, peer);
+        relayed = new Redialer(keeper, peer);
         bulk = new BulkPath(keeper.carrierHost, nowNs);
         searchNs = nowNs + FIRST_SEARCH_NS;
+        workingNs = nowNs;
+        hurriedNs = nowNs;
         keeper.host.protect(peer, TAG, true);
     }
 
@@ -73,6 +91,12 @@ final class PeerPath {
         streams.forEach(stream -> check(stream, nowNs));
 
         boolean suspended = nowNs < suspendedUntilNs;
+        workingNs = waiting ? workingNs : nowNs;
+        boolean hurries = !waiting
+                || suspended
+                || workingNs - usedNs < IN_USE_NS
+                || streams.stream().anyMatch(stream -> expiresSoon(stream, nowNs));
+        hurriedNs = hurries ? nowNs : Math.max(hurriedNs, keeper.networkChangedNs());
         List<Relay> connected = new ArrayList<>();
         if (late || waiting || suspended) {
             for (HostConnection connection : keeper.usable(peer)) {
@@ -82,22 +106,40 @@ final class PeerPath {
                 }
             }
             for (Relay relay : keeper.routes.relays(peer)) {
-                if (keeper.testRelay(relay, /* replace= */ true)) {
+                if (keeper.testRelay(relay, hurriedNs)) {
                     connected.add(relay);
                 }
             }
         }
+        // A relay that responds again shows that the network has returned.
+        hurriedNs = connected.size() > connectedRelays ? nowNs : hurriedNs;
+        connectedRelays = connected.size();
         if (needsConnection) {
             reconnect(connected, nowNs);
-        } else {
-            direct.stop();
-            relayed.stop();
-            searchNs = nowNs + FIRST_SEARCH_NS;
+            return;
         }
+        direct.stop();
+        searchNs = nowNs + FIRST_SEARCH_NS;
+        if (nowNs - workingNs > RedialSchedule.HURRY_NS && keeper.usable(peer).isEmpty()) {
+            // This announces the accepting side to an opener that has backed off.
+            relayed.dial(circuits(connected), /* sparing= */ true, hurriedNs, nowNs);
+        } else {
+            relayed.stop();
+        }
+    }
+
+    private static boolean expiresSoon(ResumingStream stream, long nowNs) {
+        long sinceNs = stream.driver.waitingSinceNs();
+        return sinceNs != Env.NEVER && nowNs - sinceNs > stream.driver.timeoutNs() - LAST_CHANCE_NS;
+    }
+
+    private List<Multiaddr> circuits(List<Relay> relays) {
+        return relays.stream().map(relay -> relay.circuitTo(peer)).toList();
     }
 
     private void check(ResumingStream stream, long nowNs) {
         Attachment attachment = stream.driver.attachment();
+        usedNs = attachment.newBytes() > 0 || stream.undeliveredBytes() > 0 ? nowNs : usedNs;
         HostConnection current = attachment.current();
         boolean silent = false;
         boolean heartbeat = false;
@@ -175,18 +217,20 @@ final class PeerPath {
     }
 
     private void reconnect(List<Relay> relays, long nowNs) {
-        direct.dial(keeper.routes.direct(peer), /* backOff= */ false, nowNs);
+        direct.dial(keeper.routes.direct(peer), /* sparing= */ false, hurriedNs, nowNs);
         // A limited circuit serves only for hole punching, for which one is enough.
         if (keeper.usable(peer).stream()
                 .allMatch(connection -> connection.relayLimit().isEmpty())) {
-            List<Multiaddr> circuits =
-                    relays.stream().map(relay -> relay.circuitTo(peer)).toList();
-            relayed.dial(circuits, relays.stream().anyMatch(Relay::limited), nowNs);
+            relayed.dial(circuits(relays), relays.stream().anyMatch(Relay::limited), hurriedNs, nowNs);
         } else {
             relayed.stop();
         }
-        if (nowNs >= searchNs) {
-            searchNs = nowNs + SEARCH_INTERVAL.toNanos();
+        if (nowNs >= searchNs
+                && searches.begins(
+                        SEARCH_INTERVAL.toNanos(),
+                        hurriedNs,
+                        nowNs,
+                        keeper.host.eventLoop().random())) {
             keeper.host.connect(peer, List.of(), SEARCH_INTERVAL, new ProtocolHost.Answer() {
                 @Override
                 public void connected(HostConnection connection) {

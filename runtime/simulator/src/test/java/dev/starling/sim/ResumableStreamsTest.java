@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -282,12 +283,90 @@ class ResumableStreamsTest {
         Peer relay = relay(new CircuitLimit(120, 128 << 10));
         Peer server = serving(world.peer(options -> options.srp(false).listen("/ip4/0.0.0.0/tcp/4001")), ofHours(1));
         Peer client = serving(behind(NatKind.PRC, relay), ofHours(1));
-        open(client, client.connect(server.addresses(), SOON));
-        world.run(ofSeconds(10));
+        Stream stream = open(client, client.connect(server.addresses(), SOON));
         world.crash(server);
+        stream.write(new byte[1]);
         world.run(ofMinutes(10));
         assertThat(client.status().counters().get("swarm.dials.relay-no-reservation"))
                 .isBetween(40L, 100L);
+    }
+
+    private ResumableStream idleStream(Peer client, Connection connection) {
+        ResumableStream stream = (ResumableStream) open(client, connection);
+        world.run(SOON);
+        return stream;
+    }
+
+    @Test
+    void an_idle_stream_dials_an_absent_peer_at_most_200_times_in_an_hour() {
+        Peer relay = relay(CircuitLimit.NONE);
+        Peer server = serving(behind(NatKind.PRC, relay), ofHours(1));
+        Peer client = behind(NatKind.PRC, relay);
+        idleStream(client, client.connect(server.peerId(), SOON));
+        long before = client.status().counters().get("swarm.dials");
+        world.crash(server);
+        world.run(ofHours(1));
+        assertThat(client.status().counters().get("swarm.dials") - before).isBetween(50L, 200L);
+    }
+
+    @Test
+    void a_write_ends_the_backoff_of_an_idle_stream() {
+        assertEndsBackoff((client, stream) -> stream.write(new byte[1]));
+    }
+
+    @Test
+    void a_suspension_ends_the_backoff_of_an_idle_stream() {
+        assertEndsBackoff((client, stream) -> {
+            world.host(client).suspend(ofSeconds(5));
+            world.run(ofSeconds(5));
+        });
+    }
+
+    private void assertEndsBackoff(BiConsumer<Peer, Stream> event) {
+        Peer server = serving(publicPeer(), ofHours(1));
+        Peer client = publicPeer();
+        ResumableStream stream = idleStream(client, client.connect(server.addresses(), SOON));
+        world.host(server).disconnect(ofMinutes(10));
+        world.run(ofMinutes(10).plusSeconds(3));
+        assertThat(stream.state()).isEqualTo(State.WAITING);
+        event.accept(client, stream);
+        world.run(ofSeconds(1));
+        assertThat(stream.state()).isEqualTo(State.CONNECTED);
+    }
+
+    @Test
+    void a_stream_that_was_receiving_does_not_back_off() {
+        Peer server = serving(publicPeer(), ofHours(1));
+        Peer client = publicPeer();
+        ResumableStream stream = idleStream(client, client.connect(server.addresses(), SOON));
+        accepted.getFirst().write(new byte[1]);
+        stream.readExactly(1);
+        world.host(server).disconnect(ofMinutes(10));
+        world.run(ofMinutes(10).plusSeconds(3));
+        assertThat(stream.state()).isEqualTo(State.CONNECTED);
+    }
+
+    @Test
+    void an_idle_stream_does_not_expire_during_its_backoff() {
+        Peer server = serving(publicPeer(), ofMinutes(10));
+        Peer client = publicPeer();
+        ResumableStream stream = idleStream(client, client.connect(server.addresses(), SOON));
+        world.host(server).disconnect(ofMinutes(10).minusSeconds(2));
+        world.run(ofMinutes(11));
+        assertThat(stream.state()).isEqualTo(State.CONNECTED);
+    }
+
+    @Test
+    void a_returning_server_with_data_announces_itself_to_an_idle_client() {
+        Peer relay = relay(CircuitLimit.NONE);
+        Peer server = serving(behind(NatKind.SYM, relay), ofHours(1));
+        Peer client = behind(NatKind.SYM, relay);
+        Stream stream = idleStream(client, client.connect(server.peerId(), SOON));
+        world.host(server).disconnect(ofMinutes(10));
+        accepted.getFirst().write(new byte[] {7});
+        world.run(ofMinutes(10));
+        stream.timeout(ofSeconds(3));
+        assertThat(stream.readExactly(1)).containsExactly(7);
     }
 
     @Test
