@@ -1,4 +1,4 @@
-package dev.starling.sim;
+package dev.starling.simulation;
 
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
@@ -18,6 +18,7 @@ import dev.starling.peer.observe.PeerObserver;
 import dev.starling.peer.observe.PeerObservers;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.StreamUse;
+import dev.starling.sim.SimulatedWorld;
 import dev.starling.swarm.SwarmInput;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -140,13 +141,13 @@ class ConnectionChoiceTest {
         PeerObserver observer = (PeerObserver) Proxy.newProxyInstance(
                 PeerObserver.class.getClassLoader(),
                 new Class<?>[] {PeerObserver.class},
-                (proxy, method, arguments) -> arguments != null && observed.add(arguments[0]));
+                (_, _, arguments) -> arguments != null && observed.add(arguments[0]));
         ((PeerObservers.Source) client).observers().add(observer);
         Pending<Boolean> withdrawn = world.pending();
         // A responder serves as a machine that only waits.
         StreamUse<String> use = new StreamUse<>(
-                MultistreamMachine.responder(protocol -> false),
-                (code, reason) -> withdrawn.complete(
+                MultistreamMachine.responder(_ -> false),
+                (_, _) -> withdrawn.complete(
                         !first.isOpen() && observed.stream().anyMatch(SwarmInput.Leaving.class::isInstance)));
         first.loop().execute(() -> first.open(protocols, use));
         return withdrawn;
