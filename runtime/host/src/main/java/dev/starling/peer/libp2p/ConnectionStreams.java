@@ -7,6 +7,7 @@ import dev.starling.peer.libp2p.buffer.LazyQueue;
 import dev.starling.peer.libp2p.resources.ConnectionResources;
 import dev.starling.peer.libp2p.resources.StreamMemory;
 import dev.starling.peer.libp2p.resources.StreamResources;
+import dev.starling.peer.libp2p.resources.UsageReporter;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.serving.InFlight;
 import dev.starling.resources.Refusal;

@@ -16,6 +16,7 @@ import dev.starling.peer.flow.StarlingPeers;
 import dev.starling.peer.libp2p.PendingStreamOpens.OpenRequest;
 import dev.starling.peer.libp2p.buffer.AdmissionQueue;
 import dev.starling.peer.libp2p.buffer.LazyQueue;
+import dev.starling.peer.libp2p.identify.IdentifyPushState;
 import dev.starling.peer.libp2p.resources.ConnectionResources;
 import dev.starling.peer.libp2p.stream.DatagramCarrier;
 import dev.starling.peer.libp2p.stream.Supersedable;

@@ -13,6 +13,7 @@ import dev.starling.peer.libp2p.buffer.SendBuffer;
 import dev.starling.peer.libp2p.resources.ConnectionResources;
 import dev.starling.peer.libp2p.resources.SendCredit;
 import dev.starling.peer.libp2p.resources.StreamMemory;
+import dev.starling.peer.libp2p.resources.UnreadData;
 import dev.starling.peer.libp2p.stream.ApplicationStream;
 import dev.starling.swarm.ConnectionInput;
 import dev.starling.util.CloseCode;
@@ -20,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,10 +34,6 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
     private static final int READ_MAX = 64 << 10;
     /** A blocked reader is woken when this many bytes have arrived, or at the end of the link's current batch. */
     private static final int WAKE_READER_BYTES = 256 << 10;
-
-    /** Stands for the normal end, for which an exception is created only if the stream is used again. */
-    @SuppressWarnings("StaticAssignmentOfThrowable") // It is never thrown.
-    private static final PeerException RELEASED = StreamExceptions.ended("");
 
     private final HostedConnection connection;
     private final String protocol;
@@ -64,7 +62,8 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
     private final AtomicBoolean pumping = new AtomicBoolean();
     private final AtomicBoolean closeReported = new AtomicBoolean();
     private final InFlightWrites writes = new InFlightWrites();
-    private @Nullable PeerException failure;
+    /** It is lazy because every stream ends with one, and few are used afterwards. */
+    private @Nullable Supplier<PeerException> failure;
 
     HostedStream(HostedConnection connection, String protocol, boolean outbound) {
         this.connection = connection;
@@ -103,7 +102,7 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
     }
 
     void failToOpen(PeerException cause) {
-        markFailed(cause, true);
+        markFailed(() -> cause, true);
     }
 
     @Override
@@ -163,7 +162,7 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
         abort(StreamExceptions.evicted(protocol), ConnectionResources.CODE);
         synchronized (lock) {
             if (in.size() > 0) {
-                failure = StreamExceptions.evicted(protocol);
+                failure = () -> StreamExceptions.evicted(protocol);
                 discardUnread();
             }
         }
@@ -202,7 +201,7 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
             whole = ended;
         }
         // Data that arrived before the remote FIN can still be read, as in go-yamux.
-        markFailed(StreamExceptions.reset(this, code), !whole || CloseCode.REFUSED.is(code));
+        markFailed(() -> StreamExceptions.reset(this, code), !whole || CloseCode.REFUSED.is(code));
         connection.host().streamClosed(this, StreamExceptions.withoutNumber(code));
     }
 
@@ -245,14 +244,14 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
     public void connectionLost(String code, String reason) {
         // Only this loop writes the two flags while the stream is open.
         complete = ended && finishSent && connection.sentAll();
-        markFailed(StreamExceptions.connectionLost(code, reason), false);
+        markFailed(() -> StreamExceptions.connectionLost(code, reason), false);
         connection.host().streamClosed(this, complete ? "finished" : code);
     }
 
     @Override
     public void released() {
         complete = ended && finishSent;
-        markFailed(complete ? RELEASED : StreamExceptions.ended(protocol), false);
+        markFailed(() -> StreamExceptions.ended(protocol), false);
         connection.host().streamClosed(this, "finished");
     }
 
@@ -268,7 +267,7 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
         return closeReported.compareAndSet(false, true);
     }
 
-    private boolean markFailed(PeerException cause, boolean discard) {
+    private boolean markFailed(Supplier<PeerException> cause, boolean discard) {
         synchronized (lock) {
             if (failure != null) {
                 return false;
@@ -509,9 +508,7 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
 
     private void throwIfFailed() {
         if (failure != null) {
-            throw RELEASED.equals(failure)
-                    ? StreamExceptions.ended(protocol)
-                    : StreamExceptions.withCallerStack(failure);
+            throw StreamExceptions.withCallerStack(failure.get());
         }
     }
 
@@ -556,7 +553,7 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
 
     private void abort(PeerException cause, String code) {
         in.closeBacklog();
-        if (markFailed(cause, true)) {
+        if (markFailed(() -> cause, true)) {
             connection.loop().execute(() -> connection.streams.reset(this, code));
         }
     }
@@ -570,7 +567,8 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
     public StreamUsage usage() {
         synchronized (lock) {
             boolean over = in.size() == 0 && (failure != null || (writeClosed && readClosed));
-            return new StreamUsage(writtenBytes, in.readBytes(), over, complete ? null : failure);
+            return new StreamUsage(
+                    writtenBytes, in.readBytes(), over, complete || failure == null ? null : failure.get());
         }
     }
 

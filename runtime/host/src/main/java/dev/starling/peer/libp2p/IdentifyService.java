@@ -11,6 +11,7 @@ import dev.starling.identify.IdentifySender;
 import dev.starling.identity.SignedEnvelope;
 import dev.starling.peer.libp2p.cache.PeerRecordCache;
 import dev.starling.peer.libp2p.identify.IdentifyInterner;
+import dev.starling.peer.libp2p.identify.IdentifyPushState;
 import dev.starling.peer.libp2p.identify.LocalIdentifyInfo;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.HostConnection;

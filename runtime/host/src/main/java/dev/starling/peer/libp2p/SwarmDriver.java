@@ -17,6 +17,7 @@ import dev.starling.peer.libp2p.cache.HandshakeTimeouts;
 import dev.starling.peer.libp2p.cache.SecurityProposal;
 import dev.starling.peer.libp2p.cache.SecurityProtocolCache;
 import dev.starling.peer.libp2p.resources.ConnectionResources;
+import dev.starling.peer.libp2p.resources.UsageReporter;
 import dev.starling.peer.libp2p.stream.CarrierHost;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.Link;

@@ -1,4 +1,4 @@
-package dev.starling.peer.libp2p;
+package dev.starling.peer.libp2p.resources;
 
 import dev.starling.peer.link.LinkLoop;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -7,12 +7,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * Tells the swarm whether a connection has streams. During a quick series of application streams, the connection counts as needed
  * throughout, because each report would wake the host's event loop. Runs on the connection's event loop unless a method states otherwise.
  */
-final class UsageReporter {
+public final class UsageReporter {
     /** The longest interval between the streams of a series. */
     private static final long SERIES_NS = 20_000_000L;
 
     /** @param needed whether a stream is in use that is not expendable */
-    record Usage(int streams, boolean needed) {
+    public record Usage(int streams, boolean needed) {
         static final Usage IDLE = new Usage(0, false);
     }
 
@@ -25,13 +25,13 @@ final class UsageReporter {
     private boolean inSeries;
 
     /** @param changed asks the swarm to {@link #take} the usage */
-    UsageReporter(LinkLoop loop, Runnable changed) {
+    public UsageReporter(LinkLoop loop, Runnable changed) {
         this.loop = loop;
         this.changed = changed;
     }
 
     /** Called for a new application stream, after the {@link #update} that counts it. */
-    void onApplicationStream() {
+    public void onApplicationStream() {
         long nowNs = loop.nowNs();
         boolean begins = !inSeries && nowNs - lastStreamNs < SERIES_NS;
         lastStreamNs = nowNs;
@@ -50,7 +50,7 @@ final class UsageReporter {
     }
 
     /** @param always whether to report even a change that leaves the connection as idle and as needed as before */
-    void update(Usage usage, boolean always) {
+    public void update(Usage usage, boolean always) {
         actual = usage;
         if (inSeries) {
             return;
@@ -65,7 +65,7 @@ final class UsageReporter {
     }
 
     /** Returns the usage, and allows another report. May be called from any thread. */
-    Usage take() {
+    public Usage take() {
         pending.set(false);
         return reported;
     }

@@ -1,9 +1,9 @@
-package dev.starling.peer.libp2p;
+package dev.starling.peer.libp2p.resources;
 
 import static java.time.Duration.ofMillis;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.peer.libp2p.UsageReporter.Usage;
+import dev.starling.peer.libp2p.resources.UsageReporter.Usage;
 import dev.starling.reach.ManualLoop;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,18 +1,17 @@
-package dev.starling.peer.libp2p;
+package dev.starling.peer.libp2p.resources;
 
 import dev.starling.peer.flow.ByteBudget;
 import dev.starling.peer.libp2p.buffer.ReceiveBuffer;
-import dev.starling.peer.libp2p.resources.StreamMemory;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The received data of an application's stream, with its memory and its flow control. Guarded by the stream's lock. */
-final class UnreadData {
+public final class UnreadData {
     /** Consumed bytes are reported in batches, because a window update is sent only after half a window (128 KiB). */
     private static final int REPORT_BYTES = 64 << 10;
 
-    final ReceiveBuffer buffer = new ReceiveBuffer();
+    public final ReceiveBuffer buffer = new ReceiveBuffer();
     private final ByteBudget.Backlog backlog;
     /** Null until the stream is open. */
     private @Nullable StreamMemory memory;
@@ -20,24 +19,24 @@ final class UnreadData {
     private int unreported;
     private long readBytes;
 
-    UnreadData(ByteBudget.Backlog backlog) {
+    public UnreadData(ByteBudget.Backlog backlog) {
         this.backlog = backlog;
     }
 
-    void bind(StreamMemory reserved) {
+    public void bind(StreamMemory reserved) {
         memory = reserved;
     }
 
-    int size() {
+    public int size() {
         return buffer.size();
     }
 
-    long readBytes() {
+    public long readBytes() {
         return readBytes;
     }
 
     /** Appends a piece that was copied from the data, or else all the data. Returns the result of {@link #reserve}. */
-    boolean add(ReceiveBuffer.@Nullable Piece copied, ByteBuffer data) {
+    public boolean add(ReceiveBuffer.@Nullable Piece copied, ByteBuffer data) {
         if (copied == null) {
             buffer.put(data);
         } else {
@@ -48,17 +47,17 @@ final class UnreadData {
     }
 
     /** Reserves memory for the buffered data, and returns false if a limit is reached. */
-    boolean reserve() {
+    public boolean reserve() {
         return Objects.requireNonNull(memory).reserve(size());
     }
 
     /** Returns the kind of scope whose limit was reached. The connection's event loop needs no lock for this. */
-    String refusingScope() {
+    public String refusingScope() {
         return Objects.requireNonNull(memory).refusingScope();
     }
 
     /** Counts bytes that were taken from the buffer, and returns whether to report them to the multiplexer now. */
-    boolean onRead(int bytes) {
+    public boolean onRead(int bytes) {
         readBytes += bytes;
         backlog.update(size());
         if (size() == 0) {
@@ -69,32 +68,32 @@ final class UnreadData {
         return !before && unreported >= REPORT_BYTES;
     }
 
-    boolean hasUnreported() {
+    public boolean hasUnreported() {
         return unreported > 0;
     }
 
-    int takeUnreported() {
+    public int takeUnreported() {
         int bytes = unreported;
         unreported = 0;
         return bytes;
     }
 
     /** @param consumed whether the data counts as consumed, so that the sender can continue */
-    void discard(boolean consumed) {
+    public void discard(boolean consumed) {
         unreported += consumed ? size() : 0;
         buffer.clear();
         releaseMemory();
         closeBacklog();
     }
 
-    void releaseMemory() {
+    public void releaseMemory() {
         if (memory != null) {
             memory.release();
         }
     }
 
     /** The caller needs no lock. */
-    void closeBacklog() {
+    public void closeBacklog() {
         backlog.close();
     }
 }

@@ -1,20 +1,18 @@
-package dev.starling.peer.libp2p;
-
-import dev.starling.peer.libp2p.identify.LocalIdentifyInfo;
+package dev.starling.peer.libp2p.identify;
 
 /**
  * Tracks which version of this host's identify information one remote peer has. Confined to the connection's event
  * loop.
  */
-final class IdentifyPushState {
+public final class IdentifyPushState {
     /** The last {@link LocalIdentifyInfo#version} that was sent. */
-    int version;
+    public int version;
     /** Whether a push is in flight. */
-    boolean pushing;
+    public boolean pushing;
     /** The number of consecutive failed pushes. */
-    int failed;
+    public int failed;
 
-    IdentifyPushState(int version) {
+    public IdentifyPushState(int version) {
         this.version = version;
     }
 }
