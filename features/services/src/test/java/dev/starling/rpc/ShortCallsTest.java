@@ -9,7 +9,7 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
-import dev.starling.peer.flow.RequestSender;
+import dev.starling.peer.serving.RequestSender;
 import dev.starling.services.TwoPeers;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -14,6 +14,8 @@ public final class ManualLoop implements LinkLoop {
     private final RandomGenerator random = new Random(1);
     private long nowNs = Duration.ofHours(1).toNanos();
 
+    public ManualLoop() {}
+
     /** Runs the tasks that are due within a duration, in order. */
     public void run(Duration duration) {
         long endNs = nowNs + duration.toNanos();

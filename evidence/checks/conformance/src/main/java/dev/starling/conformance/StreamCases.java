@@ -8,7 +8,7 @@ import static java.time.Duration.ofSeconds;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
-import dev.starling.peer.flow.RequestSender;
+import dev.starling.peer.serving.RequestSender;
 import java.util.Arrays;
 import java.util.List;
 

@@ -42,7 +42,7 @@ final class StreamOpener {
         }
     }
 
-    /** Implements {@link dev.starling.peer.flow.RequestSender}. */
+    /** Implements {@link dev.starling.peer.serving.RequestSender}. */
     static Stream sendRequest(HostedConnection connection, String protocol, byte[] request) {
         connection.beforeWrite(request.length);
         HostedStream stream = new HostedStream(connection, protocol, true);

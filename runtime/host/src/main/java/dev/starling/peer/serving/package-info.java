@@ -1,6 +1,6 @@
 /**
- * The bandwidth limiter, counters and log that the drivers of the relay, mailbox and transit servers share, and the graceful
- * shutdown of all servers.
+ * The bandwidth limiter, counters and log that the drivers of the relay, mailbox and transit servers share, the graceful
+ * shutdown of all servers, and the deadlines and shortcuts of requests.
  */
 @NullMarked
 package dev.starling.peer.serving;

@@ -1,4 +1,4 @@
-package dev.starling.peer.flow;
+package dev.starling.peer.serving;
 
 import dev.starling.core.Env;
 import dev.starling.peer.link.LinkLoop;

@@ -1,4 +1,4 @@
-package dev.starling.peer.flow;
+package dev.starling.peer.serving;
 
 import dev.starling.peer.Connection;
 import dev.starling.peer.protocol.HostConnection;
