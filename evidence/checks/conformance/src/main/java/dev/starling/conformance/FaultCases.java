@@ -71,7 +71,7 @@ final class FaultCases {
         Stream stream = settled(pair);
         pair.clientHost.disconnect(ofSeconds(2));
         pair.world.sleep(ofSeconds(3));
-        return timed(pair.world, 0, 5, () -> PeerPair.echo(stream));
+        return echoAfterOutage(pair, stream);
     }
 
     /** The first keep-alive is lost, so this depends on its retransmission. */
@@ -79,7 +79,18 @@ final class FaultCases {
         Stream stream = settled(pair);
         pair.clientHost.disconnect(ofSeconds(15));
         pair.world.sleep(ofSeconds(45));
-        return timed(pair.world, 0, 5, () -> PeerPair.echo(stream));
+        return echoAfterOutage(pair, stream);
+    }
+
+    /**
+     * A relayed connection is not always idle, because hole punching uses it. If the path monitor has therefore replaced it, a new stream
+     * must work instead.
+     */
+    private static String echoAfterOutage(PeerPair pair, Stream stream) {
+        String outcome = timed(pair.world, 0, 5, () -> PeerPair.echo(stream));
+        boolean replaced = pair.transport == Transport.RELAY
+                && pair.client.status().counters().containsKey("host.way-lost");
+        return replaced ? timed(pair.world, 0, 5, pair::openEcho) : outcome;
     }
 
     /** In both worlds, a retransmission races with the path monitor's replacement of the connection, so the stream may fail. */
