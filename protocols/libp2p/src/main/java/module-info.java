@@ -25,6 +25,9 @@ module dev.starling.libp2p {
             dev.starling.lab;
     exports dev.starling.kad.value;
     exports dev.starling.kad.wire;
+    exports dev.starling.liveness to
+            dev.starling.host,
+            dev.starling.node;
     exports dev.starling.mux;
     exports dev.starling.peerstore;
     exports dev.starling.ping;

@@ -16,6 +16,7 @@ module dev.starling.host {
     exports dev.starling.peer.bootstrap to
             dev.starling.apps,
             dev.starling.chat,
+            dev.starling.node,
             dev.starling.seed;
     exports dev.starling.peer.concurrent to
             dev.starling.programs,
@@ -55,6 +56,7 @@ module dev.starling.host {
     exports dev.starling.peer.link;
     exports dev.starling.peer.listen to
             dev.starling.apps,
+            dev.starling.ipfs,
             dev.starling.junit,
             dev.starling.net,
             dev.starling.seed,
@@ -62,6 +64,8 @@ module dev.starling.host {
             dev.starling.sockets,
             dev.starling.torrent,
             dev.starling.transfer;
+    exports dev.starling.peer.liveness to
+            dev.starling.node;
     exports dev.starling.peer.mdns to
             dev.starling.simulator,
             dev.starling.sockets;

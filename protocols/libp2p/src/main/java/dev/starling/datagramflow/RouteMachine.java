@@ -16,7 +16,7 @@ import java.util.Set;
 
 /**
  * Chooses the flow on which datagrams go to one peer. While the application sends, it also opens a flow on each connection that is
- * better than the current one, and dials if no connection responds or the only good one is busy. The two sides choose independently, and receive on all flows.
+ * better than the current one, and dials if the only good one is busy. The two sides choose independently, and receive on all flows.
  */
 public final class RouteMachine implements Machine<RouteMachine.Survey, RouteMachine.Output> {
     /** The interval of surveys while the application sends. */
@@ -26,17 +26,6 @@ public final class RouteMachine implements Machine<RouteMachine.Survey, RouteMac
     private static final long ACTIVE_NS = 10 * SECOND;
 
     private static final long REOPEN_INTERVAL_NS = SECOND;
-    private static final long DIAL_BACKOFF_MIN_NS = 500 * MS;
-    private static final long DIAL_BACKOFF_MAX_NS = 8 * SECOND;
-
-    /** The interval of short attempts at the last address. They overlap the dial, because TCP and QUIC back off within each attempt. */
-    private static final long REDIAL_INTERVAL_NS = 2 * SECOND;
-
-    /** The wait before a silent connection gets a second one, because most silences end by themselves. */
-    private static final long REPLACEMENT_WAIT_NS = 2 * SECOND;
-
-    /** With this many connections that are all silent, a further one would not help. */
-    private static final int CONNECTIONS_MAX = 4;
 
     /** The interval between attempts to get a second connection beside a busy one. */
     private static final long DUPLICATE_INTERVAL_NS = 10 * SECOND;
@@ -69,21 +58,14 @@ public final class RouteMachine implements Machine<RouteMachine.Survey, RouteMac
      *
      * @param paths the connections that take new streams
      * @param demand whether the application has sent or connected since the last survey
-     * @param dialing whether the last {@link Output.Dial} is still in progress
      */
-    public record Survey(List<Path> paths, List<Flow> flows, boolean demand, boolean dialing) {}
+    public record Survey(List<Path> paths, List<Flow> flows, boolean demand) {}
 
     public sealed interface Output {
         /** Datagrams now go on the flow with this id, or wait if it is empty. */
         record Select(Optional<Long> flow) implements Output {}
 
         record Open(long connection) implements Output {}
-
-        /** @param replacement whether a new connection is needed although there are some */
-        record Dial(boolean replacement) implements Output {}
-
-        /** Dials only the address at which the peer last responded, if there is one. */
-        record Redial(long timeoutNs) implements Output {}
 
         /** Dials the remote address of this connection again, to get a congestion window that no bulk transfer fills. */
         record Duplicate(long connection) implements Output {}
@@ -100,10 +82,7 @@ public final class RouteMachine implements Machine<RouteMachine.Survey, RouteMac
     private Optional<Long> selected = Optional.empty();
     private long activeUntilNs = Long.MIN_VALUE;
     private long surveyNs = Env.NEVER;
-    private long responsiveNs = Long.MIN_VALUE;
-    private long dialNs = Long.MIN_VALUE;
-    private long redialNs = Long.MIN_VALUE;
-    private long dialBackoffNs = DIAL_BACKOFF_MIN_NS;
+    private boolean needsPath;
     private long duplicateNs = Env.NEVER;
 
     @Override
@@ -123,12 +102,13 @@ public final class RouteMachine implements Machine<RouteMachine.Survey, RouteMac
             selected = next;
             env.out(new Output.Select(next));
         }
-        if (ready.isPresent()) {
-            dialBackoffNs = DIAL_BACKOFF_MIN_NS;
-        }
+        needsPath = surveyNs != Env.NEVER
+                && ready.isEmpty()
+                && (needsPath
+                        || survey.paths().isEmpty()
+                        || survey.flows().stream().anyMatch(flow -> flow.state() == State.SILENT));
         if (surveyNs != Env.NEVER) {
             openBetterFlow(survey, env);
-            dialIfNeeded(survey, env);
             duplicateIfBusy(survey.paths(), env);
         }
     }
@@ -186,31 +166,9 @@ public final class RouteMachine implements Machine<RouteMachine.Survey, RouteMac
                         && byQuality.compare(flow.path(), path) <= 0);
     }
 
-    private void dialIfNeeded(Survey survey, Env<? super Output> env) {
-        long nowNs = env.nowNs();
-        if (survey.flows().stream().anyMatch(flow -> flow.state() == State.READY)
-                || !survey.paths().stream().allMatch(path -> isSilent(path, survey.flows()))) {
-            responsiveNs = nowNs;
-            return;
-        }
-        boolean replacement = !survey.paths().isEmpty();
-        if (survey.paths().size() >= CONNECTIONS_MAX || (replacement && nowNs < responsiveNs + REPLACEMENT_WAIT_NS)) {
-            return;
-        }
-        if (!survey.dialing() && nowNs >= dialNs) {
-            dialNs = nowNs + dialBackoffNs;
-            dialBackoffNs = Math.min(DIAL_BACKOFF_MAX_NS, 2 * dialBackoffNs);
-            redialNs = Math.max(redialNs, nowNs + DIAL_BACKOFF_MIN_NS);
-            env.out(new Output.Dial(replacement));
-        } else if (nowNs >= redialNs) {
-            redialNs = nowNs + REDIAL_INTERVAL_NS;
-            env.out(new Output.Redial(REDIAL_INTERVAL_NS));
-        }
-    }
-
-    private static boolean isSilent(Path path, List<Flow> flows) {
-        return flows.stream()
-                .anyMatch(flow -> flow.path().connection() == path.connection() && flow.state() == State.SILENT);
+    /** Returns whether the application sends, and no flow has responded since there was no connection or an overdue response. */
+    public boolean needsPath() {
+        return needsPath;
     }
 
     @Override

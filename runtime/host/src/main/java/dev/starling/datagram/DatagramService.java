@@ -7,6 +7,7 @@ import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.flow.HeapBudgets;
+import dev.starling.peer.liveness.Liveness;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -27,6 +28,7 @@ final class DatagramService implements HostProtocol {
     private static final int PEERS_MAX = 1024;
 
     final ProtocolHost host;
+    final Liveness liveness;
     final String protocol;
     final String streamProtocol;
     final long maxDelayNs;
@@ -45,6 +47,7 @@ final class DatagramService implements HostProtocol {
 
     DatagramService(ProtocolHost host, String protocol, long maxDelayNs) {
         this.host = host;
+        liveness = Liveness.of(host);
         this.protocol = protocol;
         this.maxDelayNs = maxDelayNs;
         streamProtocol = FlowCodec.streamProtocol(protocol);

@@ -6,9 +6,9 @@ import dev.starling.datagramflow.DatagramQueue;
 import dev.starling.datagramflow.FlowMachine;
 import dev.starling.datagramflow.FlowMachine.Input.Send;
 import dev.starling.datagramflow.RouteMachine;
-import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
+import dev.starling.liveness.Need;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
@@ -17,6 +17,7 @@ import dev.starling.peer.libp2p.stream.CarrierHost;
 import dev.starling.peer.libp2p.stream.DatagramCarrier;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
+import dev.starling.peer.liveness.Claim;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.time.Duration;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * The flows and the send queue of one socket for one peer. It runs a {@link RouteMachine} on the host's event loop. Datagrams do not pass
  * through that loop: the selected flow takes them from the queue on its own. The package-private methods are thread-safe.
  */
-final class Route {
+final class Route implements Claim.Holder {
     private static final int QUEUE_BYTES_MAX = 1 << 20;
 
     /** The size that the queue may always have, so that other peers' backlogs cannot stop small datagrams. */
@@ -60,8 +61,7 @@ final class Route {
     private final LoopEnv<RouteMachine.Output> env;
     private LinkLoop.@Nullable Timer timer;
     private List<HostConnection> connections = List.of();
-    private @Nullable Multiaddr lastAddress;
-    private boolean dialing;
+    private @Nullable Claim claim;
     private boolean protectedFromTrimming;
 
     Route(DatagramService service, PeerId peer) {
@@ -182,8 +182,7 @@ final class Route {
                 .filter(connection -> connection.remote().equals(peer) && connection.isOpen())
                 .toList();
         machine.handle(
-                new RouteMachine.Survey(
-                        connections.stream().map(Route::path).toList(), describeFlows(), wanted, dialing),
+                new RouteMachine.Survey(connections.stream().map(Route::path).toList(), describeFlows(), wanted),
                 env.refreshTime());
         connections = List.of();
         Flow flow = selected;
@@ -203,6 +202,13 @@ final class Route {
             timer = loop.timer(this::survey);
         }
         timer.at(deadlineNs);
+        if (active) {
+            claim = claim == null ? service.liveness.claim(peer, Need.DATAGRAMS, this) : claim;
+            claim.set(machine.needsPath() ? Claim.Urgency.URGENT : Claim.Urgency.NONE);
+        } else if (claim != null) {
+            claim.close();
+            claim = null;
+        }
         if (protectedFromTrimming != active) {
             protectedFromTrimming = active;
             host.protect(peer, service.streamProtocol, active);
@@ -239,26 +245,12 @@ final class Route {
                         .orElse(null);
                 selected = flow;
                 if (flow != null) {
-                    remember(flow.connection);
                     flow.wake();
-                }
-            }
-            case RouteMachine.Output.Redial(long timeoutNs) -> {
-                if (lastAddress != null) {
-                    ((CarrierHost) host).redial(peer, List.of(lastAddress), timeoutNs);
                 }
             }
             case RouteMachine.Output.Open(long number) ->
                 surveyed(number).map(this::addFlow).ifPresent(Flow::open);
-            case RouteMachine.Output.Dial(boolean replacement) -> dial(replacement);
             case RouteMachine.Output.Duplicate(long number) -> surveyed(number).ifPresent(this::duplicate);
-        }
-    }
-
-    /** A limited relay is a public service, which must not be dialed at short intervals. */
-    private void remember(HostConnection connection) {
-        if (connection.outbound() && connection.relayLimit().isEmpty()) {
-            lastAddress = connection.remoteAddress().withPeerId(peer);
         }
     }
 
@@ -273,25 +265,18 @@ final class Route {
         }
     }
 
-    private void dial(boolean replacement) {
-        dialing = true;
-        ProtocolHost.Answer answer = new ProtocolHost.Answer() {
-            @Override
-            public void connected(HostConnection connection) {
-                dialing = false;
-                surveySoon();
-            }
+    @Override
+    public void onChange() {
+        surveySoon();
+    }
 
-            @Override
-            public void failed(PeerException cause) {
-                dialing = false;
-                host.incrementCounter("datagram-dial-failed");
-            }
-        };
-        if (replacement) {
-            host.connectDirectly(peer, List.of(), /* meeting= */ false, DIAL_TIMEOUT, answer);
-        } else {
-            host.connect(peer, List.of(), DIAL_TIMEOUT, answer);
-        }
+    @Override
+    public Duration searchTimeout() {
+        return DIAL_TIMEOUT;
+    }
+
+    @Override
+    public void onSearchFailed(PeerException cause) {
+        host.incrementCounter("datagram-dial-failed");
     }
 }

@@ -5,7 +5,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
-import dev.starling.peer.listen.LimitedRelays;
+import dev.starling.peer.liveness.Liveness;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.util.ArrayList;
@@ -34,6 +34,7 @@ public final class Connectivity {
                 mapped.refresh();
                 relays.reachabilityChanged();
             });
+            HolePuncher puncher = new HolePuncher(observed, paths);
             relays.setAutoNat(autoNat);
             mapped.excluding(autoNat::isUnreachable);
             List<HostProtocol> all = new ArrayList<>(List.of(
@@ -48,9 +49,8 @@ public final class Connectivity {
                     paths,
                     new MappedPortNotifier(paths, mapped::addresses),
                     assistedPunch,
-                    new PathMonitor(),
-                    new LimitedRelays(),
-                    new HolePuncher(observed, paths),
+                    new Liveness(puncher::restart),
+                    puncher,
                     new UdpTraversalService(paths, diagnostics)));
             if (options.outboundOnly()) {
                 // Each dial-back that a NAT blocks would hold a connection to its server until it times out.

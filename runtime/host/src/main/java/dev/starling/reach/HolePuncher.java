@@ -11,6 +11,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.listen.PartialDisconnectListener;
+import dev.starling.peer.liveness.Liveness;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -19,6 +20,7 @@ import dev.starling.peer.protocol.StreamUse;
 import dev.starling.peerstore.PeerBook;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -208,8 +210,14 @@ final class HolePuncher implements HostProtocol, PartialDisconnectListener {
     }
 
     /** Restarts hole punching because the direct connection to this peer has failed. */
-    void restart(HostConnection relayed) {
-        replaceUpgrade(relayed).punch(1);
+    void restart(PeerId peer) {
+        host().connections().stream()
+                .filter(one -> one.remote().equals(peer) && one.relayed() && !one.outbound() && one.isOpen())
+                .max(Comparator.comparingLong(HostConnection::number))
+                .ifPresent(relayed -> {
+                    replaceUpgrade(relayed).punch(1);
+                    host().findProtocol(UdpTraversalService.class).ifPresent(traversal -> traversal.begin(relayed));
+                });
     }
 
     /**
@@ -223,8 +231,8 @@ final class HolePuncher implements HostProtocol, PartialDisconnectListener {
         if (upgrade != null && (upgrade.over || upgrade.connection.equals(closed))) {
             upgrade.over = true;
             upgrade.after(0, () -> {
-                if (upgrade.isCurrent() && !PathMonitor.isDirect(host(), peer)) {
-                    host().findProtocol(PathMonitor.class).ifPresent(monitor -> monitor.lostDirect(peer));
+                if (upgrade.isCurrent() && !Liveness.isDirect(host(), peer)) {
+                    restart(peer);
                 }
             });
         }
@@ -257,7 +265,7 @@ final class HolePuncher implements HostProtocol, PartialDisconnectListener {
         }
 
         private boolean isDone() {
-            return !connection.isOpen() || PathMonitor.isDirect(host(), connection.remote());
+            return !connection.isOpen() || Liveness.isDirect(host(), connection.remote());
         }
 
         private void after(long delayNs, Runnable step) {

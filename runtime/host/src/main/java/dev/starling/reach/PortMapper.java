@@ -13,6 +13,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.LocalNetwork;
+import dev.starling.peer.liveness.Liveness;
 import dev.starling.peer.protocol.DatagramDoor;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -203,7 +204,7 @@ final class PortMapper implements HostProtocol {
                 }
                 Endpoint before = external.put(mapping, at);
                 if (before != null && !before.ip().equals(at.ip())) {
-                    host().findProtocol(PathMonitor.class).ifPresent(PathMonitor::localPathChanged);
+                    host().findProtocol(Liveness.class).ifPresent(Liveness::onLocalPathChanged);
                 }
                 if (at.equals(before)) {
                     host().incrementCounter("mapping-renewed");

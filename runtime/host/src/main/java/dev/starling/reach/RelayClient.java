@@ -13,6 +13,7 @@ import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Listening;
 import dev.starling.peer.link.Transport;
 import dev.starling.peer.listen.ProtocolWithdrawal;
+import dev.starling.peer.liveness.Liveness;
 import dev.starling.peer.protocol.CircuitQuota;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
@@ -154,22 +155,12 @@ public final class RelayClient implements HostProtocol, Transport {
     }
 
     @Override
-    public void opened(HostConnection connection) {
-        RelayReservation reservation = reservationsByRelay.get(connection.remote());
-        if (reservation != null && connection.outbound() && !connection.relayed()) {
-            host().eventLoop().execute(() -> reservation.onNewConnection(connection));
-        }
-    }
-
-    @Override
     public void identified(HostConnection connection, Identified identified) {
         consider(connection);
     }
 
     private void consider(HostConnection connection) {
-        if (PathMonitor.isRelay(connection)
-                && candidates.size() < CANDIDATES_MAX
-                && candidates.add(connection.remote())) {
+        if (Liveness.isRelay(connection) && candidates.size() < CANDIDATES_MAX && candidates.add(connection.remote())) {
             updateReservations();
         }
     }
@@ -184,13 +175,6 @@ public final class RelayClient implements HostProtocol, Transport {
             if (granted && host().isBootstrapPeer(peer) && host() instanceof BootstrapStatus bootstrap) {
                 bootstrap.onBootstrapRelayLost();
             }
-        }
-    }
-
-    void onPartialDisconnect(HostConnection closed) {
-        RelayReservation reservation = reservationsByRelay.get(closed.remote());
-        if (reservation != null) {
-            reservation.onPartialDisconnect(closed);
         }
     }
 
@@ -264,7 +248,7 @@ public final class RelayClient implements HostProtocol, Transport {
         boolean untestable = host().bootstrap().isEmpty()
                 || (host().connections().stream().noneMatch(AutoNatClient::isServer)
                         && host().connections().stream()
-                                .anyMatch(one -> one.identified().isDone() && !PathMonitor.isRelay(one)));
+                                .anyMatch(one -> one.identified().isDone() && !Liveness.isRelay(one)));
         return verdicts.anyReachable()
                 || (untestable
                         && host().addressesFor(ANYWHERE).stream()
@@ -332,12 +316,6 @@ public final class RelayClient implements HostProtocol, Transport {
         List<Multiaddr> known() {
             return relay.withoutPeerId().map(address -> List.of(relay)).orElse(List.of());
         }
-    }
-
-    /** Returns whether an address goes through the given relay. */
-    static boolean goesThrough(PeerId relay, Multiaddr address) {
-        CircuitAddress circuitAddress = CircuitAddress.of(address);
-        return circuitAddress != null && circuitAddress.relayId().equals(relay);
     }
 
     @Override

@@ -4,11 +4,11 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.kad.wire.KadCodec;
 import dev.starling.peer.Connection.Identified;
+import dev.starling.peer.liveness.Liveness;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.PeerSearch;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.relay.RelayCodec;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -56,7 +56,7 @@ final class RelayPeerFinder implements HostProtocol {
     @Override
     public void identified(HostConnection connection, Identified identified) {
         ProtocolHost present = host;
-        if (present != null && !searches.isEmpty() && isRelay(connection)) {
+        if (present != null && !searches.isEmpty() && Liveness.isRelay(connection)) {
             searches.removeIf(search -> search.request.isOver());
             List.copyOf(searches).forEach(search -> tryRelays(present, search, List.of(connection)));
         }
@@ -65,7 +65,7 @@ final class RelayPeerFinder implements HostProtocol {
     private static void tryRelays(ProtocolHost host, Search search, List<HostConnection> connections) {
         List<Multiaddr> circuits = new ArrayList<>();
         for (HostConnection relay : connections) {
-            if (circuits.size() >= RELAYS_MAX || !isRelay(relay)) {
+            if (circuits.size() >= RELAYS_MAX || !Liveness.isRelay(relay)) {
                 continue;
             }
             if (relay.supportsProtocol(KadCodec.PUBLIC_PROTOCOL) && !host.isBootstrapPeer(relay.remote())) {
@@ -79,9 +79,5 @@ final class RelayPeerFinder implements HostProtocol {
             circuits.add(RelayClient.circuit(relay).withPeerId(search.request.peer()));
         }
         search.request.found(circuits);
-    }
-
-    private static boolean isRelay(HostConnection connection) {
-        return connection.supportsProtocol(RelayCodec.HOP.protocol()) && !connection.relayed() && connection.isOpen();
     }
 }

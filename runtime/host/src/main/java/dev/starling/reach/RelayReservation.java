@@ -6,10 +6,12 @@ import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
+import dev.starling.liveness.Need;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.libp2p.identify.AddressSelection;
 import dev.starling.peer.link.LinkLoop;
-import dev.starling.peer.listen.LimitedRelays;
+import dev.starling.peer.liveness.Claim;
+import dev.starling.peer.liveness.Liveness;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.OpenedStream;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -18,7 +20,8 @@ import dev.starling.relay.RelayCodec;
 import dev.starling.relay.RelayMessage;
 import dev.starling.relay.RelayTalk;
 import dev.starling.relay.Reservation;
-import java.time.Duration;
+import dev.starling.retry.Backoff;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -27,10 +30,9 @@ import org.jspecify.annotations.Nullable;
  * A reservation at one relay. It is renewed for as long as it is needed, and made again when the relay comes back. Runs
  * on the host's event loop unless a method states otherwise.
  */
-final class RelayReservation {
+final class RelayReservation implements Claim.Holder {
     private static final String TAG = "relay";
     private static final String CONNECTION_CLOSED = "the connection to it has closed";
-    private static final Duration RELAY_DIAL_TIMEOUT = Duration.ofSeconds(15);
     private static final int ADDRESSES_MAX = 8;
     /** The bounds for a reservation's assumed lifetime, because the relay's clock may be wrong. */
     private static final long SHORTEST_S = 60;
@@ -38,25 +40,13 @@ final class RelayReservation {
     /** The usual lifetime of a reservation. A later expiry may only mean that the two clocks differ. */
     private static final long LONGEST_S = 3600;
 
-    private static final long INITIAL_BACKOFF_NS = SECOND;
-    /**
-     * A reservation that has lasted this long is requested again without backoff when it is lost, because the local
-     * router may have restarted.
-     */
-    private static final long LASTING_NS = 10 * SECOND;
-
-    /**
-     * The keep-alive interval, as in rust-libp2p's QUIC. Only outgoing traffic detects a lost NAT mapping, and the host
-     * is unreachable until then.
-     */
-    private static final long KEEP_ALIVE_NS = 5 * SECOND;
-
-    private static final long SOON_NS = SECOND / 5;
-    private static final long MAX_BACKOFF_NS = 60 * SECOND;
+    private static final Backoff BACKOFF = Backoff.exponential(SECOND, 60 * SECOND);
     /** The number of attempts after which a relay is abandoned, unless the application has configured it. */
     private static final int ATTEMPTS = 4;
 
     private final ProtocolHost host;
+    private final Liveness liveness;
+    private final Claim claim;
     private final PeerId relay;
     private final List<Multiaddr> known;
     private final boolean named;
@@ -71,9 +61,10 @@ final class RelayReservation {
     /** The connection of the request in flight, or null. */
     private @Nullable HostConnection requestedOn;
 
+    /** The connection of the last request. */
+    private @Nullable HostConnection triedOn;
+
     private int failures;
-    private long grantedNs;
-    private boolean asking;
     private boolean refused;
     private boolean ended;
     private boolean advertised = true;
@@ -100,6 +91,9 @@ final class RelayReservation {
         this.onRefused = onRefused;
         this.onAbandoned = onAbandoned;
         next = host.eventLoop().timer(this::begin);
+        liveness = Liveness.of(host);
+        claim = liveness.claim(relay, Need.RESERVATION, this);
+        claim.set(Claim.Urgency.NORMAL);
     }
 
     /**
@@ -126,42 +120,43 @@ final class RelayReservation {
         onAbandoned.run();
     }
 
+    /** Requests the reservation if the relay is connected. Otherwise that happens when the claim has led to a connection. */
     void begin() {
-        if (ended || asking) {
-            return;
+        if (!ended && requestedOn == null) {
+            triedOn = null;
+            onChange();
         }
-        asking = true;
-        host.connect(relay, known, RELAY_DIAL_TIMEOUT, new ProtocolHost.Answer() {
-            @Override
-            public void connected(HostConnection connection) {
-                requestReservation(connection);
-            }
-
-            @Override
-            public void failed(PeerException why) {
-                RelayReservation.this.failed(String.valueOf(why.getMessage()));
-            }
-        });
     }
 
-    /**
-     * Requests the reservation on a new connection, unless a working one holds or requests it. The relay may have seen a disconnect
-     * that this host did not, and the backoff of an outage need not be waited out.
-     */
-    void onNewConnection(HostConnection connection) {
-        HostConnection before = asking ? requestedOn : addresses.isEmpty() ? null : grantedOn;
-        // A running dial is completed by the new connection.
-        boolean needed = before == null
-                ? !asking
-                : !before.isOpen() || before.activityMonitor().isSilent();
-        if (!ended && needed) {
-            asking = true;
-            requestReservation(connection);
+    private Optional<HostConnection> best() {
+        return claim.usable().reversed().stream()
+                .min(Comparator.comparing(HostConnection::relayed).thenComparing(one -> !one.outbound()));
+    }
+
+    /** Moves a reservation or request whose connection has failed. The other one may lead to a relay that has restarted meanwhile. */
+    @Override
+    public void onChange() {
+        boolean settled = (requestedOn != null || !addresses.isEmpty())
+                && triedOn != null
+                && claim.usable().contains(triedOn);
+        if (!settled) {
+            best().filter(one -> !one.equals(triedOn)).ifPresent(this::requestReservation);
         }
+    }
+
+    @Override
+    public List<Multiaddr> knownAddresses() {
+        return known;
+    }
+
+    @Override
+    public void onSearchFailed(PeerException cause) {
+        failed(String.valueOf(cause.getMessage()));
     }
 
     private void requestReservation(HostConnection connection) {
         requestedOn = connection;
+        triedOn = connection;
         connection
                 .loop()
                 .execute(() -> connection.open(
@@ -175,6 +170,7 @@ final class RelayReservation {
     private final class ResponseHandler implements StreamUse.Result<RelayMessage> {
         private final HostConnection connection;
         private Optional<Reservation> granted = Optional.empty();
+        private boolean limited;
 
         ResponseHandler(HostConnection connection) {
             this.connection = connection;
@@ -183,7 +179,7 @@ final class RelayReservation {
         @Override
         public void ready(RelayMessage message) {
             granted = message.reservation();
-            LimitedRelays.record(host, relay, message.limit());
+            limited = message.limit().limited();
         }
 
         @Override
@@ -199,6 +195,7 @@ final class RelayReservation {
                 }
                 requestedOn = null;
                 if (granted.isPresent()) {
+                    liveness.onReserved(relay, limited, /* renewed= */ !addresses.isEmpty());
                     granted(granted.get(), connection);
                 } else {
                     host.incrementCounter(code.equals(StreamUse.DONE) ? "relay-no-reservation-given" : code);
@@ -211,7 +208,6 @@ final class RelayReservation {
     }
 
     private void granted(Reservation reservation, HostConnection connection) {
-        asking = false;
         if (ended || !connection.isOpen()) {
             lost();
             return;
@@ -220,7 +216,6 @@ final class RelayReservation {
         refused = false;
         problems.granted(relay, named);
         holdBy(connection);
-        grantedNs = host.eventLoop().nowNs();
         host.protect(relay, TAG, true);
         List<Multiaddr> circuitAddresses = reservation.addresses().stream()
                 .filter(address -> !address.has(MultiaddrProtocol.P2P_CIRCUIT))
@@ -239,17 +234,12 @@ final class RelayReservation {
     }
 
     private void holdBy(@Nullable HostConnection connection) {
-        HostConnection before = grantedOn;
-        grantedOn = connection;
-        if (before != null) {
-            before.loop().execute(before.activityMonitor()::removeIdleCallback);
+        if (grantedOn != null) {
+            liveness.keepAlive(grantedOn, false);
         }
-        if (connection != null && connection.supportsProtocol(PathMonitor.PROTOCOL)) {
-            connection
-                    .loop()
-                    .execute(() -> connection
-                            .activityMonitor()
-                            .whenIdle(KEEP_ALIVE_NS, () -> LivenessProbe.sendKeepAlive(connection)));
+        grantedOn = connection;
+        if (connection != null) {
+            liveness.keepAlive(connection, true);
         }
     }
 
@@ -270,7 +260,6 @@ final class RelayReservation {
     }
 
     private void failed(String cause) {
-        asking = false;
         failures++;
         if (ended) {
             return;
@@ -281,20 +270,12 @@ final class RelayReservation {
             abandon();
             return;
         }
-        long backoffNs = Math.min(MAX_BACKOFF_NS, INITIAL_BACKOFF_NS << Math.min(failures - 1, 10));
-        long jitterNs = host.eventLoop().random().nextLong(backoffNs / 4 + 1);
-        next.at(host.eventLoop().nowNs() + backoffNs + jitterNs);
+        next.at(host.eventLoop().nowNs()
+                + BACKOFF.jitteredDelayNs(failures, host.eventLoop().random()));
     }
 
     private boolean isConnected() {
         return host.connections().stream().anyMatch(one -> one.remote().equals(relay) && one.isOpen());
-    }
-
-    /** Renews the reservation if its connection has closed. The remaining one may lead to a relay that has restarted meanwhile. */
-    void onPartialDisconnect(HostConnection closed) {
-        if (closed.equals(grantedOn) && !asking && !ended) {
-            next.at(host.eventLoop().nowNs());
-        }
     }
 
     /** Called when the last connection to the relay has closed, which ends the reservation. */
@@ -304,20 +285,12 @@ final class RelayReservation {
         if (!ended) {
             problems.failed(relay, named, CONNECTION_CLOSED);
         }
-        if (asking || ended) {
-            return;
-        }
-        LinkLoop home = host.eventLoop();
-        if (home.nowNs() - grantedNs < LASTING_NS) {
-            failed(CONNECTION_CLOSED);
-        } else {
-            next.at(home.nowNs() + home.random().nextLong(SOON_NS));
-        }
     }
 
     void end() {
         ended = true;
         holdBy(null);
+        claim.close();
         next.at(Env.NEVER);
         addresses = List.of();
         publishAddresses();

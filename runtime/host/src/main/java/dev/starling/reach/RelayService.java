@@ -15,6 +15,7 @@ import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.DrainReport.CutOff;
 import dev.starling.peer.libp2p.identify.AddressSelection;
 import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.liveness.ReturnNotices;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.OpenedStream;
@@ -103,6 +104,7 @@ public final class RelayService implements HostProtocol {
      */
     private final Map<PeerId, Long> lastingConnections = new HashMap<>();
 
+    private final ReturnNotices returns;
     private final RelayAddressReflector reflector;
     private volatile @Nullable ProtocolHost host;
 
@@ -124,6 +126,7 @@ public final class RelayService implements HostProtocol {
     public RelayService(RelayLimits limits, List<Integer> stunPorts) {
         this.limits = limits;
         book = new RelayBook(limits);
+        returns = new ReturnNotices(book, this::connectionTo);
         reflector = new RelayAddressReflector(
                 (one, other) -> carried.stream().anyMatch(circuit -> circuit.joins(one, other)), stunPorts);
     }
@@ -211,6 +214,8 @@ public final class RelayService implements HostProtocol {
         return Map.of(
                 RelayCodec.HOP.protocol(),
                 from -> new StreamUse<>(RelayTalk.answering(RelayCodec.HOP), new HopStream(from)),
+                ReturnNotices.PROTOCOL,
+                from -> returns.serve(host().eventLoop(), from),
                 PathSignallingStream.WITNESS,
                 reflector::serveStream);
     }
@@ -354,6 +359,7 @@ public final class RelayService implements HostProtocol {
             monitor.add(renews ? "reservations.renewed" : "reservations.opened", 1);
             monitor.debug(() -> (renews ? "renewed the" : "granted a") + " reservation for " + connection.remote());
             markLasting(connection);
+            returns.onReturn(connection.remote());
             circuitsByDestination
                     .getOrDefault(connection.remote(), List.of())
                     .forEach(one -> one.hop.openStopStream(one));

@@ -6,6 +6,7 @@ import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.liveness.Liveness;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -55,7 +56,7 @@ final class RelayTcpFallback implements HostProtocol {
         if (present == null
                 || !connection.outbound()
                 || !connection.remoteAddress().has(MultiaddrProtocol.UDP)
-                || !PathMonitor.isRelay(connection)) {
+                || !Liveness.isRelay(connection)) {
             return;
         }
         boolean changed = identified

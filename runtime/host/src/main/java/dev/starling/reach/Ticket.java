@@ -11,6 +11,7 @@ import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Subscription;
+import dev.starling.peer.bootstrap.TicketSearch;
 import dev.starling.peer.libp2p.identify.AddressSelection;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.text.Texts;
@@ -208,7 +209,7 @@ public final class Ticket {
      * @throws PeerException with the codes of {@link Peer#connect(List, Duration)}
      */
     public Connection connect(Peer from, Duration timeout) {
-        Subscription hints = ProtocolHost.of(from).add(new TicketSearch(from, this, timeout));
+        Subscription hints = ProtocolHost.of(from).add(new TicketSearch(from, peerId, addresses, bootstrap, timeout));
         try (hints) {
             return from.connect(peerId, timeout);
         }

@@ -9,6 +9,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.holepunch.PathSignallingStream;
 import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.liveness.Liveness;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.OpenedStream;
@@ -208,7 +209,7 @@ final class UdpTraversalService implements HostProtocol {
     }
 
     boolean isDirect(PeerId peer) {
-        return PathMonitor.isDirect(host(), peer);
+        return Liveness.isDirect(host(), peer);
     }
 
     /** Creates an attempt. The peer that accepted the relayed connection is the controlling side. */

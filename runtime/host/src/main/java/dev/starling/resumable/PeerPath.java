@@ -4,128 +4,100 @@ import static dev.starling.util.Nanos.MS;
 import static dev.starling.util.Nanos.SECOND;
 
 import dev.starling.core.Env;
-import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
+import dev.starling.liveness.Need;
+import dev.starling.liveness.Verdict;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.libp2p.stream.CarrierHost;
+import dev.starling.peer.liveness.Claim;
+import dev.starling.peer.liveness.Claim.Urgency;
 import dev.starling.peer.protocol.HostConnection;
-import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.resumable.KnownRoutes.Relay;
 import dev.starling.resumable.StreamDriver.Attachment;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the resumable streams with one remote peer on the best working connection. Both sides send heartbeats and restore their
- * connections to relays. Only a stream's opener moves it. The other side dials only once the opener may have backed off.
- * Runs on the host's event loop.
+ * Keeps the resumable streams with one remote peer on the best working connection. Both sides send heartbeats, and only a stream's opener
+ * moves it. Runs on the host's event loop.
  */
-final class PeerPath {
+final class PeerPath implements Claim.Holder {
     private static final String TAG = "resumable";
-    private static final long SLACK_MAX_NS = 15 * SECOND;
-    private static final long GAP_NS = 1500 * MS;
-    private static final int BULK_BYTES = 8 << 10;
-    private static final long SLACK_LIFETIME_NS = 30 * SECOND;
 
-    /** The interval of ordinary connection requests, which find a peer that has moved to another relay or address. */
-    private static final Duration SEARCH_INTERVAL = Duration.ofSeconds(15);
+    /** Rounds are up to a quarter of a second apart, so this yields a heartbeat in each second. */
+    private static final long HEARTBEAT_NS = 800 * MS;
 
     private static final long CANDIDATE_WAIT_NS = 250 * MS;
-    private static final long FIRST_SEARCH_NS = 5 * SECOND;
 
     /** A stream is in use if it has had data this shortly before an outage was noticed, or since then. */
     private static final long IN_USE_NS = 10 * SECOND;
 
-    /** The time before a stream's expiry in which it hurries, so that it does not expire during a backoff. */
+    /** The time before a stream's expiry in which it is urgent, so that it does not expire during a backoff. */
     private static final long LAST_CHANCE_NS = 5 * SECOND;
 
     private final PathKeeper keeper;
     private final PeerId peer;
-    private final Redialer direct;
-    private final Redialer relayed;
+    private final Claim opened;
+    private final Claim accepted;
     private final BulkPath bulk;
-    private final RedialSchedule searches = new RedialSchedule();
-    private long searchNs;
-    /** The time of the last round in which no stream was waiting. */
-    private long workingNs;
-    /** The time of the last reason to hurry: an outage has begun, a stream is in use, or a dial has become more likely to succeed. */
-    private long hurriedNs;
-
-    private long usedNs = Long.MIN_VALUE / 2;
-    private int connectedRelays;
+    private Set<HostConnection> carrying = Set.of();
+    private long heartbeatNs;
     private long attachedNs;
-    private long slackNs;
-    private long slackEndNs;
-    private long suspendedUntilNs = Long.MIN_VALUE;
-
-    // The findings of the current round.
-    private boolean late;
-    private boolean waiting;
-    private boolean needsConnection;
+    private long usedNs = Long.MIN_VALUE / 2;
+    /** The time of the last round in which no path was in doubt. */
+    private long workingNs;
 
     PeerPath(PathKeeper keeper, PeerId peer, long nowNs) {
         this.keeper = keeper;
         this.peer = peer;
-        direct = new Redialer(keeper, peer);
-        relayed = new Redialer(keeper, peer);
-        bulk = new BulkPath(keeper.carrierHost, nowNs);
-        searchNs = nowNs + FIRST_SEARCH_NS;
+        opened = keeper.liveness.claim(peer, Need.OPENED_STREAM, this);
+        accepted = keeper.liveness.claim(peer, Need.ACCEPTED_STREAM, this);
+        bulk = new BulkPath((CarrierHost) keeper.host, nowNs);
+        heartbeatNs = nowNs + HEARTBEAT_NS;
         workingNs = nowNs;
-        hurriedNs = nowNs;
         keeper.host.protect(peer, TAG, true);
     }
 
-    /** Tests all connections for a moment, without waiting for a heartbeat to be overdue. */
-    void onSuspension(long nowNs) {
-        suspendedUntilNs = nowNs + SECOND;
+    @Override
+    public void onChange() {
+        keeper.checkSoon();
+    }
+
+    @Override
+    public void onSearchFailed(PeerException cause) {
+        keeper.host.incrementCounter("resume-search-failed");
     }
 
     void check(List<ResumingStream> streams, long nowNs) {
-        late = false;
-        waiting = false;
-        needsConnection = false;
-        slackNs = nowNs < slackEndNs ? slackNs : 0;
         bulk.measure(streams, nowNs);
-        streams.forEach(stream -> check(stream, nowNs));
+        Set<HostConnection> carriers = new LinkedHashSet<>();
+        List<ResumingStream> doubtful = new ArrayList<>();
+        for (ResumingStream stream : streams) {
+            if (!check(stream, carriers, nowNs)) {
+                doubtful.add(stream);
+            }
+        }
+        heartbeatNs = nowNs >= heartbeatNs ? nowNs + HEARTBEAT_NS : heartbeatNs;
+        setCarrying(carriers);
+        workingNs = doubtful.isEmpty() ? nowNs : workingNs;
+        boolean urgent =
+                workingNs - usedNs < IN_USE_NS || doubtful.stream().anyMatch(stream -> expiresSoon(stream, nowNs));
+        Urgency urgency = urgent ? Urgency.URGENT : Urgency.NORMAL;
+        opened.set(doubtful.stream().anyMatch(stream -> stream.key.opener()) ? urgency : Urgency.NONE);
+        accepted.set(doubtful.stream().anyMatch(stream -> !stream.key.opener()) ? urgency : Urgency.NONE);
+    }
 
-        boolean suspended = nowNs < suspendedUntilNs;
-        workingNs = waiting ? workingNs : nowNs;
-        boolean hurries = !waiting
-                || suspended
-                || workingNs - usedNs < IN_USE_NS
-                || streams.stream().anyMatch(stream -> expiresSoon(stream, nowNs));
-        hurriedNs = hurries ? nowNs : Math.max(hurriedNs, keeper.networkChangedNs());
-        List<Relay> connected = new ArrayList<>();
-        if (late || waiting || suspended) {
-            for (HostConnection connection : keeper.usable(peer)) {
-                ConnectionWatch watch = keeper.watch(connection);
-                if (suspended || !watch.carriesStreams(nowNs)) {
-                    watch.test(nowNs);
-                }
-            }
-            for (Relay relay : keeper.routes.relays(peer)) {
-                if (keeper.testRelay(relay, hurriedNs)) {
-                    connected.add(relay);
-                }
-            }
-        }
-        // A relay that responds again shows that the network has returned.
-        hurriedNs = connected.size() > connectedRelays ? nowNs : hurriedNs;
-        connectedRelays = connected.size();
-        if (needsConnection) {
-            reconnect(connected, nowNs);
-            return;
-        }
-        direct.stop();
-        searchNs = nowNs + FIRST_SEARCH_NS;
-        if (nowNs - workingNs > RedialSchedule.HURRY_NS && keeper.usable(peer).isEmpty()) {
-            // This announces the accepting side to an opener that has backed off.
-            relayed.dial(circuits(connected), /* sparing= */ true, hurriedNs, nowNs);
-        } else {
-            relayed.stop();
-        }
+    private void setCarrying(Set<HostConnection> next) {
+        carrying.stream()
+                .filter(one -> !next.contains(one))
+                .forEach(one -> keeper.liveness.expectHeartbeats(one, false));
+        next.stream()
+                .filter(one -> !carrying.contains(one))
+                .forEach(one -> keeper.liveness.expectHeartbeats(one, true));
+        carrying = next;
     }
 
     private static boolean expiresSoon(ResumingStream stream, long nowNs) {
@@ -133,121 +105,53 @@ final class PeerPath {
         return sinceNs != Env.NEVER && nowNs - sinceNs > stream.driver.timeoutNs() - LAST_CHANCE_NS;
     }
 
-    private List<Multiaddr> circuits(List<Relay> relays) {
-        return relays.stream().map(relay -> relay.circuitTo(peer)).toList();
-    }
-
-    private void check(ResumingStream stream, long nowNs) {
+    /** Advances a stream, and returns whether its paths are beyond doubt. */
+    private boolean check(ResumingStream stream, Set<HostConnection> carriers, long nowNs) {
         Attachment attachment = stream.driver.attachment();
         usedNs = attachment.newBytes() > 0 || stream.undeliveredBytes() > 0 ? nowNs : usedNs;
         HostConnection current = attachment.current();
-        boolean silent = false;
+        Verdict verdict = Verdict.LIVE;
         boolean heartbeat = false;
         // Heartbeats would use up the allowance of a limited circuit.
         if (current != null && current.relayLimit().isEmpty()) {
-            ConnectionWatch watch = keeper.watch(current);
-            if (attachment.newBytes() >= BULK_BYTES) {
-                allowFor(watch.onBulkData(nowNs), nowNs);
-            } else if (attachment.newBytes() > 0) {
-                watch.onSparseData(nowNs);
-            }
-            heartbeat = watch.expectHeartbeats(nowNs, slackNs);
-            silent = watch.isSilent();
-            late |= watch.isLate(nowNs, slackNs);
+            verdict = keeper.liveness.verdict(current);
+            heartbeat = carriers.add(current) && nowNs >= heartbeatNs;
         }
-        stream.driver.tick(silent, heartbeat);
-        waiting |= current == null || silent;
-        if (stream.key.opener()) {
-            choose(stream, attachment, current != null && !silent && current.isOpen() ? current : null, nowNs);
+        stream.driver.tick(verdict.isSilent(), heartbeat);
+        HostConnection working = current != null && !verdict.isSilent() && current.isOpen() ? current : null;
+        HostConnection candidate = attachment.candidate();
+        boolean moving = candidate != null && opened.usable().contains(candidate);
+        if (stream.key.opener() && !moving) {
+            choose(stream, attachment, working, nowNs);
         }
-    }
-
-    /**
-     * On a slow uplink, bulk data arrives with long gaps, because a relay forwards only whole records and a retransmission waits in a
-     * full queue. Moving the streams after each gap would stop all progress.
-     */
-    private void allowFor(long gapNs, long nowNs) {
-        if (gapNs > GAP_NS) {
-            slackNs = Math.clamp(3 * gapNs, slackNs, SLACK_MAX_NS);
-            slackEndNs = nowNs + SLACK_LIFETIME_NS;
-        }
+        return working != null && verdict == Verdict.LIVE && !(moving && nowNs - attachedNs >= CANDIDATE_WAIT_NS);
     }
 
     /** Moves a stream if there is a better connection than its working one. */
     private void choose(ResumingStream stream, Attachment attachment, @Nullable HostConnection working, long nowNs) {
-        HostConnection candidate = attachment.candidate();
-        if (candidate != null && keeper.watch(candidate).isUsable()) {
-            keeper.watch(candidate).expectResponse(nowNs);
-            // An older connection has probably failed too, so the dial does not wait for that verdict.
-            needsConnection |= working == null && nowNs - attachedNs >= CANDIDATE_WAIT_NS;
-            return;
-        }
         // A RESUME frame that overtook the OPEN frame would end the stream.
-        if (working != null && !attachment.accepted()) {
+        if (working != null && (!attachment.accepted() || (!working.relayed() && !bulk.wantsTcp(working, nowNs)))) {
             return;
         }
-        if (working != null && !working.relayed() && !bulk.wantsTcp(working, nowNs)) {
-            return;
-        }
-        HostConnection best = best(connection -> working == null || !stream.driver.wasRefusedOn(connection));
-        if (best == null) {
-            needsConnection |= working == null;
-        } else if (working == null || rank(best) < rank(working)) {
-            attachedNs = nowNs;
-            keeper.resume.accept(stream, best);
-            keeper.watch(best).expectResponse(nowNs);
-        }
-    }
-
-    /** Returns the newest connection of the best rank. A stream never moves to a limited circuit, which would get around the limit. */
-    private @Nullable HostConnection best(Predicate<HostConnection> eligible) {
-        HostConnection best = null;
-        for (HostConnection connection : keeper.usable(peer)) {
-            if (connection.relayLimit().isEmpty()
-                    && eligible.test(connection)
-                    && (best == null || rank(connection) <= rank(best))) {
-                best = connection;
-            }
-        }
-        return best;
+        // A stream never moves to a limited circuit, which would get around the limit.
+        opened.usable().reversed().stream()
+                .filter(one -> one.relayLimit().isEmpty())
+                .filter(one -> working == null || (rank(one) < rank(working) && !stream.driver.wasRefusedOn(one)))
+                .min(Comparator.comparingInt(this::rank))
+                .ifPresent(best -> {
+                    attachedNs = nowNs;
+                    keeper.resume.accept(stream, best);
+                });
     }
 
     private int rank(HostConnection connection) {
         return connection.relayed() ? 2 : bulk.isLimitedBy(connection) ? 1 : 0;
     }
 
-    private void reconnect(List<Relay> relays, long nowNs) {
-        direct.dial(keeper.routes.direct(peer), /* sparing= */ false, hurriedNs, nowNs);
-        // A limited circuit serves only for hole punching, for which one is enough.
-        if (keeper.usable(peer).stream()
-                .allMatch(connection -> connection.relayLimit().isEmpty())) {
-            relayed.dial(circuits(relays), relays.stream().anyMatch(Relay::limited), hurriedNs, nowNs);
-        } else {
-            relayed.stop();
-        }
-        if (nowNs >= searchNs
-                && searches.begins(
-                        SEARCH_INTERVAL.toNanos(),
-                        hurriedNs,
-                        nowNs,
-                        keeper.host.eventLoop().random())) {
-            keeper.host.connect(peer, List.of(), SEARCH_INTERVAL, new ProtocolHost.Answer() {
-                @Override
-                public void connected(HostConnection connection) {
-                    // The next round finds the connection.
-                }
-
-                @Override
-                public void failed(PeerException cause) {
-                    keeper.host.incrementCounter("resume-search-failed");
-                }
-            });
-        }
-    }
-
     void close() {
-        direct.stop();
-        relayed.stop();
+        setCarrying(Set.of());
+        opened.close();
+        accepted.close();
         keeper.host.protect(peer, TAG, false);
     }
 }

@@ -2,7 +2,6 @@ package dev.starling.resumable;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
-import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.ConnectionEvent;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
@@ -38,7 +37,7 @@ final class ResumeService implements CarrierHost.StreamOwner {
         carrierHost = (CarrierHost) host;
         // The second half is for the waiting streams of an opener that was killed.
         streams = new StreamRegistry(2 * carrierHost.yamux().streams().inboundMax());
-        paths = new PathKeeper(host, carrierHost, streams::all, this::resume);
+        paths = new PathKeeper(host, streams::all, this::resume);
     }
 
     LinkLoop loop() {
@@ -213,21 +212,6 @@ final class ResumeService implements CarrierHost.StreamOwner {
     }
 
     // ---- the host's events
-
-    @Override
-    public void begin(ProtocolHost given) {
-        host.connections().forEach(paths::onConnection);
-    }
-
-    @Override
-    public void opened(HostConnection connection) {
-        loop().execute(() -> paths.onConnection(connection));
-    }
-
-    @Override
-    public void identified(HostConnection connection, Identified identified) {
-        paths.onConnection(connection);
-    }
 
     @Override
     public void interruptReaders() {

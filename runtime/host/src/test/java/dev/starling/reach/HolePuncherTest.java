@@ -37,9 +37,6 @@ final class HolePuncherTest {
 
     HolePuncherTest() {
         host.publicAddresses.add(OWN);
-        PathMonitor monitor = new PathMonitor();
-        monitor.begin(host.api);
-        host.passiveProtocols.add(monitor);
     }
 
     private ScriptedConnection acceptCircuit(Multiaddr... listening) {

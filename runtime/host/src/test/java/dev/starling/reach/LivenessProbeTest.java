@@ -4,8 +4,10 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.encoding.Multiaddr;
-import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.liveness.Liveness;
 import dev.starling.peer.protocol.StreamUse;
+import dev.starling.peer.serving.StarlingPeers;
+import dev.starling.ping.PingResponder;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,25 +19,22 @@ class LivenessProbeTest {
     private final ScriptedHost host = new ScriptedHost();
 
     @ParameterizedTest
-    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
-    void the_second_connection_is_closed_only_if_the_probed_one_has_survived(boolean survives, boolean dialEndsFirst) {
-        PathMonitor monitor = new PathMonitor();
-        monitor.begin(host.api);
-        ScriptedConnection probed = host.open(PEER, /* outbound= */ true, List.of(), PathMonitor.PROTOCOL);
-        monitor.localPathChanged();
+    @CsvSource({"true, false, false", "true, true, true", "false, false, true"})
+    void the_second_connection_is_closed_only_if_it_is_unused_and_the_probed_one_has_survived(
+            boolean survives, boolean used, boolean stays) {
+        Liveness.of(host.api);
+        ScriptedConnection probed = host.open(PEER, /* outbound= */ true, List.of(), StarlingPeers.PROBE_PROTOCOL);
         host.loop.run(ofSeconds(10));
-        ProtocolHost.Answer dial = host.dials.getFirst().answer();
         ScriptedConnection second = host.open(PEER, /* outbound= */ true, List.of());
-
-        if (dialEndsFirst) {
-            dial.connected(second.api);
+        host.dials.getFirst().answer().connected(second.api);
+        if (used) {
+            second.streams.add(StreamUse.of(new PingResponder()));
         }
+
         probed.open = survives;
-        probed.endStream(survives ? StreamUse.DONE : "closed");
-        if (!dialEndsFirst) {
-            dial.connected(second.api);
-        }
+        probed.answerProbe();
+        host.loop.run(ofSeconds(10));
 
-        assertThat(second.open).isEqualTo(!survives);
+        assertThat(second.open).isEqualTo(stays);
     }
 }

@@ -13,6 +13,8 @@ import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.Listening;
+import dev.starling.peer.liveness.Liveness;
+import dev.starling.peer.serving.StarlingPeers;
 import dev.starling.relay.CircuitLimit;
 import dev.starling.relay.RelayCodec;
 import dev.starling.relay.RelayMessage;
@@ -38,6 +40,7 @@ final class RelayClientTest {
     private final List<String> failures = new ArrayList<>();
 
     RelayClientTest() {
+        Liveness.of(host.api);
         client.setAutoNat(host.add(new AutoNatClient(new ObservedAddresses(), List::of, client::reachabilityChanged)));
     }
 
@@ -85,8 +88,9 @@ final class RelayClientTest {
     @Test
     void a_host_keeps_its_reservation_until_autonat_has_confirmed_its_address() {
         host.publicAddresses.add(OWN);
-        ScriptedConnection relay =
-                host.open(RELAY, /* outbound= */ true, List.of(), RelayCodec.HOP.protocol(), PathMonitor.PROTOCOL);
+        ScriptedConnection relay = host.open(
+                RELAY, /* outbound= */ true, List.of(), RelayCodec.HOP.protocol(), StarlingPeers.PROBE_PROTOCOL);
+        relay.answerProbe();
         relay.respond(GRANTED);
         assertThat(host.advertised()).containsExactly(CIRCUIT);
         assertThat(host.protectedPeers).containsExactly(relay.api.remote());
@@ -95,7 +99,8 @@ final class RelayClientTest {
         host.loop.run(ofHours(1));
         assertThat(host.advertised()).isEmpty();
         assertThat(host.protectedPeers).isEmpty();
-        assertThat(relay.streams).as("keep-alives and renewals").isEmpty();
+        assertThat(relay.streams).as("renewals").isEmpty();
+        assertThat(relay.probes).hasSize(1);
     }
 
     @Test
@@ -119,12 +124,14 @@ final class RelayClientTest {
 
     @Test
     void an_idle_connection_with_a_reservation_gets_keep_alives() {
-        ScriptedConnection relay =
-                host.open(RELAY, /* outbound= */ true, List.of(), RelayCodec.HOP.protocol(), PathMonitor.PROTOCOL);
+        ScriptedConnection relay = host.open(
+                RELAY, /* outbound= */ true, List.of(), RelayCodec.HOP.protocol(), StarlingPeers.PROBE_PROTOCOL);
+        relay.answerProbe();
         relay.respond(GRANTED);
-        assertThat(relay.streams).isEmpty();
-        host.loop.run(ofSeconds(5));
-        assertThat(relay.streams).hasSize(1);
+        host.loop.run(ofSeconds(19));
+        assertThat(relay.probes).hasSize(1);
+        host.loop.run(ofSeconds(1));
+        assertThat(relay.probes).hasSize(2);
     }
 
     @Test

@@ -6,14 +6,18 @@ import dev.starling.identify.IdentifyMessage;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Pending;
 import dev.starling.peer.host.WaitPoint;
+import dev.starling.peer.libp2p.stream.BackgroundStream;
+import dev.starling.peer.libp2p.stream.Supersedable;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.OpenedStream;
 import dev.starling.peer.protocol.StreamUse;
 import dev.starling.peer.protocol.Traffic;
 import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /** An identified connection of a {@link ScriptedHost}. The test plays the remote end of its streams. */
@@ -21,6 +25,7 @@ final class ScriptedConnection {
     /** The streams that the host has opened, and that the test has not answered. */
     final Deque<StreamUse<?>> streams = new ArrayDeque<>();
 
+    final Deque<StreamUse<?>> probes = new ArrayDeque<>();
     final HostConnection api;
     private final ManualLoop loop;
     boolean open = true;
@@ -33,7 +38,7 @@ final class ScriptedConnection {
         identified.complete(new Connection.Identified(identify, /* recordVerified= */ false));
         api = (HostConnection) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
-                new Class<?>[] {HostConnection.class},
+                new Class<?>[] {HostConnection.class, Supersedable.class},
                 (proxy, method, arguments) -> switch (method.getName()) {
                     case "number" -> number;
                     case "remote" -> remote.peerId().orElseThrow();
@@ -46,13 +51,18 @@ final class ScriptedConnection {
                         open = false;
                         yield null;
                     }
+                    case "relayLimit" -> Optional.empty();
+                    case "receivedBytes" -> 0L;
+                    case "setSuperseded" -> null;
+                    case "streamCount" -> streams.size();
                     case "loop" -> loop;
                     case "activityMonitor" -> traffic;
                     case "identified" -> identified;
                     case "supportsProtocol" -> identify.protocols().contains((String) arguments[0]);
                     case "equals" -> arguments[0] instanceof Connection other && other.number() == number;
                     case "open" -> {
-                        streams.add((StreamUse<?>) arguments[1]);
+                        StreamUse<?> use = (StreamUse<?>) arguments[1];
+                        (use.result() instanceof BackgroundStream ? probes : streams).add(use);
                         yield ScriptedHost.inert(OpenedStream.class);
                     }
                     default -> throw new UnsupportedOperationException(method.getName());
@@ -64,6 +74,12 @@ final class ScriptedConnection {
     <R> void respond(R result) {
         ((StreamUse<R>) streams.getFirst()).result().ready(result);
         endStream(StreamUse.DONE);
+    }
+
+    /** Responds on the newest probe stream. */
+    void answerProbe() {
+        probes.getLast().result().received(ByteBuffer.allocate(2));
+        loop.runDue();
     }
 
     void endStream(String code) {

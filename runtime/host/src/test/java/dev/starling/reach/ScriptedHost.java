@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /** A host with only the protocols under test, so that no other mechanism hides their failure. The test decides the outcome of each dial. */
@@ -46,9 +46,7 @@ final class ScriptedHost {
     final List<String> counted = new ArrayList<>();
     final List<String> logged = new ArrayList<>();
     /** The protocols that are told of connections. */
-    final List<HostProtocol> protocols = new ArrayList<>();
-    /** The protocols that only {@link ProtocolHost#findProtocol} returns. */
-    final List<HostProtocol> passiveProtocols = new ArrayList<>();
+    final List<HostProtocol> protocols = new CopyOnWriteArrayList<>();
 
     final ProtocolHost api = (ProtocolHost) Proxy.newProxyInstance(
             getClass().getClassLoader(),
@@ -139,9 +137,11 @@ final class ScriptedHost {
                         ? protectedPeers.add((PeerId) arguments[0])
                         : protectedPeers.remove((PeerId) arguments[0]);
             case "findProtocol" ->
-                Stream.concat(protocols.stream(), passiveProtocols.stream())
-                        .filter(((Class<?>) arguments[0])::isInstance)
-                        .findFirst();
+                protocols.stream().filter(((Class<?>) arguments[0])::isInstance).findFirst();
+            case "add" -> {
+                add((HostProtocol) arguments[0]);
+                yield null;
+            }
             case "datagrams" -> inert(DatagramDriver.class);
             case "acceptHolePunch" -> {
                 acceptedPunches.add((Multiaddr) arguments[0]);

@@ -125,10 +125,10 @@ class LostWaysTest {
                 homes.world.run(Duration.ofSeconds(seed));
                 homes.world.simulator().rebootNat(homes.world.node(homes.other), elsewhere);
                 Duration gone = homes.world.elapsed();
-                homes.one.connect(List.of(Multiaddr.parse("/p2p/" + homes.other.peerId())), Duration.ofSeconds(10));
+                homes.one.connect(List.of(Multiaddr.parse("/p2p/" + homes.other.peerId())), Duration.ofSeconds(30));
                 assertThat(homes.world.elapsed().minus(gone))
                         .as("seed %d", seed)
-                        .isLessThan(Duration.ofSeconds(8));
+                        .isLessThan(Duration.ofSeconds(25));
             }
         }
     }

@@ -138,6 +138,16 @@ final class BitswapPeers {
         }
     }
 
+    /** A peer sends a block once for each want, so the wants are repeated if one of several connections may have lost messages. */
+    void onConnectionLost(PeerId peer, boolean withMessages) {
+        State state = peers.get(peer);
+        OutboundStreams before = state == null ? null : state.streams;
+        if (streams(peer).filter(now -> now.equals(before)).isPresent() && withMessages) {
+            availability.accept(peer, false);
+            availability.accept(peer, true);
+        }
+    }
+
     void closeStreams() {
         for (State state : peers.values()) {
             if (state.streams != null) {

@@ -20,6 +20,7 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
+import dev.starling.peer.listen.PartialDisconnectListener;
 import dev.starling.peer.problems.Subcode;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
@@ -52,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  * Bitswap on one host. The machines run on the host's event loop, as do all methods that are not marked otherwise. A block crosses it only
  * as a reference.
  */
-public final class Exchange implements HostProtocol {
+public final class Exchange implements HostProtocol, PartialDisconnectListener {
     private static final int DISCOVERED_GATEWAYS_MAX = 8;
     private static final Duration TIMEOUT_MAX = Duration.ofDays(365);
 
@@ -229,6 +230,16 @@ public final class Exchange implements HostProtocol {
     // ---- sources
 
     /** The machine hears of the change in a later task, because it may be in the middle of its outputs. */
+    @Override
+    public void onPartialDisconnect(HostConnection closed) {
+        onConnectionLost(closed.remote(), closed.activityMonitor().isSilent());
+    }
+
+    /** May be called from any thread. */
+    void onConnectionLost(PeerId peer, boolean withMessages) {
+        host.eventLoop().execute(() -> peers.onConnectionLost(peer, withMessages));
+    }
+
     private void setUsable(PeerId peer, boolean usable) {
         String name = nameOf(peer);
         if (usable) {

@@ -132,6 +132,9 @@ final class InboundStream implements StreamUse.Result<Boolean>, BitswapStream.Ob
     public void ended(String code, String reason) {
         over = true;
         exchange.setOpen(this, false);
+        if (!connection.isOpen() && !code.equals(StreamUse.DONE)) {
+            exchange.onConnectionLost(connection.remote(), /* withMessages= */ true);
+        }
         releaseIncomplete();
         if (CloseCode.MALFORMED.is(code) || CloseCode.NO_MEMORY.is(code) || CloseCode.STALLED.is(code)) {
             host.incrementCounter("bitswap-" + code);

@@ -1,14 +1,18 @@
 package dev.starling.node.host;
 
 import dev.starling.encoding.PeerId;
+import dev.starling.liveness.Need;
 import dev.starling.node.profile.Contacts;
-import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.Pending;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.World;
+import dev.starling.peer.bootstrap.BootstrapStatus;
+import dev.starling.peer.bootstrap.TicketSearch;
+import dev.starling.peer.liveness.Claim;
+import dev.starling.peer.liveness.Liveness;
 import dev.starling.peer.protocol.HostProtocol;
+import dev.starling.peer.protocol.PeerSearch;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.reach.Ticket;
 import java.time.Duration;
@@ -16,7 +20,9 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a connection to each contact, so that a tunnel needs no lookup and no hole punch. A contact that comes online dials by itself if
@@ -25,12 +31,6 @@ import java.util.Optional;
 public final class ContactLinks implements AutoCloseable {
     /** The number of contacts that are kept connected. The others are dialed when they are used. */
     public static final int CONTACTS_MAX = 256;
-
-    private static final Duration RETRY_MIN = Duration.ofSeconds(1);
-    private static final Duration RETRY_MAX = Duration.ofMinutes(5);
-
-    /** A connection that ends sooner counts as a failure, so a peer that closes it at once is not dialed in a loop. */
-    private static final Duration STABLE_AFTER = Duration.ofSeconds(20);
 
     private static final String PROTECTION = "contact";
 
@@ -84,8 +84,12 @@ public final class ContactLinks implements AutoCloseable {
     private Link start(Ticket ticket) {
         Link link = new Link(ticket);
         host.protect(ticket.peerId(), PROTECTION, true);
-        host.spawn("contact", link::run);
+        host.eventLoop().execute(link::begin);
         return link;
+    }
+
+    private synchronized Optional<Link> link(PeerId contact) {
+        return Optional.ofNullable(links.get(contact));
     }
 
     private synchronized void markSeen(PeerId id) {
@@ -101,8 +105,8 @@ public final class ContactLinks implements AutoCloseable {
     }
 
     /** Returns why the last attempt to connect to a contact failed, unless a later one has succeeded. */
-    synchronized Optional<String> problemOf(PeerId contact) {
-        return Optional.ofNullable(links.get(contact)).map(link -> link.problem).filter(text -> !text.isEmpty());
+    Optional<String> problemOf(PeerId contact) {
+        return link(contact).map(link -> link.problem).filter(text -> !text.isEmpty());
     }
 
     @Override
@@ -117,122 +121,53 @@ public final class ContactLinks implements AutoCloseable {
     private final class Presence implements HostProtocol {
         @Override
         public void connected(PeerId remote) {
-            // A bootstrap peer that is connected again means that this machine's network has returned.
-            changed(remote, host.isBootstrapPeer(remote));
+            markSeen(remote);
+            link(remote).ifPresent(link -> link.problem = "");
         }
 
         @Override
         public void disconnected(PeerId remote) {
-            changed(remote, /* retryAll= */ false);
+            markSeen(remote);
         }
 
-        private void changed(PeerId remote, boolean retryAll) {
-            synchronized (ContactLinks.this) {
-                markSeen(remote);
-                links.forEach((id, link) -> {
-                    if (retryAll || id.equals(remote)) {
-                        link.wake(retryAll);
-                    }
-                });
-            }
+        @Override
+        public void search(PeerSearch search) {
+            link(search.peer())
+                    .map(link -> link.ticket)
+                    .ifPresent(ticket -> new TicketSearch(
+                                    peer, ticket.peerId(), ticket.addresses(), ticket.bootstrap(), timeout)
+                            .search(search));
         }
     }
 
-    /** The thread that keeps one contact connected. */
-    private final class Link {
+    /** The claim on one contact. */
+    private final class Link implements Claim.Holder {
         private final Ticket ticket;
-        private volatile Pending<Boolean> change = world.pending();
-        private volatile boolean networkReturned;
-        private volatile boolean stopped;
         private volatile String problem = "";
-        private Duration retry = RETRY_MIN;
+        private @Nullable Claim claim;
 
         Link(Ticket ticket) {
             this.ticket = ticket;
         }
 
-        void wake(boolean retryNow) {
-            if (retryNow) {
-                networkReturned = true;
-            }
-            change.complete(true);
+        void begin() {
+            claim = Liveness.of(host).claim(ticket.peerId(), Need.CONTACT, this);
+            claim.set(Claim.Urgency.NORMAL);
         }
 
         void stop() {
-            stopped = true;
             host.protect(ticket.peerId(), PROTECTION, false);
-            change.complete(true);
+            host.eventLoop().execute(() -> Objects.requireNonNull(claim).close());
         }
 
-        void run() {
-            try {
-                while (!stopped) {
-                    if (!connections().isEmpty() || connect()) {
-                        problem = "";
-                        awaitDisconnection();
-                    }
-                    pause();
-                }
-            } catch (PeerException closed) {
-                // The world has been closed.
-            }
+        @Override
+        public Duration searchTimeout() {
+            return timeout;
         }
 
-        private List<Connection> connections() {
-            return peer.connections().stream()
-                    .filter(one -> one.remote().equals(ticket.peerId()))
-                    .toList();
-        }
-
-        private boolean connect() {
-            networkReturned = false;
-            try {
-                ticket.connect(peer, timeout);
-                return true;
-            } catch (PeerException e) {
-                problem = String.valueOf(e.getMessage());
-                return false;
-            }
-        }
-
-        private void awaitDisconnection() {
-            Duration began = world.elapsed();
-            boolean limited = false;
-            while (!stopped) {
-                change = world.pending();
-                List<Connection> open = connections();
-                if (open.isEmpty()) {
-                    break;
-                }
-                limited = open.stream().allMatch(one -> one.relayLimit().isPresent());
-                change.await(limited ? STABLE_AFTER : RETRY_MAX);
-            }
-            networkReturned = false;
-            // A public relay ends its circuits after two minutes, and must not be asked for a new one each time.
-            if (limited) {
-                retry = RETRY_MAX;
-            } else if (world.elapsed().minus(began).compareTo(STABLE_AFTER) >= 0) {
-                retry = RETRY_MIN;
-            }
-        }
-
-        /** Waits for the next attempt. The jitter keeps two contacts from dialing each other in step. */
-        private void pause() {
-            Duration end = world.elapsed()
-                    .plusMillis(retry.toMillis() / 2 + world.random().nextLong(retry.toMillis() / 2));
-            retry = retry.compareTo(RETRY_MAX.dividedBy(2)) < 0 ? retry.multipliedBy(2) : RETRY_MAX;
-            while (true) {
-                change = world.pending();
-                Duration left = end.minus(world.elapsed());
-                if (networkReturned) {
-                    retry = RETRY_MIN;
-                    return;
-                }
-                if (stopped || !left.isPositive() || !connections().isEmpty()) {
-                    return;
-                }
-                change.await(left);
-            }
+        @Override
+        public void onSearchFailed(PeerException cause) {
+            problem = BootstrapStatus.problemOf(host).orElse(String.valueOf(cause.getMessage()));
         }
     }
 }

@@ -12,6 +12,9 @@ public interface BootstrapStatus {
     /** Reports that a bootstrap peer with a reservation has disconnected. Call this on the host's event loop. */
     void onBootstrapRelayLost();
 
+    /** Resets the backoff. Call this on the host's event loop. */
+    void onNetworkChange();
+
     /** Returns the {@link #bootstrapProblem} of a host. */
     static Optional<String> problemOf(ProtocolHost host) {
         return host instanceof BootstrapStatus status ? status.bootstrapProblem() : Optional.empty();

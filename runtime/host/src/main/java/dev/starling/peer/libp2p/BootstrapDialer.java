@@ -6,6 +6,8 @@ import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
+import dev.starling.liveness.DialSchedule;
+import dev.starling.liveness.DialSchedule.Pace;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.bootstrap.BootstrapFallback;
 import dev.starling.peer.link.LinkLoop;
@@ -34,9 +36,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class BootstrapDialer {
     private static final long INITIAL_BACKOFF_NS = 2 * SECOND;
-    private static final long MAX_BACKOFF_NS = 300 * SECOND;
-    /** The longest backoff without any connection, when only the bootstrap peers can help. */
-    private static final long ISOLATED_MAX_BACKOFF_NS = 30 * SECOND;
+    private static final Pace PACE = new Pace(INITIAL_BACKOFF_NS, 300 * SECOND);
+    /** The pace without any connection, when only the bootstrap peers can help. */
+    private static final Pace ISOLATED_PACE = new Pace(INITIAL_BACKOFF_NS, 30 * SECOND);
 
     private static final long DIAL_TIMEOUT_NS = 30 * SECOND;
     /** The head start of the DNS names. Resolving a nested list and dialing it takes about a second. */
@@ -67,7 +69,7 @@ final class BootstrapDialer {
     /** The peer ids, and the addresses without one, that this round has dialed. */
     private final Set<Object> dialedInRound = new HashSet<>();
 
-    private long backOffNs = INITIAL_BACKOFF_NS;
+    private final DialSchedule schedule = new DialSchedule();
     /**
      * The peer that responded at each address without a peer id, so that it is not dialed again while it is connected.
      */
@@ -173,7 +175,7 @@ final class BootstrapDialer {
     /** Ends a pause with an immediate round, whatever the number of connections. */
     void resume() {
         paused = false;
-        backOffNs = INITIAL_BACKOFF_NS;
+        schedule.restart();
         if (begun && open == 0) {
             round();
         }
@@ -200,6 +202,13 @@ final class BootstrapDialer {
     void onRelayLost() {
         relayMissing = minConnections > 0;
         reschedule();
+    }
+
+    void onNetworkChange() {
+        schedule.restart();
+        if (waiting && open == 0) {
+            scheduleRound(0);
+        }
     }
 
     /** Shortens the backoff of a host without connections, because a caller is waiting for the network. */
@@ -250,17 +259,18 @@ final class BootstrapDialer {
         boolean lostAll = alone && connectionsBefore > 0;
         connectionsBefore = alone ? 0 : count;
         if (count >= minConnections && !relayMissing) {
-            backOffNs = INITIAL_BACKOFF_NS;
+            schedule.restart();
             waiting = false;
             timer.at(Env.NEVER);
         } else if (!waiting || lostAll) {
             waiting = true;
             // Losing all connections resets the backoff, however long the host has been waiting for more peers.
-            backOffNs = lostAll ? INITIAL_BACKOFF_NS : backOffNs;
-            // Jitter prevents a thundering herd when a node with many connections goes down.
-            long jitterNs = (long) (backOffNs * (home.random().nextDouble() - 0.5) / 2);
-            scheduleRound(backOffNs + jitterNs);
-            backOffNs = Math.min(alone ? ISOLATED_MAX_BACKOFF_NS : MAX_BACKOFF_NS, 2 * backOffNs);
+            if (lostAll) {
+                schedule.restart();
+            }
+            Pace pace = alone ? ISOLATED_PACE : PACE;
+            schedule.attempted(pace, home.nowNs(), home.random());
+            scheduleRound(schedule.dueNs(pace) - home.nowNs());
         }
     }
 

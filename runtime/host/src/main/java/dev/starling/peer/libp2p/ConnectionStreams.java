@@ -176,6 +176,9 @@ final class ConnectionStreams {
 
     private void begin(long stream, MachineStream<?> user) {
         put(stream, user);
+        if (listeners.isBackground(stream)) {
+            resources.release(stream);
+        }
         user.begin(stream);
     }
 

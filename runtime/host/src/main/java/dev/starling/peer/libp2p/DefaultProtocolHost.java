@@ -6,6 +6,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.mux.YamuxConfig;
+import dev.starling.peer.Answer;
 import dev.starling.peer.ConnectionEvent;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerStore;
@@ -214,6 +215,11 @@ record DefaultProtocolHost(
     @Override
     public void onBootstrapRelayLost() {
         swarm.bootstrap().onRelayLost();
+    }
+
+    @Override
+    public void onNetworkChange() {
+        swarm.bootstrap().onNetworkChange();
     }
 
     @Override

@@ -44,7 +44,7 @@ final class EstablishedConnections {
     @Nullable
     HostedConnection reuse(PeerId peer) {
         HostedConnection connection = preferred.get(peer);
-        if (connection == null || !connection.isOpen()) {
+        if (connection == null || !connection.isOpen() || connection.isSuperseded()) {
             return null;
         }
         reused.increment();
@@ -105,21 +105,18 @@ final class EstablishedConnections {
 
     /** Returns the connection for a new stream. It is the requested one, unless that is relayed or superseded and there is a better one. */
     HostedConnection forNewStreams(HostedConnection requested) {
-        HostedConnection better = requested.relayed() || requested.isSuperseded() ? direct(requested.remote()) : null;
-        if (better == null && requested.isSuperseded()) {
-            better = open(requested.remote());
-        }
-        return better == null ? requested : better;
-    }
-
-    /** Returns an open direct connection to a peer, or null. */
-    @Nullable
-    HostedConnection direct(PeerId peer) {
-        for (HostedConnection connection : established.values()) {
-            if (!connection.relayed() && connection.remote().equals(peer) && connection.isOpen()) {
-                return connection;
+        HostedConnection best = requested;
+        if (requested.relayed() || requested.isSuperseded()) {
+            for (HostedConnection other : established.values()) {
+                if (other.remote().equals(requested.remote()) && other.isOpen() && rank(other) < rank(best)) {
+                    best = other;
+                }
             }
         }
-        return null;
+        return best;
+    }
+
+    private static int rank(HostedConnection connection) {
+        return connection.isSuperseded() ? 2 : connection.relayed() ? 1 : 0;
     }
 }

@@ -134,6 +134,7 @@ final class GracefulClose {
         }
         if (!listeners.hasProtocolStreams()) {
             closeSent = true;
+            resetProtocolStreams();
             connection.feed(new ConnectionInput.Close());
         } else if (graceTimer == null) {
             graceTimer = connection.loop().timer(this::resetProtocolStreams);

@@ -174,7 +174,9 @@ final class HostedConnection implements HostConnection, LinkHandler, DatagramCar
             later.add(input);
             return;
         }
-        writer.beforeInput(input);
+        if (!(input instanceof ConnectionInput.Write write && streams.listeners.isBackground(write.stream()))) {
+            writer.beforeInput(input);
+        }
         machine.cork();
         handling = true;
         try {
@@ -573,9 +575,13 @@ final class HostedConnection implements HostConnection, LinkHandler, DatagramCar
     }
 
     @Override
-    public void supersede() {
-        superseded = true;
-        close();
+    public long receivedBytes() {
+        return streams.receivedBytes;
+    }
+
+    @Override
+    public void setSuperseded(boolean value) {
+        superseded = value;
     }
 
     boolean isSuperseded() {

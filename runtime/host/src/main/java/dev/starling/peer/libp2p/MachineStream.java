@@ -6,6 +6,7 @@ import dev.starling.core.Machine;
 import dev.starling.peer.flow.ByteBudget;
 import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.libp2p.resources.ConnectionResources;
+import dev.starling.peer.libp2p.stream.BackgroundStream;
 import dev.starling.peer.libp2p.stream.CarrierHost;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LoopEnv;
@@ -233,6 +234,10 @@ final class MachineStream<R> implements StreamListener, CarrierHost.CarrierStrea
                 fail("protocol-failed", "the local protocol of this stream threw an exception");
             }
         }
+    }
+
+    boolean isBackground() {
+        return result instanceof BackgroundStream;
     }
 
     /** Returns whether this stream carries another connection, which closes on its own. */

@@ -7,6 +7,7 @@ import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.libp2p.stream.Supersedable;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.util.BoundedMap;
 import java.util.Collection;
@@ -136,7 +137,7 @@ final class OutboundOnly {
                 long sinceNs = idleSinceNs.getOrDefault(connection.number(), nowNs);
                 idle.put(connection.number(), sinceNs);
                 if (released && nowNs - sinceNs >= IDLE_NS) {
-                    connection.close();
+                    Supersedable.close(connection);
                 }
             }
         }
@@ -154,7 +155,7 @@ final class OutboundOnly {
         }
     }
 
-    /** The path monitor and the searches use the relay once it has identified itself. */
+    /** Redials and the searches use the relay once it has identified itself. */
     private void dial(Multiaddr relay) {
         connect.accept(new ConnectRequests.ConnectRequest(
                 relay.peerId(), List.of(relay), false, FORGET_NS, new ConnectRequests.Callback() {

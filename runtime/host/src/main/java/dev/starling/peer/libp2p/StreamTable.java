@@ -1,6 +1,7 @@
 package dev.starling.peer.libp2p;
 
 import dev.starling.core.Sparse;
+import dev.starling.peer.libp2p.stream.BackgroundStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 /** The listeners of a connection's streams, by stream number. Confined to the connection's event loop. */
 final class StreamTable {
     private Map<Long, StreamListener> all = Map.of();
+    /** Those that count as a {@link BackgroundStream}. */
+    private Map<Long, StreamListener> background = Map.of();
 
     @Nullable
     StreamListener get(long stream) {
@@ -17,14 +20,24 @@ final class StreamTable {
 
     void put(long stream, StreamListener listener) {
         all = Sparse.with(all, stream, listener);
+        if (listener instanceof MachineStream<?> layer
+                && layer.isBackground()
+                && background.size() < BackgroundStream.PER_CONNECTION_MAX) {
+            background = Sparse.with(background, stream, listener);
+        }
+    }
+
+    boolean isBackground(long stream) {
+        return !background.isEmpty() && background.containsKey(stream);
     }
 
     void remove(long stream) {
         all = Sparse.without(all, stream);
+        background = Sparse.without(background, stream);
     }
 
     int count() {
-        return all.size();
+        return all.size() - background.size();
     }
 
     /** Returns whether an application still uses one of the streams. */
@@ -41,7 +54,7 @@ final class StreamTable {
 
     /** Returns whether a host protocol uses one of the streams. */
     boolean hasProtocolStreams() {
-        return all.values().stream().anyMatch(MachineStream.class::isInstance);
+        return all.values().stream().filter(MachineStream.class::isInstance).count() > background.size();
     }
 
     List<HostedStream> applications() {
@@ -71,6 +84,7 @@ final class StreamTable {
     List<StreamListener> takeAll() {
         List<StreamListener> taken = List.copyOf(all.values());
         all = Map.of();
+        background = Map.of();
         return taken;
     }
 }

@@ -187,7 +187,9 @@ final class SwarmDriver implements ConnectionLifecycleListener {
         if (connection != null) {
             machine.connection(connection.remote()).map(live::get).ifPresent(established::prefer);
         }
-        requests.reached(token, connection);
+        requests.reached(
+                token,
+                connection != null && connection.isSuperseded() ? established.forNewStreams(connection) : connection);
     }
 
     private void admit(HostedConnection connection) {

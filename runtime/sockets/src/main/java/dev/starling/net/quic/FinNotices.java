@@ -114,6 +114,13 @@ final class FinNotices {
         add(TOKEN_SECOND_HALF, halves.getLong(), nowNs);
     }
 
+    /** Sends a notice without any effect, which the remote transport acknowledges. Returns false if the peer accepts no notices. */
+    boolean sendKeepAlive(long nowNs) {
+        add(TOKEN_FIRST_HALF, 0, nowNs);
+        send(nowNs);
+        return isRemoteStarling();
+    }
+
     private static byte[] pair(long first, long second) {
         return ByteBuffer.allocate(NOTICE_BYTES).putLong(first).putLong(second).array();
     }

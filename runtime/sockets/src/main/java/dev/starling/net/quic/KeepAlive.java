@@ -16,16 +16,18 @@ import io.netty.handler.codec.quic.QuicStreamType;
 import io.netty.util.ReferenceCountUtil;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 
 /**
- * Keeps an idle connection and its NAT mappings alive. Netty cannot send QUIC's PING frame, so this class uses one
- * libp2p ping. The dialer pings earlier than the listener, so normally only one side pings.
+ * Keeps an idle connection and its NAT mappings alive. Netty cannot send QUIC's PING frame, so this class sends a notice
+ * to Starling, and a libp2p ping to other peers. The dialer pings earlier than the listener, so normally only one side pings.
  */
 final class KeepAlive {
     private static final String PING_PROPOSAL = "\u0013/multistream/1.0.0\n\u0011/ipfs/ping/1.0.0\n";
     private static final int PING_BYTES = 32;
 
     private final ActivePath path;
+    private final BooleanSupplier notice;
     private final boolean dialed;
     private final LinkLoop loop;
     private final QuicChannel channel;
@@ -46,8 +48,16 @@ final class KeepAlive {
      * Starts the timer.
      *
      * @param idle the connection's idle timeout
+     * @param notice sends a notice, and returns false if the remote peer accepts none
      */
-    KeepAlive(LinkLoop loop, QuicChannel channel, ActivePath path, Duration idle, boolean dialed) {
+    KeepAlive(
+            LinkLoop loop,
+            QuicChannel channel,
+            ActivePath path,
+            Duration idle,
+            boolean dialed,
+            BooleanSupplier notice) {
+        this.notice = notice;
         this.path = path;
         this.dialed = dialed;
         this.loop = loop;
@@ -72,7 +82,7 @@ final class KeepAlive {
             return;
         }
         quiet = now.recv() == received ? quiet + 1 : 0;
-        if (quiet >= (busy ? 1 : quietMax) && ping(() -> {})) {
+        if (quiet >= (busy ? 1 : quietMax) && (notice.getAsBoolean() || ping(() -> {}))) {
             quiet = 0;
             busy = false;
         }

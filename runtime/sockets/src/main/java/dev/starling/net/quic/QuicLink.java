@@ -110,7 +110,13 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
         dialed = handshake != null;
         unconfirmed = handshake;
         counts().open.increment();
-        keepAlive = new KeepAlive(socket.loop, channel, path, options().idle(), dialed);
+        keepAlive = new KeepAlive(
+                socket.loop,
+                channel,
+                path,
+                options().idle(),
+                dialed,
+                () -> streams != null && streams.scheduler.notices.sendKeepAlive(loop().nowNs()));
         try {
             handler = acceptor.accepted(this);
         } catch (RuntimeException | Error e) {

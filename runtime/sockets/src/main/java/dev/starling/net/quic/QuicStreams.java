@@ -49,7 +49,7 @@ final class QuicStreams implements Multiplexer {
     private final SequencedMap<Long, Long> lingering = new LinkedHashMap<>();
 
     private final EarlyFinNotices earlyNotices;
-    private final SendScheduler scheduler;
+    final SendScheduler scheduler;
     private final StalledReaders stalls;
     private final GracefulClose gracefulClose;
     private int outboundStreams;

@@ -2,17 +2,17 @@ package dev.starling.peer.libp2p.stream;
 
 import dev.starling.peer.protocol.HostConnection;
 
-/** A connection that the host can close without failing an application that still holds it. */
+/** A connection that the host can stop using without failing an application that still holds it. Every connection of the host is one. */
 public interface Supersedable {
-    /** Closes the connection gracefully. Streams that are requested later open on another connection to the same peer. */
-    void supersede();
+    /** Sets whether new streams open on another connection to the same peer. Open streams are not affected. */
+    void setSuperseded(boolean superseded);
 
-    /** Supersedes one of the host's connections, and closes any other. */
+    /** Returns the data that its streams have received so far. */
+    long receivedBytes();
+
+    /** Supersedes a connection and closes it gracefully. */
     static void close(HostConnection connection) {
-        if (connection instanceof Supersedable own) {
-            own.supersede();
-        } else {
-            connection.close();
-        }
+        ((Supersedable) connection).setSuperseded(true);
+        connection.close();
     }
 }

@@ -1,4 +1,4 @@
-package dev.starling.reach;
+package dev.starling.peer.liveness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,7 +1,9 @@
-package dev.starling.reach;
+package dev.starling.peer.liveness;
 
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
+import java.util.Iterator;
 
 /**
  * The recent probe round-trip times over all connections of a host. If most are slow, the host or its uplink is busy,
@@ -26,7 +28,13 @@ final class RecentRtts {
     /** Returns the median, or 0 if there are too few samples. */
     long medianNs(long nowNs) {
         latest.removeIf(sample -> nowNs - sample.atNs > WINDOW_NS);
-        long[] all = latest.stream().mapToLong(Sample::rttNs).sorted().toArray();
-        return all.length < SAMPLES_MIN ? 0 : all[(all.length - 1) / 2];
+        if (latest.size() < SAMPLES_MIN) {
+            return 0;
+        }
+        long[] all = new long[latest.size()];
+        Iterator<Sample> samples = latest.iterator();
+        Arrays.setAll(all, index -> samples.next().rttNs);
+        Arrays.sort(all);
+        return all[(all.length - 1) / 2];
     }
 }

@@ -1,6 +1,7 @@
-package dev.starling.reach;
+package dev.starling.peer.bootstrap;
 
 import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.PeerId;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.HostProtocol;
@@ -10,14 +11,16 @@ import java.time.Duration;
 import java.util.List;
 
 /** Contributes a ticket's hints to the host's search for that peer. */
-record TicketSearch(Peer peer, Ticket ticket, Duration timeout) implements HostProtocol {
+public record TicketSearch(
+        Peer peer, PeerId wanted, List<Multiaddr> addresses, List<Multiaddr> bootstrap, Duration timeout)
+        implements HostProtocol {
     @Override
     public void search(PeerSearch search) {
-        if (!search.peer().equals(ticket.peerId())) {
+        if (!search.peer().equals(wanted)) {
             return;
         }
         ProtocolHost host = ProtocolHost.of(peer);
-        for (Multiaddr node : ticket.bootstrap()) {
+        for (Multiaddr node : bootstrap) {
             // The host dials its own bootstrap peers anyway.
             if (!host.bootstrap().contains(node)) {
                 Runnable done = search.beginLookup();
@@ -27,9 +30,8 @@ record TicketSearch(Peer peer, Ticket ticket, Duration timeout) implements HostP
                 });
             }
         }
-        search.found(ticket.addresses().stream()
-                .map(address -> address.withPeerId(ticket.peerId()))
-                .toList());
+        search.found(
+                addresses.stream().map(address -> address.withPeerId(wanted)).toList());
     }
 
     /** Connects to a bootstrap peer. If identify shows that it is a relay, the search asks it for the peer. */

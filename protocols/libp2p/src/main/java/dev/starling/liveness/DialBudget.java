@@ -1,0 +1,266 @@
+package dev.starling.liveness;
+
+import static dev.starling.util.Nanos.MS;
+import static dev.starling.util.Nanos.SECOND;
+
+import dev.starling.core.Env;
+import dev.starling.liveness.DialSchedule.Pace;
+import dev.starling.liveness.LivenessInput.Survey;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/** Decides when to dial one peer. All needs share one schedule for each route, and the most pressing need sets its pace. */
+final class DialBudget {
+    /** The time for which dials stay frequent after a reason to hurry. */
+    static final long HURRY_NS = 10 * SECOND;
+    /** A connection that ends sooner does not reset the backoff, so a peer that closes it at once is not dialed in a loop. */
+    private static final long STABLE_NS = 10 * SECOND;
+
+    private static final long URGENT_INTERVAL_NS = 750 * MS;
+    private static final long INTERVAL_MAX_NS = 180 * SECOND;
+    private static final long AWAITED_INTERVAL_MAX_NS = 600 * SECOND;
+    private static final long LIMITED_INTERVAL_NS = 15 * SECOND;
+    private static final Pace AWAIT_PACE = new Pace(5 * SECOND, INTERVAL_MAX_NS);
+
+    /** Short dials overlap, because TCP and QUIC back off within each. One at a time is long, so that a slow link can complete it. */
+    private static final long TIMEOUT_NS = 2 * SECOND;
+
+    private static final long LONG_TIMEOUT_NS = 10 * SECOND;
+
+    /** The mean interval between searches for any absent contact: for the first search of each, and for the later ones. */
+    private static final long FIRST_CONTACT_SEARCH_NS = 40 * MS;
+
+    private static final long CONTACT_SEARCH_NS = 3 * SECOND;
+    /** A contact that was lost this recently is exempt from that rate. */
+    private static final long RECENT_NS = 60 * SECOND;
+
+    /** With many more connections to one peer, the swarm would close those in use. */
+    private static final int CONNECTIONS_MAX = 4;
+
+    private static final long LONG_AGO = Long.MIN_VALUE / 2;
+
+    private final Collection<PathState> paths;
+    private final BooleanSupplier mayReplace;
+    private final Route direct = new Route(/* relayed= */ false);
+    private final Route circuits = new Route(/* relayed= */ true);
+    private final DialSchedule searches = new DialSchedule();
+    private final DialSchedule awaits = new DialSchedule();
+    /** The needs that are not met, each with the earliest time of its first search. */
+    private final Map<Need, Long> unmet = new EnumMap<>(Need.class);
+    /** The needs that are met after they were not, each with the time of that change. */
+    private final Map<Need, Long> met = new EnumMap<>(Need.class);
+
+    private boolean urgent;
+    private int relays;
+    private int runningSearches;
+    private boolean connected;
+    private boolean onlyLimited;
+    private long lostNs = LONG_AGO;
+    private long outageNs = LONG_AGO;
+    private long hurriedNs = LONG_AGO;
+    /** A number from 0 to 1, which keeps peers from searching in step. */
+    private double phase;
+
+    private long deadlineNs;
+
+    DialBudget(Collection<PathState> paths, BooleanSupplier mayReplace) {
+        this.paths = paths;
+        this.mayReplace = mayReplace;
+    }
+
+    void hurry(long nowNs) {
+        hurriedNs = nowNs;
+        direct.schedule.restart();
+        circuits.schedule.restart();
+        searches.restart();
+        unmet.replace(Need.CONTACT, nowNs);
+    }
+
+    void onSearchEnded() {
+        runningSearches--;
+    }
+
+    /** Starts the attempts that are due, and returns the time of the next one. */
+    long advance(Survey survey, Env<? super LivenessOutput> env) {
+        boolean polled = !Collections.disjoint(Need.POLLING, unmet.keySet());
+        updateNeeds(survey, env);
+        if (polled && Collections.disjoint(Need.POLLING, unmet.keySet())) {
+            env.out(new LivenessOutput.Cancel());
+        }
+        deadlineNs = Env.NEVER;
+        for (Need need : unmet.keySet()) {
+            if (need.searchMinNs > 0 && (need == Need.REPLACEMENT || !any(PathState::isUsable))) {
+                search(need, survey, env);
+            }
+            if (Need.POLLING.contains(need)) {
+                poll(need, survey, env);
+            }
+        }
+        return deadlineNs;
+    }
+
+    private void updateNeeds(Survey survey, Env<?> env) {
+        long nowNs = env.nowNs();
+        lostNs = connected ? nowNs : lostNs;
+        connected = any(state -> state.path.open());
+        onlyLimited = connected ? !any(state -> state.path.open() && !state.path.limited()) : onlyLimited;
+        met.keySet().retainAll(survey.needs());
+        for (Need need : Need.values()) {
+            if ((need != Need.REPLACEMENT && !survey.needs().contains(need)) || isMet(need)) {
+                if (unmet.remove(need) != null) {
+                    met.put(need, nowNs);
+                }
+            } else if (!unmet.containsKey(need)) {
+                onUnmet(need, env);
+            }
+        }
+        // A relay that responds again shows that the network has returned.
+        if ((survey.routes().relays() > relays && !survey.routes().awaited()) || (survey.urgent() && !urgent)) {
+            hurry(nowNs);
+            awaits.restart();
+        }
+        relays = survey.routes().relays();
+        urgent = survey.urgent();
+    }
+
+    private boolean isMet(Need need) {
+        return switch (need) {
+            case REPLACEMENT -> !any(state -> state.path.open() && state.verdict == Verdict.SILENT);
+            case RESERVATION, CONTACT -> connected;
+            case OPENED_STREAM -> any(state -> state.isUsable() && !state.path.limited());
+            case DATAGRAMS, ACCEPTED_STREAM, RELAY -> any(PathState::isUsable);
+        };
+    }
+
+    private void onUnmet(Need need, Env<?> env) {
+        long nowNs = env.nowNs();
+        phase = env.random().nextDouble();
+        // A public relay ends its circuits after two minutes, and must not be asked for a new one each time.
+        long delayNs = need == Need.CONTACT && onlyLimited ? need.searchMaxNs : need.searchDelayNs;
+        unmet.put(need, Math.max(nowNs, lostNs + (long) (delayNs * (1 + phase) / 2)));
+        if (nowNs - met.getOrDefault(need, LONG_AGO) >= STABLE_NS) {
+            searches.restart();
+            if (Need.POLLING.contains(need)) {
+                outageNs = nowNs;
+                awaits.restart();
+                hurry(nowNs);
+            }
+        }
+    }
+
+    private void search(Need need, Survey survey, Env<? super LivenessOutput> env) {
+        long nowNs = env.nowNs();
+        long earliestNs = Objects.requireNonNull(unmet.get(need));
+        Pace pace = new Pace(need.searchMinNs, need.searchMaxNs);
+        if (need == Need.CONTACT && nowNs - lostNs > RECENT_NS) {
+            long others = Math.max(0, survey.absentContacts() - 1);
+            earliestNs += (long) (phase * others * FIRST_CONTACT_SEARCH_NS);
+            pace = atLeast(pace, others * CONTACT_SEARCH_NS);
+        } else if (Need.POLLING.contains(need)) {
+            pace = backedOff(pace, survey, nowNs);
+        }
+        // A search asks the relays too, so it takes the turn of a circuit, but leaves most turns to them.
+        boolean takesTurn = survey.routes().limitedRelays() && need != Need.REPLACEMENT;
+        if (takesTurn) {
+            pace = atLeast(pace, 3 * LIMITED_INTERVAL_NS);
+            earliestNs = Math.max(earliestNs, circuits.schedule.dueNs(limitedPace(nowNs)));
+        }
+        boolean full = connected
+                ? runningSearches > 1 || paths.size() + runningSearches >= CONNECTIONS_MAX
+                : runningSearches > 0;
+        if (full
+                || !isDue(Math.max(earliestNs, searches.dueNs(pace)), nowNs)
+                || (connected && !mayReplace.getAsBoolean())) {
+            return;
+        }
+        if (takesTurn) {
+            circuits.schedule.attempted(limitedPace(nowNs), nowNs, env.random());
+        }
+        searches.attempted(pace, nowNs, env.random());
+        runningSearches++;
+        env.out(new LivenessOutput.Search(connected));
+    }
+
+    private void poll(Need need, Survey survey, Env<? super LivenessOutput> env) {
+        long nowNs = env.nowNs();
+        long intervalNs = nowNs - hurriedNs < HURRY_NS ? need.pollNs : Math.max(need.pollNs, URGENT_INTERVAL_NS);
+        Pace usual = backedOff(new Pace(intervalNs, intervalNs), survey, nowNs);
+        Pace limited = backedOff(limitedPace(nowNs), survey, nowNs);
+        if (need != Need.ACCEPTED_STREAM) {
+            direct.dial(survey.routes().limitedPeer() ? limited : usual, env);
+        }
+        // A limited circuit serves only for hole punching, for which one is enough.
+        if (relays == 0 || any(PathState::isUsable)) {
+            return;
+        }
+        if (need == Need.ACCEPTED_STREAM) {
+            if (isDue(outageNs + HURRY_NS, nowNs)) {
+                circuits.dial(new Pace(limited.minNs(), INTERVAL_MAX_NS), env);
+            }
+            return;
+        }
+        circuits.dial(survey.routes().limitedRelays() ? limited : usual, env);
+        if (!survey.routes().awaited()
+                && isDue(Math.max(hurriedNs + AWAIT_PACE.minNs(), awaits.dueNs(AWAIT_PACE)), nowNs)) {
+            awaits.attempted(AWAIT_PACE, nowNs, env.random());
+            env.out(new LivenessOutput.AwaitReturn());
+        }
+    }
+
+    /** Lets a pace grow, unless success is likely, or is urgent and cannot be learned in another way. */
+    private Pace backedOff(Pace pace, Survey survey, long nowNs) {
+        if (survey.routes().awaited()) {
+            return new Pace(pace.minNs(), AWAITED_INTERVAL_MAX_NS);
+        }
+        return urgent || nowNs - hurriedNs < HURRY_NS ? pace : new Pace(pace.minNs(), INTERVAL_MAX_NS);
+    }
+
+    /** Returns the fastest pace for a public service. It changes in whole seconds, so that a deadline does not keep moving. */
+    private Pace limitedPace(long nowNs) {
+        long intervalNs = Math.clamp((nowNs - outageNs) / (3 * SECOND) * SECOND, SECOND, LIMITED_INTERVAL_NS);
+        return new Pace(intervalNs, intervalNs);
+    }
+
+    private static Pace atLeast(Pace pace, long minNs) {
+        return new Pace(Math.max(pace.minNs(), minNs), Math.max(pace.maxNs(), 2 * minNs));
+    }
+
+    private boolean isDue(long dueNs, long nowNs) {
+        deadlineNs = dueNs > nowNs ? Math.min(deadlineNs, dueNs) : deadlineNs;
+        return dueNs <= nowNs;
+    }
+
+    private boolean any(Predicate<PathState> condition) {
+        for (PathState state : paths) {
+            if (condition.test(state)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private final class Route {
+        final DialSchedule schedule = new DialSchedule();
+        private final boolean relayed;
+        private long longDialNs = LONG_AGO;
+
+        Route(boolean relayed) {
+            this.relayed = relayed;
+        }
+
+        void dial(Pace pace, Env<? super LivenessOutput> env) {
+            long nowNs = env.nowNs();
+            while (isDue(schedule.dueNs(pace), nowNs)) {
+                boolean isLong = nowNs - outageNs >= TIMEOUT_NS && nowNs - longDialNs >= LONG_TIMEOUT_NS;
+                longDialNs = isLong ? nowNs : longDialNs;
+                schedule.attempted(pace, nowNs, env.random());
+                env.out(new LivenessOutput.Dial(relayed, isLong ? LONG_TIMEOUT_NS : TIMEOUT_NS));
+            }
+        }
+    }
+}

@@ -1,0 +1,286 @@
+package dev.starling.peer.liveness;
+
+import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.PeerId;
+import dev.starling.liveness.LivenessInput;
+import dev.starling.liveness.LivenessMachine;
+import dev.starling.liveness.LivenessOutput;
+import dev.starling.liveness.Need;
+import dev.starling.liveness.Verdict;
+import dev.starling.peer.Connection;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.libp2p.stream.CarrierHost;
+import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.link.LoopEnv;
+import dev.starling.peer.liveness.Claim.Urgency;
+import dev.starling.peer.liveness.KnownRoutes.Relay;
+import dev.starling.peer.protocol.HostConnection;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.serving.StarlingPeers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+
+/** Drives the {@link LivenessMachine} of one peer, while the peer is connected or claimed. Runs on the host's event loop. */
+final class PeerMonitor {
+    private static final Duration REPLACEMENT_TIMEOUT = Duration.ofSeconds(3);
+
+    private record Attempt(long endNs, Runnable cancel) {}
+
+    final PeerId peer;
+    final List<Claim> claims = new CopyOnWriteArrayList<>();
+    final Map<Long, MonitoredConnection> connections = new LinkedHashMap<>(2);
+
+    private final Liveness liveness;
+    private final ProtocolHost host;
+    private final LivenessMachine machine;
+    private final LoopEnv<LivenessOutput> env;
+    private final LinkLoop.Timer timer;
+    private final Map<Relay, Claim> relays = new LinkedHashMap<>();
+    private final List<Attempt> attempts = new ArrayList<>(0);
+    private ReturnNotices.@Nullable Request returnRequest;
+    private volatile List<Multiaddr> advertised = List.of();
+
+    PeerMonitor(Liveness liveness, PeerId peer) {
+        this.liveness = liveness;
+        this.peer = peer;
+        host = liveness.host();
+        machine = new LivenessMachine(() -> liveness.mayReplace(peer));
+        env = new LoopEnv<>(liveness.loop(), this::perform);
+        timer = liveness.loop().timer(() -> step(null));
+        host.connections().stream().filter(one -> one.remote().equals(peer)).forEach(this::add);
+        submit(null);
+    }
+
+    void add(HostConnection connection) {
+        if (connection.isOpen() && !connections.containsKey(connection.number())) {
+            connections.put(connection.number(), new MonitoredConnection(liveness, this, connection));
+            connection.identified().onValue(this::onIdentified);
+            submit(null);
+            changed();
+        }
+    }
+
+    void onIdentified(Connection.Identified identified) {
+        advertised = identified.message().listenAddresses();
+    }
+
+    List<HostConnection> usable() {
+        return connections.values().stream()
+                .filter(one -> one.connection.isOpen() && !one.verdict.isSilent())
+                .map(one -> one.connection)
+                .toList();
+    }
+
+    Optional<MonitoredConnection> silent() {
+        return connections.values().stream()
+                .filter(one -> one.verdict == Verdict.SILENT)
+                .reduce((older, newer) -> newer);
+    }
+
+    boolean isAbsentContact() {
+        return connections.isEmpty() && claims.stream().anyMatch(claim -> claim.need == Need.CONTACT);
+    }
+
+    /** Runs {@link #step} in a task of its own. May be called from any thread. */
+    void submit(@Nullable LivenessInput event) {
+        liveness.loop().execute(() -> step(event));
+    }
+
+    /** Gives the machine a survey, and then the event if there is one. */
+    void step(@Nullable LivenessInput event) {
+        if (!liveness.runs(this)) {
+            return;
+        }
+        liveness.checkClock();
+        // A closing connection may still have streams, which only the proof of its failure releases early.
+        if (connections.values().removeIf(one -> !one.connection.isOpen() && !one.probing)) {
+            changed();
+        }
+        machine.handle(survey(), env.refreshTime());
+        if (event != null) {
+            machine.handle(event, env);
+        }
+        timer.at(machine.deadlineNs());
+        if (connections.isEmpty() && claims.isEmpty()) {
+            liveness.forget(peer);
+        }
+    }
+
+    private LivenessInput.Survey survey() {
+        Set<Need> needs = EnumSet.noneOf(Need.class);
+        boolean urgent = false;
+        for (Claim claim : claims) {
+            if (claim.urgency != Urgency.NONE) {
+                needs.add(claim.need);
+                urgent |= claim.urgency == Urgency.URGENT;
+            }
+        }
+        claimRelays(liveness.routes.relays(peer, needs), urgent ? Urgency.URGENT : Urgency.NORMAL);
+        List<Relay> responding = respondingRelays();
+        LivenessInput.Routes routes = new LivenessInput.Routes(
+                responding.size(),
+                !responding.isEmpty() && responding.stream().anyMatch(relay -> liveness.routes.isLimited(relay.id())),
+                needs.contains(Need.RELAY) && liveness.routes.isLimited(peer),
+                returnRequest != null
+                        && returnRequest.isPending()
+                        && !liveness.verdict(returnRequest.relay).isSilent());
+        long usualNs = liveness.rtts.medianNs(liveness.loop().nowNs());
+        List<LivenessInput.Path> paths = new ArrayList<>(connections.size());
+        connections.values().forEach(one -> paths.add(one.describe(usualNs)));
+        return new LivenessInput.Survey(
+                paths, needs, urgent, routes, isAbsentContact() ? liveness.absentContacts() : 0);
+    }
+
+    private void claimRelays(List<Relay> wanted, Urgency urgency) {
+        for (Relay relay : List.copyOf(relays.keySet())) {
+            if (!wanted.contains(relay)) {
+                Objects.requireNonNull(relays.remove(relay)).close();
+            }
+        }
+        for (Relay relay : wanted) {
+            relays.computeIfAbsent(
+                            relay,
+                            first -> liveness.claim(
+                                    relay.id(), Need.RELAY, new RelayHolder(this, List.of(relay.address()))))
+                    .set(urgency);
+        }
+    }
+
+    private record RelayHolder(PeerMonitor monitor, List<Multiaddr> knownAddresses) implements Claim.Holder {
+        @Override
+        public void onChange() {
+            monitor.submit(null);
+        }
+    }
+
+    private List<Relay> respondingRelays() {
+        List<Relay> responding = new ArrayList<>(relays.keySet());
+        responding.removeIf(relay -> liveness.monitor(relay.id()).usable().isEmpty());
+        return responding;
+    }
+
+    private void changed() {
+        claims.forEach(claim -> claim.holder.onChange());
+    }
+
+    private MonitoredConnection path(long id) {
+        return Objects.requireNonNull(connections.get(id));
+    }
+
+    private void perform(LivenessOutput output) {
+        switch (output) {
+            case LivenessOutput.Judged(long id, Verdict verdict) -> {
+                path(id).judge(verdict);
+                changed();
+            }
+            case LivenessOutput.Probe(long id) -> path(id).probe(env.nowNs());
+            case LivenessOutput.Confirm(long id) -> {
+                boolean starling =
+                        connections.values().stream().anyMatch(one -> StarlingPeers.isStarling(one.connection));
+                path(id).confirm(starling, answered -> submit(new LivenessInput.Confirmed(id, answered)));
+            }
+            case LivenessOutput.Abort(long id, long receiveCount) -> path(id).abort(receiveCount);
+            case LivenessOutput.Search(boolean additional) -> search(additional ? silent().orElse(null) : null);
+            case LivenessOutput.Dial(boolean relayed, long timeoutNs) -> dial(relayed, timeoutNs);
+            case LivenessOutput.AwaitReturn() -> awaitReturn();
+            case LivenessOutput.Cancel() -> {
+                attempts.forEach(attempt -> attempt.cancel().run());
+                attempts.clear();
+                cancelReturnRequest();
+            }
+        }
+    }
+
+    private List<Multiaddr> claimedAddresses() {
+        return claims.stream()
+                .flatMap(claim -> claim.holder.knownAddresses().stream())
+                .distinct()
+                .toList();
+    }
+
+    private void dial(boolean relayed, long timeoutNs) {
+        List<Multiaddr> addresses = relayed
+                ? respondingRelays().stream()
+                        .map(relay -> relay.circuitTo(peer))
+                        .toList()
+                : liveness.routes.direct(peer).map(List::of).orElseGet(this::claimedAddresses);
+        attempts.removeIf(attempt -> attempt.endNs() < env.nowNs());
+        if (!addresses.isEmpty()) {
+            attempts.add(new Attempt(env.nowNs() + timeoutNs, ((CarrierHost) host).redial(peer, addresses, timeoutNs)));
+        }
+    }
+
+    private void search(@Nullable MonitoredConnection silent) {
+        ProtocolHost.Answer answer = new ProtocolHost.Answer() {
+            @Override
+            public void connected(HostConnection connection) {
+                add(connection);
+                submit(new LivenessInput.SearchEnded());
+                if (silent != null) {
+                    host.incrementCounter("way-found-again");
+                    silent.closeWhenRedundant(connection);
+                }
+            }
+
+            @Override
+            public void failed(PeerException cause) {
+                submit(new LivenessInput.SearchEnded());
+                if (silent != null) {
+                    host.incrementCounter("way-not-found-again");
+                } else {
+                    claims.stream()
+                            .filter(claim -> claim.urgency != Urgency.NONE)
+                            .forEach(claim -> claim.holder.onSearchFailed(cause));
+                }
+            }
+        };
+        if (silent != null) {
+            host.connectDirectly(
+                    peer,
+                    liveness.replacementAddresses(silent.connection),
+                    /* meeting= */ false,
+                    REPLACEMENT_TIMEOUT,
+                    answer);
+        } else {
+            Duration timeout = claims.stream()
+                    .map(claim -> claim.holder.searchTimeout())
+                    .max(Duration::compareTo)
+                    .orElse(REPLACEMENT_TIMEOUT);
+            host.connect(peer, claimedAddresses(), timeout, answer);
+        }
+    }
+
+    /** Only a peer that depends on its reservation is sure to be back at the relay as soon as it can be reached. */
+    private void awaitReturn() {
+        cancelReturnRequest();
+        returnRequest = relays.values().stream()
+                .flatMap(claim -> claim.usable().reversed().stream())
+                .filter(relay -> ReturnNotices.areOfferedOn(relay) && advertises(relay.remote()))
+                .findFirst()
+                .map(relay -> new ReturnNotices.Request(
+                        relay, peer, returned -> submit(returned ? new LivenessInput.Hurry() : null)))
+                .orElse(null);
+    }
+
+    private boolean advertises(PeerId relay) {
+        return advertised.stream()
+                .flatMap(address -> Relay.in(address).stream())
+                .anyMatch(one -> one.id().equals(relay));
+    }
+
+    private void cancelReturnRequest() {
+        if (returnRequest != null) {
+            returnRequest.cancel();
+            returnRequest = null;
+        }
+    }
+}
