@@ -128,7 +128,7 @@ public record YamuxConfig(Windows windows, Sending sending, Streams streams, Pin
     /**
      * The keep-alive and RTT measurement.
      *
-     * @param periodNs the interval between our pings; 30 s as in go-libp2p and js-libp2p. The first ping is sent
+     * @param periodNs the silence before a ping, and the interval under load; 30 s as in go-libp2p and js-libp2p. The first ping is sent
      *     immediately
      * @param answerNs the time without a response or any other input after which the connection counts as dead; 10 s as
      *     in go-libp2p

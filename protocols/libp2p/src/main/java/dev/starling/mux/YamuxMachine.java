@@ -85,7 +85,7 @@ public final class YamuxMachine implements Multiplexer {
     public YamuxMachine(boolean dialer, YamuxConfig config, Growth growth) {
         this.config = config;
         streams = new YamuxStreamTable(dialer, config, growth);
-        pings = new YamuxPings(config.pings());
+        pings = new YamuxPings(config.pings(), dialer);
         sender = new YamuxSender(config.sending(), streams, pings);
         receiver = new YamuxReceiver(config, streams, pings, sender, counters);
     }

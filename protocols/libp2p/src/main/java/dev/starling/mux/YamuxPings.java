@@ -31,7 +31,12 @@ final class YamuxPings {
     private static final SequencedMap<Long, Ping> NOTHING =
             Collections.unmodifiableSequencedMap(new LinkedHashMap<>(1));
 
+    /** With less input than this in a period, no window grows, so the RTT is of no interest. */
+    private static final long BUSY_BYTES = 64 << 10;
+
     private final YamuxConfig.Pings config;
+    /** The silence before a keep-alive ping. The dialer is earlier, so that only one side pings. */
+    private final long quietNs;
     /** The pings that wait to be sent, or null while the queue is empty. */
     private @Nullable ArrayDeque<Ping> waiting;
 
@@ -46,6 +51,9 @@ final class YamuxPings {
 
     private long nextNs = Env.NEVER;
     private long lastReceivedNs;
+    /** The input of the current period. Its initial value causes the first ping. */
+    private long receivedBytes = BUSY_BYTES;
+
     private long roomNs;
     private long rttNs = -1;
     /**
@@ -53,7 +61,8 @@ final class YamuxPings {
      */
     private @Nullable TokenBucket pongRate;
 
-    YamuxPings(YamuxConfig.Pings config) {
+    YamuxPings(YamuxConfig.Pings config, boolean dialer) {
+        quietNs = config.periodNs() - (dialer ? config.periodNs() / 30 : 0);
         this.config = config;
     }
 
@@ -70,7 +79,8 @@ final class YamuxPings {
     }
 
     /** Records that data has arrived from the remote peer. */
-    void onDataReceived(long nowNs) {
+    void onDataReceived(int bytes, long nowNs) {
+        receivedBytes += bytes;
         lastReceivedNs = nowNs;
     }
 
@@ -84,8 +94,10 @@ final class YamuxPings {
         if (nowNs < nextNs) {
             return;
         }
-        nextNs = nowNs + config.periodNs();
-        if (!keepAliveInFlight) {
+        boolean needed = receivedBytes >= BUSY_BYTES || nowNs - lastReceivedNs >= quietNs;
+        receivedBytes = 0;
+        nextNs = (needed ? nowNs : lastReceivedNs) + quietNs;
+        if (needed && !keepAliveInFlight) {
             keepAliveInFlight = true;
             enqueue(new Ping(Purpose.PERIODIC, 0, nowNs, 0));
         }

@@ -70,7 +70,7 @@ final class YamuxReceiver {
     /** Consumes all of {@code data} and returns null, or returns the rejection that requires closing the connection. */
     @Nullable
     YamuxRejection feed(ByteBuffer data, Env<? super MuxOutput> env) {
-        pings.onDataReceived(env.nowNs());
+        pings.onDataReceived(data.remaining(), env.nowNs());
         return decoder.feed(data, new YamuxFrameDecoder.FrameHandler() {
             @Override
             public @Nullable YamuxRejection header(YamuxFrame frame) {

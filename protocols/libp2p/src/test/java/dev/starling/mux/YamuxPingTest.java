@@ -3,6 +3,8 @@ package dev.starling.mux;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Round trips and liveness. */
 final class YamuxPingTest {
@@ -87,12 +89,13 @@ final class YamuxPingTest {
     @Test
     void every_thirty_seconds_the_other_side_is_asked_and_when_silent_for_ten_the_connection_is_closed() {
         long begun = side.nowNs;
-        assertThat(side.machine.deadlineNs()).isEqualTo(begun + 30 * MuxSide.SECOND);
+        assertThat(side.machine.deadlineNs()).as("the dialer is a second early").isEqualTo(begun + 29 * MuxSide.SECOND);
         side.tickAt(begun + 30 * MuxSide.SECOND);
         byte[] ping = side.takeDown();
         assertThat(ping).hasSize(12);
         side.nowNs += 9 * MuxSide.SECOND;
         answer(ping);
+        begun += 9 * MuxSide.SECOND;
         side.tickAt(begun + 60 * MuxSide.SECOND);
         assertThat(side.takeDown()).hasSize(12);
         assertThat(side.machine.deadlineNs()).isEqualTo(begun + 70 * MuxSide.SECOND);
@@ -120,5 +123,16 @@ final class YamuxPingTest {
         stuck.tickAt(stuck.machine.deadlineNs());
         assertThat(stuck.takeEvents()).containsExactly("Closed TIMEOUT");
         assertThat(stuck.nowNs).isEqualTo(11 * MuxSide.SECOND);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 0", "6000, 12"})
+    void input_postpones_the_ping_unless_there_is_enough_for_the_round_trip_to_matter(int frames, int pingBytes) {
+        long dueNs = side.machine.deadlineNs();
+        side.nowNs += 20 * MuxSide.SECOND;
+        side.give("000100010000000200000000" + "000100000000000200000000".repeat(frames));
+        side.takeDown();
+        side.tickAt(dueNs);
+        assertThat(side.takeDown()).hasSize(pingBytes);
     }
 }

@@ -96,8 +96,17 @@ final class YamuxTuningTest {
         pair.runFor(3600 * MuxSide.SECOND);
         assertThat(pair.dialer.events).isEmpty();
         assertThat(pair.listener.events).isEmpty();
-        assertThat(pair.dialer.downs).as("121 questions, 120 answers so far").isEqualTo(241);
+        assertThat(pair.dialer.downs).as("one ping in 33 s, and the responses").isBetween(110, 220);
         assertThat(pair.dialer.machine.rttNs()).isEqualTo(4 * MuxSide.SECOND);
+    }
+
+    @Test
+    void only_one_of_two_idle_sides_pings() {
+        MuxPair pair = new MuxPair(YamuxConfig.DEFAULT, 7);
+        pair.delayNs = 20 * MuxSide.MS;
+        pair.begin();
+        pair.runFor(3600 * MuxSide.SECOND);
+        assertThat(pair.dialer.downs).isBetween(120, 126);
     }
 
     /** Memory for so many bytes beyond first windows, and who has taken how many. */

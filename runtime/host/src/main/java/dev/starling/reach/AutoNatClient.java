@@ -19,6 +19,7 @@ import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.protocol.StreamUse;
+import dev.starling.retry.Backoff;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -43,6 +44,8 @@ final class AutoNatClient implements HostProtocol {
 
     private static final long RETRY_NS = 90 * SECOND;
     private static final long REFRESH_NS = 900 * SECOND;
+    /** A NAT that has blocked a dial-back rarely admits the next one. */
+    private static final Backoff BACKOFF = Backoff.exponential(RETRY_NS, REFRESH_NS);
     /** The number of networks that must agree, or fewer if fewer are available. */
     private static final int QUORUM = 3;
 
@@ -77,6 +80,8 @@ final class AutoNatClient implements HostProtocol {
         /** Whether the current round has a verdict. */
         boolean decided;
 
+        int failedRounds;
+
         /** The start of the next round. It is {@link Env#NEVER} until a server has been asked in this round. */
         long nextNs = Env.NEVER;
 
@@ -92,7 +97,8 @@ final class AutoNatClient implements HostProtocol {
             reachable = reached;
             unreachable = !reached;
             decided = true;
-            nextNs = nowNs + (reachable ? REFRESH_NS : RETRY_NS);
+            failedRounds = unreachable && onlyObserved ? failedRounds + 1 : 0;
+            nextNs = nowNs + (reachable ? REFRESH_NS : BACKOFF.delayNs(failedRounds));
         }
 
         void begin() {

@@ -4,11 +4,15 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.encoding.Multiaddr;
+import dev.starling.liveness.Need;
+import dev.starling.peer.liveness.Claim;
 import dev.starling.peer.liveness.Liveness;
 import dev.starling.peer.protocol.StreamUse;
 import dev.starling.peer.serving.StarlingPeers;
 import dev.starling.ping.PingResponder;
 import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -36,5 +40,48 @@ class LivenessProbeTest {
         host.loop.run(ofSeconds(10));
 
         assertThat(second.open).isEqualTo(stays);
+    }
+
+    private ScriptedConnection probedThreeTimes(Consumer<ScriptedConnection> afterResponse) {
+        Liveness liveness = Liveness.of(host.api);
+        ScriptedConnection connection = host.open(PEER, /* outbound= */ true, List.of(), StarlingPeers.PROBE_PROTOCOL);
+        for (int probe = 1; probe < 3; probe++) {
+            connection.answerProbe();
+            afterResponse.accept(connection);
+            liveness.onLocalPathChanged();
+            host.loop.runDue();
+        }
+        return connection;
+    }
+
+    @Test
+    void all_probes_after_the_first_share_a_stream() {
+        assertThat(probedThreeTimes(connection -> {}).probes).hasSize(2);
+    }
+
+    @Test
+    void a_peer_that_finishes_the_stream_gets_a_new_one_for_each_probe() {
+        assertThat(probedThreeTimes(connection ->
+                                connection.probes.getLast().result().finished())
+                        .probes)
+                .hasSize(3);
+    }
+
+    @Test
+    void a_change_of_the_local_network_ends_the_backoff() {
+        Liveness liveness = Liveness.of(host.api);
+        liveness.claim(ScriptedHost.peer(1), Need.CONTACT, new Claim.Holder() {})
+                .set(Claim.Urgency.NORMAL);
+        for (int attempt = 0; attempt < 10; attempt++) {
+            while (host.dials.isEmpty()) {
+                host.loop.run(ofSeconds(1));
+            }
+            host.dials.removeFirst().fail();
+        }
+        host.loop.run(ofSeconds(60));
+        assertThat(host.dials).isEmpty();
+        liveness.onLocalPathChanged();
+        host.loop.runDue();
+        assertThat(host.dials).hasSize(1);
     }
 }

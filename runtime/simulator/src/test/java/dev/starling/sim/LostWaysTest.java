@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A connection is replaced when its way has gone, and never because somebody is late (docs/protocol/reach.md, "When a path fails"). */
+/** A connection is replaced when its way has gone, and never because somebody is late (docs/protocol/liveness.md). */
 class LostWaysTest {
     private static final String ECHO = "/echo/1.0.0";
 

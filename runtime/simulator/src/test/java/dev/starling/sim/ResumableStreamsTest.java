@@ -33,6 +33,8 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ResumableStreamsTest {
     private static final String PROTOCOL = "/session/1";
@@ -286,9 +288,11 @@ class ResumableStreamsTest {
         Stream stream = open(client, client.connect(server.addresses(), SOON));
         world.crash(server);
         stream.write(new byte[1]);
+        world.run(ofMinutes(1));
+        long before = client.status().counters().get("swarm.dials.relay-no-reservation");
         world.run(ofMinutes(10));
-        assertThat(client.status().counters().get("swarm.dials.relay-no-reservation"))
-                .isBetween(40L, 100L);
+        assertThat(client.status().counters().get("swarm.dials.relay-no-reservation") - before)
+                .isBetween(30L, 40L);
     }
 
     private ResumableStream idleStream(Peer client, Connection connection) {
@@ -307,6 +311,24 @@ class ResumableStreamsTest {
         world.crash(server);
         world.run(ofHours(1));
         assertThat(client.status().counters().get("swarm.dials") - before).isBetween(50L, 200L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {12, 25, 3500})
+    void a_stream_in_use_dials_at_most_200_times_and_still_resumes_within_three_seconds(int outageSeconds) {
+        Peer relay = relay(CircuitLimit.NONE);
+        Peer server = serving(behind(NatKind.PRC, relay), ofHours(1));
+        Peer client = world.nextNat(NatKind.PRC)
+                .peer(options -> options.srp(false)
+                        .outboundOnly(true)
+                        .bootstrap(relay.addresses().getFirst().toString()));
+        Stream stream = open(client, client.connect(server.peerId(), SOON));
+        world.host(server).disconnect(ofSeconds(outageSeconds));
+        stream.write(new byte[] {7});
+        world.run(ofSeconds(outageSeconds));
+        assertThat(client.status().counters().get("swarm.dials")).isLessThanOrEqualTo(200);
+        accepted.getFirst().timeout(ofSeconds(3));
+        assertThat(accepted.getFirst().readExactly(1)).containsExactly(7);
     }
 
     @Test

@@ -23,6 +23,7 @@ record Kind(String name, boolean background) {
             "/starling/mapped/",
             "/starling/path/",
             "/starling/pulse/",
+            "/starling/return/",
             "/starling/witness/",
             "/starling/services/");
 

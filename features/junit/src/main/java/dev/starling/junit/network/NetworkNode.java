@@ -39,7 +39,11 @@ final class NetworkNode {
     private static final SwarmConfig.Marks WATERMARKS = new SwarmConfig.Marks(192, 160);
     /** Starling's own protocols for NAT traversal, with which Kubo does not help. */
     private static final List<String> EXTENSIONS = List.of(
-            "/starling/path/1.0.0", "/starling/witness/1.0.0", "/starling/mapped/1.0.0", "/starling/pulse/1.0.0");
+            "/starling/path/1.0.0",
+            "/starling/witness/1.0.0",
+            "/starling/mapped/1.0.0",
+            "/starling/pulse/1.0.0",
+            "/starling/return/1.0.0");
 
     /** RFM 7 fetched 5 MB from one provider in 4.9 s on average. */
     private static final long UPLINK_BITS_PER_SECOND = 8_500_000;

@@ -174,7 +174,12 @@ final class ProtocolRegistry {
     }
 
     private static <T> Optional<T> first(Collection<HostProtocol> all, Class<T> kind) {
-        return all.stream().filter(kind::isInstance).map(kind::cast).findFirst();
+        for (HostProtocol protocol : all) {
+            if (kind.isInstance(protocol)) {
+                return Optional.of(kind.cast(protocol));
+            }
+        }
+        return Optional.empty();
     }
 
     /** Runs on the host's event loop. */
