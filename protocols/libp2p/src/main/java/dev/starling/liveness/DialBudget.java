@@ -88,7 +88,7 @@ final class DialBudget {
     /** Starts the attempts that are due, and returns the time of the next one. */
     long advance(Survey survey, Env<? super LivenessOutput> env) {
         boolean polled = !Collections.disjoint(Need.POLLING, unmet.keySet());
-        updateNeeds(survey, env);
+        updateNeeds(survey, polled, env);
         if (polled && Collections.disjoint(Need.POLLING, unmet.keySet())) {
             env.out(new LivenessOutput.Cancel());
         }
@@ -104,12 +104,12 @@ final class DialBudget {
         return deadlineNs;
     }
 
-    private void updateNeeds(Survey survey, Env<?> env) {
+    private void updateNeeds(Survey survey, boolean polled, Env<?> env) {
         long nowNs = env.nowNs();
         lostNs = connected ? nowNs : lostNs;
         connected = any(state -> state.path.open());
         onlyLimited = connected ? !any(state -> state.path.open() && !state.path.limited()) : onlyLimited;
-        met.keySet().retainAll(survey.needs());
+        met.remove(Need.REPLACEMENT);
         for (Need need : Need.values()) {
             if ((need != Need.REPLACEMENT && !survey.needs().contains(need)) || isMet(need)) {
                 if (unmet.remove(need) != null) {
@@ -120,7 +120,8 @@ final class DialBudget {
             }
         }
         // A relay that responds again shows that the network has returned.
-        if ((survey.routes().relays() > relays && !survey.routes().awaited()) || (survey.urgent() && !urgent)) {
+        if ((polled && survey.routes().relays() > relays && !survey.routes().awaited())
+                || (survey.urgent() && !urgent)) {
             hurry(nowNs);
             awaits.restart();
         }

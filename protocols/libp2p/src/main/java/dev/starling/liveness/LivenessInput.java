@@ -54,6 +54,6 @@ public sealed interface LivenessInput {
 
     record SearchEnded() implements LivenessInput {}
 
-    /** A dial has become likely to succeed: the local network has changed, or the peer has given a sign of life. */
+    /** A dial has become likely to succeed: the local network has changed, or the peer has returned. */
     record Hurry() implements LivenessInput {}
 }

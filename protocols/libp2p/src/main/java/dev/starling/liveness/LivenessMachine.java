@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *   LIVE --suspicion--> SUSPECT --timeout--> SILENT --response on another connection--> REPLACED --proof--> aborted
  * </pre>
  *
- * <p>A sign of life leads back to LIVE from each state. Without a second connection, the machine closes nothing and leaves that to the
+ * <p>Input from the peer leads back to LIVE from each state. Without a second connection, the machine closes nothing and leaves that to the
  * transport's timeouts.
  */
 public final class LivenessMachine implements Machine<LivenessInput, LivenessOutput> {
@@ -116,6 +116,7 @@ public final class LivenessMachine implements Machine<LivenessInput, LivenessOut
         for (PathState other : paths.values()) {
             if (wanted && other.isUsable() && other.confirmingNs == Env.NEVER && env.nowNs() >= other.nextConfirmNs) {
                 other.confirmingNs = env.nowNs();
+                other.suspect(/* roundTrip= */ false, env);
                 env.out(new LivenessOutput.Confirm(other.path.id()));
             }
         }

@@ -65,7 +65,7 @@ final class DialBudgetTest {
     }
 
     @Test
-    void a_sign_of_life_resets_the_backoff_of_every_route() {
+    void a_return_resets_the_backoff_of_every_route() {
         peer.needs = Set.of(Need.OPENED_STREAM);
         peer.routes = new Routes(1, false, false, false);
         observe(HOUR_MS, 0);

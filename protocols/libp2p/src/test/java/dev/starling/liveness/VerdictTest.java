@@ -49,6 +49,7 @@ final class VerdictTest {
         other.responds = false;
         path.suspect(false);
         peer.run(2000);
+        other.receive(2);
         peer.give(new LivenessInput.Confirmed(other.id, true));
         assertThat(peer.timesMs(Abort.class)).isEmpty();
         peer.give(new LivenessInput.Confirmed(other.id, true));
@@ -64,6 +65,7 @@ final class VerdictTest {
         peer.paths.add(other);
         for (int aborts = 0; aborts <= 1; aborts++) {
             peer.run(300);
+            other.receive(2);
             peer.give(new LivenessInput.Confirmed(other.id, true));
             assertThat(peer.timesMs(Abort.class)).hasSize(aborts);
         }
@@ -149,5 +151,23 @@ final class VerdictTest {
         peer.mayReplace = true;
         peer.run(0);
         assertThat(peer.timesMs(Search.class)).containsExactly(3000L);
+    }
+
+    @Test
+    void a_second_connection_that_does_not_confirm_falls_silent_too() {
+        ScriptedPeer.Path other = peer.connect();
+        other.responds = false;
+        path.suspect(false);
+        peer.run(500);
+        assertThat(other.verdict).isEqualTo(Verdict.SILENT);
+    }
+
+    @Test
+    void a_replaced_connection_with_a_long_backlog_is_retired_after_two_seconds() {
+        peer.connect();
+        path.backlogMs = 20_000;
+        path.suspect(false);
+        peer.run(2000);
+        assertThat(peer.timesMs(LivenessOutput.Retire.class)).containsOnly(2000L);
     }
 }

@@ -20,6 +20,7 @@ import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.protocol.StreamUse;
 import dev.starling.retry.Backoff;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -44,8 +45,8 @@ final class AutoNatClient implements HostProtocol {
 
     private static final long RETRY_NS = 90 * SECOND;
     private static final long REFRESH_NS = 900 * SECOND;
-    /** A NAT that has blocked a dial-back rarely admits the next one. */
-    private static final Backoff BACKOFF = Backoff.exponential(RETRY_NS, REFRESH_NS);
+    /** A NAT that has blocked two rounds of dial-backs rarely admits the next one. */
+    private static final Backoff BACKOFF = Backoff.of(Duration.ofNanos(RETRY_NS), Duration.ofNanos(REFRESH_NS));
     /** The number of networks that must agree, or fewer if fewer are available. */
     private static final int QUORUM = 3;
 

@@ -2,12 +2,14 @@ package dev.starling.reach;
 
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.Connection.Identified;
+import dev.starling.peer.liveness.Liveness;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -81,6 +83,10 @@ class PathTracker implements HostProtocol {
     void punched(HostConnection connection, boolean sprayed) {
         PeerId peer = connection.remote();
         punching.remove(peer);
+        // Several methods of hole punching can succeed at the same time.
+        Objects.requireNonNull(host)
+                .findProtocol(Liveness.class)
+                .ifPresent(liveness -> liveness.closeIfRedundant(connection));
         if (present.contains(peer)) {
             direct.put(peer, PathKind.punched(connection, sprayed));
         }

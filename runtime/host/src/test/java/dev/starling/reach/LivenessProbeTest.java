@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LivenessProbeTest {
     private static final Multiaddr PEER =
@@ -83,5 +84,18 @@ class LivenessProbeTest {
         liveness.onLocalPathChanged();
         host.loop.runDue();
         assertThat(host.dials).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+    void of_two_punched_connections_only_the_one_dialed_by_the_larger_id_is_closed(int peer) {
+        Liveness liveness = Liveness.of(host.api);
+        Multiaddr remote = Multiaddr.parse("/ip4/11.0.0.1/tcp/4001").withPeerId(ScriptedHost.peer(peer));
+        ScriptedConnection own = host.open(remote, /* outbound= */ true, List.of());
+        liveness.closeIfRedundant(own.api);
+        host.open(remote, /* outbound= */ false, List.of(), StarlingPeers.PROBE_PROTOCOL)
+                .answerProbe();
+        host.loop.run(ofSeconds(3));
+        assertThat(own.open).isEqualTo(ScriptedHost.peer(0).compareTo(ScriptedHost.peer(peer)) < 0);
     }
 }

@@ -52,6 +52,7 @@ final class ScriptedConnection {
                         yield null;
                     }
                     case "relayLimit" -> Optional.empty();
+                    case "muxer" -> "/yamux/1.0.0";
                     case "receivedBytes" -> 0L;
                     case "setSuperseded" -> null;
                     case "streamCount" -> streams.size();
@@ -78,6 +79,7 @@ final class ScriptedConnection {
 
     /** Responds on the newest probe stream. */
     void answerProbe() {
+        api.activityMonitor().recordReceive();
         probes.getLast().result().received(ByteBuffer.allocate(2));
         loop.runDue();
     }

@@ -14,6 +14,7 @@ import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.libp2p.stream.Supersedable;
 import dev.starling.peer.protocol.HostConnection;
+import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -88,5 +89,20 @@ class BitswapFailoverTest {
         HostConnection retired = (HostConnection) connectTwice(client, provider).get(index);
         assertThat(download(client, provider, () -> Supersedable.close(retired)))
                 .isLessThan(ofSeconds(3));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_download_continues_when_either_side_reconnects_from_a_new_address(boolean clientMoves) throws IOException {
+        Peer fixed = newPeer();
+        world.nextNat(NatKind.PRC);
+        Peer moving = newPeer();
+        moving.connect(fixed.addresses(), TIMEOUT);
+        Runnable move = () -> {
+            world.host(moving).changePublicAddress();
+            world.spawn("dial", () -> moving.dialNewConnection(fixed.addresses(), TIMEOUT));
+        };
+        assertThat(download(clientMoves ? moving : fixed, clientMoves ? fixed : moving, move))
+                .isLessThan(ofSeconds(6));
     }
 }

@@ -17,6 +17,7 @@ import dev.starling.reach.RelayService;
 import dev.starling.relay.CircuitLimit;
 import dev.starling.relay.RelayLimits;
 import dev.starling.resumable.ResumableStreams;
+import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
 import java.time.Duration;
 import java.util.List;
@@ -141,5 +142,56 @@ class ReturnNoticesTest {
         world.run(ofMinutes(3));
         ends.getLast().timeout(ofSeconds(3));
         assertThat(ends.getLast().readExactly(1)).containsExactly(7);
+    }
+
+    @Test
+    void a_second_relay_that_is_down_stays_within_the_budget() {
+        Peer second = newRelay();
+        world.nextNat(NatKind.PRC);
+        Peer server = reserving();
+        Peer client = world.nextNat(NatKind.PRC)
+                .peer(options -> options.srp(false)
+                        .listen(LISTEN)
+                        .bootstrap(relay.addresses().getFirst().toString())
+                        .bootstrap(second.addresses().getFirst().toString()));
+        world.run(ofSeconds(3));
+        List<Stream> ends = openSession(client, server);
+        world.crash(second);
+        world.crash(server);
+        ends.getFirst().write(new byte[1]);
+        world.run(ofHours(1));
+        assertThat(client.status().counters().get("swarm.dials")).isLessThan(400);
+    }
+
+    @Test
+    void a_peer_in_the_same_lan_that_returns_without_its_relay_is_found_directly() {
+        world.nextNat(NatKind.PRC);
+        Peer server = reserving();
+        world.nextInSameLan(server);
+        Peer client = reserving();
+        List<Stream> ends = openSession(client, server);
+        world.host(server).disconnect(ofMinutes(6));
+        relay.ban(server.peerId(), ofHours(1));
+        ends.getFirst().write(new byte[] {7});
+        world.run(ofMinutes(6));
+        Duration began = world.elapsed();
+        ends.getLast().timeout(ofHours(1));
+        ends.getLast().readExactly(1);
+        assertThat(world.elapsed().minus(began)).isLessThan(ofSeconds(3));
+    }
+
+    @Test
+    void an_idle_stream_to_a_peer_that_refuses_it_backs_off() {
+        world.nextNat(NatKind.PRC);
+        Peer server = reserving();
+        world.nextNat(NatKind.PRC);
+        Peer client = reserving();
+        openSession(client, server);
+        world.run(ofSeconds(30));
+        server.ban(client.peerId(), ofHours(2));
+        world.run(ofHours(1));
+        assertThat(client.status().counters().get("swarm.dials"))
+                .as("with those of hole punching")
+                .isLessThan(400);
     }
 }

@@ -229,7 +229,6 @@ public final class Exchange implements HostProtocol, PartialDisconnectListener {
 
     // ---- sources
 
-    /** The machine hears of the change in a later task, because it may be in the middle of its outputs. */
     @Override
     public void onPartialDisconnect(HostConnection closed) {
         onConnectionLost(closed.remote(), closed.activityMonitor().isSilent());
@@ -240,6 +239,7 @@ public final class Exchange implements HostProtocol, PartialDisconnectListener {
         host.eventLoop().execute(() -> peers.onConnectionLost(peer, withMessages));
     }
 
+    /** The machine hears of the change in a later task, because it may be in the middle of its outputs. */
     private void setUsable(PeerId peer, boolean usable) {
         String name = nameOf(peer);
         if (usable) {

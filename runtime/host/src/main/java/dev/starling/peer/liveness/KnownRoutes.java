@@ -79,14 +79,16 @@ final class KnownRoutes {
         return Optional.ofNullable(dialed.get(peer));
     }
 
-    /** Returns the relays at which to meet a peer. Datagrams may go to any number of unknown peers, so they rely on no guess. */
+    /** Returns the relays at which to meet a peer. Datagrams may go to any number of unknown peers, so they use no guess and no public service. */
     List<Relay> relays(PeerId peer, Set<Need> needs) {
         boolean stream = needs.contains(Need.OPENED_STREAM) || needs.contains(Need.ACCEPTED_STREAM);
         if (!stream && !needs.contains(Need.DATAGRAMS)) {
             return List.of();
         }
         Map<PeerId, Relay> relays = new LinkedHashMap<>(stream ? bootstrapRelays : Map.of());
-        Optional.ofNullable(lastRelay.get(peer)).ifPresent(last -> relays.putIfAbsent(last.id(), last));
+        Optional.ofNullable(lastRelay.get(peer))
+                .filter(last -> stream || !isLimited(last.id()))
+                .ifPresent(last -> relays.putIfAbsent(last.id(), last));
         relays.remove(peer);
         return List.copyOf(relays.values());
     }

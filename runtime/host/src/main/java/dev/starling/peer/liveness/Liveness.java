@@ -103,7 +103,7 @@ public final class Liveness implements HostProtocol, PartialDisconnectListener {
                                 .isPresent());
     }
 
-    private static Optional<IpAddress> ip(Multiaddr address) {
+    static Optional<IpAddress> ip(Multiaddr address) {
         return address.endpoint().map(Endpoint::ip);
     }
 
@@ -130,6 +130,14 @@ public final class Liveness implements HostProtocol, PartialDisconnectListener {
         monitor(connection).ifPresent(one -> {
             one.keepAlive = wanted && isBehindNat(connection);
             one.updateIdleTimer();
+        });
+    }
+
+    /** Marks a connection that the host has dialed for itself. It is closed when it is unused and an equivalent one works. */
+    public void closeIfRedundant(HostConnection connection) {
+        monitor(connection).ifPresent(one -> {
+            one.dispensable = connection.outbound();
+            one.watchRedundancy();
         });
     }
 
@@ -215,6 +223,8 @@ public final class Liveness implements HostProtocol, PartialDisconnectListener {
                     && (connection.relayed()
                             ? !connection.outbound()
                             : !ip(older.remoteAddress()).equals(ip(connection.remoteAddress())))) {
+                // This replaces the long timeout of a first probe.
+                older.activityMonitor().recordApplicationWrite();
                 suspect(older);
             }
         }

@@ -17,16 +17,20 @@ final class MonitoredConnection {
     /** The time for each byte that may still be in flight, assuming 64 kB/s. */
     private static final long BYTE_NS = SECOND / 64_000;
 
+    private static final long UNUSED_NS = 3 * SECOND;
+
     final HostConnection connection;
     Verdict verdict = Verdict.LIVE;
     boolean heartbeats;
     boolean keepAlive;
     boolean probing;
+    boolean dispensable;
 
     private final PeerMonitor peer;
     private final Liveness liveness;
     private final Traffic traffic;
     private final Probes probes;
+    private boolean watchesRedundancy;
     private volatile long drainedNs = Env.NEVER;
     /** Accessed on the connection's event loop. */
     private boolean timesReceptions;
@@ -47,7 +51,7 @@ final class MonitoredConnection {
                 connection.relayLimit().isPresent(),
                 heartbeats,
                 traffic.receiveCount(),
-                ((Supersedable) connection).receivedBytes(),
+                receivedBytes(),
                 traffic.hasRoundTripTime(),
                 traffic.probeTimeoutNs(heartbeats ? 0 : usualRoundTripNs),
                 drainedNs);
@@ -150,21 +154,48 @@ final class MonitoredConnection {
                         }));
     }
 
-    /** Closes a second connection once it is unused, if this one has survived. */
-    void closeWhenRedundant(HostConnection second) {
-        long receivedBytes = ((Supersedable) second).receivedBytes();
+    private long receivedBytes() {
+        return ((Supersedable) connection).receivedBytes();
+    }
+
+    /** Closes this connection if it is dispensable, and stays unused while a preferred one responds to a probe. */
+    void watchRedundancy() {
+        MonitoredConnection kept = dispensable && !watchesRedundancy && connection.isOpen()
+                ? peer.connections.values().stream()
+                        .filter(this::yieldsTo)
+                        .findFirst()
+                        .orElse(null)
+                : null;
+        if (kept == null) {
+            return;
+        }
+        watchesRedundancy = true;
+        long ownBytes = receivedBytes();
+        long keptCount = kept.traffic.receiveCount();
+        if (connection.streamCount() == 0) {
+            kept.suspect(/* roundTrip= */ false);
+        }
         Runnable check = () -> {
-            if (!connection.isOpen() || !second.isOpen() || (connection.relayed() && !second.relayed())) {
-                return;
+            watchesRedundancy = false;
+            boolean works = yieldsTo(kept) && kept.verdict == Verdict.LIVE && kept.traffic.receiveCount() > keptCount;
+            if (works && connection.streamCount() == 0 && receivedBytes() == ownBytes) {
+                Supersedable.close(connection);
             }
-            if (verdict == Verdict.LIVE
-                    && second.streamCount() == 0
-                    && ((Supersedable) second).receivedBytes() == receivedBytes) {
-                Supersedable.close(second);
-            } else {
-                closeWhenRedundant(second);
-            }
+            watchRedundancy();
         };
-        liveness.loop().timer(check).at(liveness.loop().nowNs() + 2 * SECOND);
+        liveness.loop().timer(check).at(liveness.loop().nowNs() + UNUSED_NS);
+    }
+
+    /** As in the swarm, the dials of the smaller id are preferred, so that the two sides never close both connections. */
+    private boolean yieldsTo(MonitoredConnection other) {
+        HostConnection kept = other.connection;
+        if (!kept.isOpen()
+                || kept.relayed() != connection.relayed()
+                || !kept.muxer().equals(connection.muxer())) {
+            return false;
+        }
+        return kept.outbound()
+                ? !other.dispensable || kept.number() > connection.number()
+                : kept.remote().compareTo(liveness.host().identity().peerId()) < 0;
     }
 }

@@ -1,5 +1,8 @@
 package dev.starling.peer.liveness;
 
+import static dev.starling.util.Nanos.SECOND;
+
+import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.liveness.LivenessInput;
@@ -32,6 +35,8 @@ import org.jspecify.annotations.Nullable;
 /** Drives the {@link LivenessMachine} of one peer, while the peer is connected or claimed. Runs on the host's event loop. */
 final class PeerMonitor {
     private static final Duration REPLACEMENT_TIMEOUT = Duration.ofSeconds(3);
+    /** A quicker notice means that the peer was not away, and that the dials fail for another reason. */
+    private static final long PROMPT_NOTICE_NS = 2 * SECOND;
 
     private record Attempt(long endNs, Runnable cancel) {}
 
@@ -64,6 +69,7 @@ final class PeerMonitor {
         if (connection.isOpen() && !connections.containsKey(connection.number())) {
             connections.put(connection.number(), new MonitoredConnection(liveness, this, connection));
             connection.identified().onValue(this::onIdentified);
+            connections.values().forEach(MonitoredConnection::watchRedundancy);
             submit(null);
             changed();
         }
@@ -124,15 +130,18 @@ final class PeerMonitor {
                 urgent |= claim.urgency == Urgency.URGENT;
             }
         }
-        claimRelays(liveness.routes.relays(peer, needs), urgent ? Urgency.URGENT : Urgency.NORMAL);
+        PeerId reporter = returnRequest != null
+                        && returnRequest.isPending()
+                        && !liveness.verdict(returnRequest.relay).isSilent()
+                ? returnRequest.relay.remote()
+                : null;
+        claimRelays(liveness.routes.relays(peer, needs), urgent, reporter);
         List<Relay> responding = respondingRelays();
         LivenessInput.Routes routes = new LivenessInput.Routes(
                 responding.size(),
                 !responding.isEmpty() && responding.stream().anyMatch(relay -> liveness.routes.isLimited(relay.id())),
                 needs.contains(Need.RELAY) && liveness.routes.isLimited(peer),
-                returnRequest != null
-                        && returnRequest.isPending()
-                        && !liveness.verdict(returnRequest.relay).isSilent());
+                reporter != null);
         long usualNs = liveness.rtts.medianNs(liveness.loop().nowNs());
         List<LivenessInput.Path> paths = new ArrayList<>(connections.size());
         connections.values().forEach(one -> paths.add(one.describe(usualNs)));
@@ -140,7 +149,8 @@ final class PeerMonitor {
                 paths, needs, urgent, routes, isAbsentContact() ? liveness.absentContacts() : 0);
     }
 
-    private void claimRelays(List<Relay> wanted, Urgency urgency) {
+    /** @param reporter the relay that will report the peer's return, beside which no other is urgent */
+    private void claimRelays(List<Relay> wanted, boolean urgent, @Nullable PeerId reporter) {
         for (Relay relay : List.copyOf(relays.keySet())) {
             if (!wanted.contains(relay)) {
                 Objects.requireNonNull(relays.remove(relay)).close();
@@ -151,7 +161,7 @@ final class PeerMonitor {
                             relay,
                             first -> liveness.claim(
                                     relay.id(), Need.RELAY, new RelayHolder(this, List.of(relay.address()))))
-                    .set(urgency);
+                    .set(urgent && (reporter == null || reporter.equals(relay.id())) ? Urgency.URGENT : Urgency.NORMAL);
         }
     }
 
@@ -188,6 +198,7 @@ final class PeerMonitor {
                         connections.values().stream().anyMatch(one -> StarlingPeers.isStarling(one.connection));
                 path(id).confirm(starling, answered -> submit(new LivenessInput.Confirmed(id, answered)));
             }
+            case LivenessOutput.Retire(long id) -> path(id).connection.close();
             case LivenessOutput.Abort(long id, long receiveCount) -> path(id).abort(receiveCount);
             case LivenessOutput.Search(boolean additional) -> search(additional ? silent().orElse(null) : null);
             case LivenessOutput.Dial(boolean relayed, long timeoutNs) -> dial(relayed, timeoutNs);
@@ -227,7 +238,7 @@ final class PeerMonitor {
                 submit(new LivenessInput.SearchEnded());
                 if (silent != null) {
                     host.incrementCounter("way-found-again");
-                    silent.closeWhenRedundant(connection);
+                    liveness.closeIfRedundant(connection);
                 }
             }
 
@@ -262,12 +273,23 @@ final class PeerMonitor {
     /** Only a peer that depends on its reservation is sure to be back at the relay as soon as it can be reached. */
     private void awaitReturn() {
         cancelReturnRequest();
+        if (liveness.routes
+                .direct(peer)
+                .flatMap(Liveness::ip)
+                .filter(IpAddress::isPrivate)
+                .isPresent()) {
+            return;
+        }
+        long promptNs = env.nowNs() + PROMPT_NOTICE_NS;
         returnRequest = relays.values().stream()
                 .flatMap(claim -> claim.usable().reversed().stream())
                 .filter(relay -> ReturnNotices.areOfferedOn(relay) && advertises(relay.remote()))
                 .findFirst()
                 .map(relay -> new ReturnNotices.Request(
-                        relay, peer, returned -> submit(returned ? new LivenessInput.Hurry() : null)))
+                        relay,
+                        peer,
+                        returned -> submit(
+                                returned && liveness.loop().nowNs() > promptNs ? new LivenessInput.Hurry() : null)))
                 .orElse(null);
     }
 

@@ -1,5 +1,7 @@
 package dev.starling.peer.liveness;
 
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.core.Bytes;
 import dev.starling.encoding.LengthPrefixed;
 import dev.starling.encoding.PeerId;
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A relay's service that reports the return of a peer, so that its clients need not poll. A client sends a peer id, and the relay finishes
- * the stream at that peer's next sign of life. The host's limits on streams bound the requests. Runs on the host's event loop.
+ * the stream when it next hears from that peer. The host's limits on streams bound the requests. Runs on the host's event loop.
  */
 public final class ReturnNotices {
     public static final String PROTOCOL = "/starling/return/1.0.0";
@@ -51,11 +53,20 @@ public final class ReturnNotices {
     /** A peer whose connection survives its outage makes no new reservation, but responds to the probe. */
     private void await(LinkLoop home, PeerId peer, Runnable notify) {
         waiting.computeIfAbsent(peer, first -> new LinkedHashSet<>()).add(notify);
+        probe(home, peer);
+    }
+
+    /** A connection gets at most one probe in a second, however many clients ask. */
+    private void probe(LinkLoop home, PeerId peer) {
         HostConnection connection =
                 book.reserved(peer, home.nowNs()) ? connectionTo.apply(peer).orElse(null) : null;
-        if (connection != null && probed.add(connection.number())) {
+        if (connection != null && waiting.containsKey(peer) && probed.add(connection.number())) {
             Consumer<Boolean> result = answered -> home.execute(() -> {
-                probed.remove(connection.number());
+                home.timer(() -> {
+                            probed.remove(connection.number());
+                            probe(home, peer);
+                        })
+                        .at(home.nowNs() + SECOND);
                 if (answered || connection.isOpen()) {
                     onReturn(peer);
                 }
@@ -70,7 +81,8 @@ public final class ReturnNotices {
             private final LengthPrefixed messages = new LengthPrefixed(ID_BYTES_MAX);
             private @Nullable OpenedStream stream;
             private @Nullable PeerId wanted;
-            private final Runnable notify = () -> client.loop().execute(this::finished);
+            private final Runnable notify = () ->
+                    client.loop().execute(() -> Objects.requireNonNull(stream).finish());
 
             @Override
             public void opened(OpenedStream opened) {
@@ -90,11 +102,6 @@ public final class ReturnNotices {
                     Objects.requireNonNull(stream).reset();
                 }
                 data.position(data.limit());
-            }
-
-            @Override
-            public void finished() {
-                Objects.requireNonNull(stream).finish();
             }
 
             @Override
