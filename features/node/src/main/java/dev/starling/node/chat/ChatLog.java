@@ -51,8 +51,9 @@ final class ChatLog {
         }
     }
 
+    final Path file;
+
     private final World world;
-    private final Path file;
     private final Lock lock;
     private final LineJournal journal;
     private State state = new State();

@@ -8,13 +8,20 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
 import dev.starling.reach.Ticket;
 import dev.starling.retry.Backoff;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Stores the messages of all contacts, and delivers what was written to them, while no {@link PrivateChat} is open. */
 public final class ChatService {
@@ -78,10 +85,24 @@ public final class ChatService {
         while (true) {
             Contacts current = contacts.get();
             conversations.keySet().removeIf(peer -> current.nameOf(peer).isEmpty());
+            Predicate<Path> mayExist = listLogs();
             for (Ticket contact : current.all().values()) {
-                with(contact.peerId()).poll();
+                Conversation conversation = with(contact.peerId());
+                if (conversation.unreadPolls > 0 || mayExist.test(conversation.log.file)) {
+                    conversation.poll();
+                }
             }
             world.sleep(POLL_INTERVAL);
+        }
+    }
+
+    /** Most contacts have no log, and one listing costs less than a look for each. */
+    private Predicate<Path> listLogs() {
+        try (Stream<Path> files = Files.list(profileData.resolve(ChatLog.FOLDER))) {
+            return files.collect(Collectors.toSet())::contains;
+        } catch (IOException | UncheckedIOException e) {
+            // Each conversation reports its own failure.
+            return _ -> !(e instanceof NoSuchFileException);
         }
     }
 

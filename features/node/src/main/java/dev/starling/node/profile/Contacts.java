@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.text.Normalizer;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -33,6 +34,7 @@ public final class Contacts {
     static final Contacts UNREADABLE = new Contacts(new TreeMap<>(), Map.of());
 
     private final SortedMap<String, Ticket> byName;
+    private final Map<PeerId, String> names = new HashMap<>();
 
     /** The error message for each damaged entry, by its name. */
     private final Map<String, String> damaged;
@@ -40,6 +42,7 @@ public final class Contacts {
     private Contacts(SortedMap<String, Ticket> byName, Map<String, String> damaged) {
         this.byName = Collections.unmodifiableSortedMap(byName);
         this.damaged = damaged;
+        byName.forEach((name, ticket) -> names.putIfAbsent(ticket.peerId(), name));
     }
 
     /**
@@ -154,10 +157,7 @@ public final class Contacts {
 
     /** Returns the name of a peer, if it is a contact. */
     public Optional<String> nameOf(PeerId peer) {
-        return byName.entrySet().stream()
-                .filter(entry -> entry.getValue().peerId().equals(peer))
-                .map(Map.Entry::getKey)
-                .findFirst();
+        return Optional.ofNullable(names.get(peer));
     }
 
     /** Returns the peer that a contact name, a ticket, a peer id or a multiaddr names, or throws with {@code BAD_ADDRESS}. */

@@ -70,14 +70,14 @@ final class Probes {
             finishing = !starling || !kept;
         }
 
-        void send(Bytes message, Consumer<Boolean> answered) {
+        void send(Bytes request, Consumer<Boolean> answered) {
             waiting = answered;
             if (stream == null) {
                 String protocol = starling ? StarlingPeers.PROBE_PROTOCOL : PingResponder.PROTOCOL;
                 stream = connection.open(List.of(protocol), new StreamUse<>(new CarrierLayer(), this));
             }
             if (starling) {
-                stream.write(LengthPrefixed.framed(message));
+                stream.write(LengthPrefixed.framed(request));
             }
             if (finishing) {
                 stream.finish();
@@ -135,9 +135,9 @@ final class Probes {
         @Override
         public void received(ByteBuffer data) {
             try {
-                Bytes message = responding ? null : messages.read(data);
-                if (message != null) {
-                    respond(message);
+                Bytes request = responding ? null : messages.read(data);
+                if (request != null) {
+                    respond(request);
                 }
             } catch (IllegalArgumentException malformed) {
                 Objects.requireNonNull(stream).reset();
@@ -146,9 +146,9 @@ final class Probes {
         }
 
         /** Responds in a separate task, so that the stream's protocol confirmation is sent first. */
-        private void respond(Bytes message) {
+        private void respond(Bytes request) {
             responding = true;
-            List<LinkLoop> loops = message.equals(CONFIRM)
+            List<LinkLoop> loops = request.equals(CONFIRM)
                     ? host.connections().stream()
                             .map(HostConnection::loop)
                             .distinct()
@@ -157,15 +157,15 @@ final class Probes {
             AtomicInteger missing = new AtomicInteger(loops.size() + 1);
             Runnable countDown = () -> {
                 if (missing.decrementAndGet() == 0) {
-                    connection.loop().execute(() -> echo(message));
+                    connection.loop().execute(() -> echo(request));
                 }
             };
             loops.forEach(loop -> afterIteration(loop, countDown));
             countDown.run();
         }
 
-        private void echo(Bytes message) {
-            Objects.requireNonNull(stream).write(LengthPrefixed.framed(message));
+        private void echo(Bytes request) {
+            Objects.requireNonNull(stream).write(LengthPrefixed.framed(request));
             responding = finishing;
             if (finishing) {
                 stream.finish();
