@@ -81,8 +81,11 @@ public final class ReturnNotices {
             private final LengthPrefixed messages = new LengthPrefixed(ID_BYTES_MAX);
             private @Nullable OpenedStream stream;
             private @Nullable PeerId wanted;
-            private final Runnable notify = () ->
-                    client.loop().execute(() -> Objects.requireNonNull(stream).finish());
+            private final Runnable notify = this::respond;
+
+            private void respond() {
+                client.loop().execute(() -> Objects.requireNonNull(stream).finish());
+            }
 
             @Override
             public void opened(OpenedStream opened) {
