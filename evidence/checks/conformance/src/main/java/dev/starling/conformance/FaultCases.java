@@ -83,7 +83,7 @@ final class FaultCases {
     }
 
     /**
-     * A relayed connection is not always idle, because hole punching uses it. If the path monitor has therefore replaced it, a new stream
+     * A relayed connection is not always idle, because hole punching uses it. If the host has therefore replaced it, a new stream
      * must work instead.
      */
     private static String echoAfterOutage(PeerPair pair, Stream stream) {
@@ -93,7 +93,7 @@ final class FaultCases {
         return replaced ? timed(pair.world, 0, 5, pair::openEcho) : outcome;
     }
 
-    /** In both worlds, a retransmission races with the path monitor's replacement of the connection, so the stream may fail. */
+    /** In both worlds, a retransmission races with the host's replacement of the connection, so the stream may fail. */
     private static String shortOutageInUse(PeerPair pair) {
         Stream stream = settled(pair);
         pair.clientHost.disconnect(ofSeconds(2));
