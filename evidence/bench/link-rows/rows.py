@@ -253,6 +253,29 @@ def cpu() -> None:
     target('Starling over Kubo', ours / go, at_most=0.6)
 
 
+def floor() -> None:
+    with open(FOLDER / 'sample', 'wb') as sparse:
+        sparse.truncate(LOCAL_BYTES)
+    web_server()
+    daemons = kubo_tunnel('b', LOOPBACK, 7000)
+
+    def kubo() -> float:
+        before = sum(daemon.cpu_seconds() for daemon in daemons)
+        run('b', *curl(LOOPBACK, 7000), timeout=600)
+        return sum(daemon.cpu_seconds() for daemon in daemons) - before
+
+    def packets(mode: str):
+        return lambda: float(run('b', *java('PacketFloor.java', mode, 1452, LOCAL_BYTES), timeout=600))
+
+    go, best = 'Kubo, QUIC (with two local TCP hops)', 'packets, segmentation and receive offload'
+    programs = {go: kubo, best: packets('GRO'), 'packets, segmentation offload': packets('GSO'),
+                'packets, sendmmsg and recvmmsg': packets('MMSG'), 'packets, sockets of the JDK': packets('JDK')}
+    rounds = [[measure() * (1 << 30) / LOCAL_BYTES for measure in programs.values()] for _ in range(3)]
+    medians = {name: show(name, statistics.median(values), 'CPU seconds per GiB, both ends', f'({min(values):.2f} to {max(values):.2f})')
+               for name, values in zip(programs, zip(*rounds))}
+    target('the floor over Kubo', medians[best] / medians[go], at_most=0.6)
+
+
 def start() -> None:
     perf_host()
     times = {transport: [] for transport in TRANSPORTS}
@@ -287,6 +310,7 @@ def idle() -> None:
 
 
 ROWS = {'stream': stream, 'tunnel': tunnel, 'fairness': fairness, 'send': send, 'torrent': torrent, 'utp': lambda: torrent('utp'),
-        'relay': relay, 'ping': ping, 'cpu': cpu, 'start': start, 'relay-cpu': relay_cpu, 'reservations': reservations, 'idle': idle}
+        'relay': relay, 'ping': ping, 'cpu': cpu, 'floor': floor, 'start': start, 'relay-cpu': relay_cpu,
+        'reservations': reservations, 'idle': idle}
 ROWS[sys.argv[1]]()
 sys.exit(1 if missed else 0)
