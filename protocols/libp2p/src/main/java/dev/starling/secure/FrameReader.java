@@ -1,5 +1,6 @@
 package dev.starling.secure;
 
+import dev.starling.secure.handshake.SecureChannelException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 

@@ -9,6 +9,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.identity.PublicKey;
 import dev.starling.identity.X25519;
 import dev.starling.identity.simulation.HandshakeSecrets;
+import dev.starling.secure.handshake.SecureChannelException;
 import dev.starling.util.CloseCode;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -4,8 +4,19 @@ import dev.starling.core.Env;
 import dev.starling.core.LayerInput;
 import dev.starling.core.LayerOutput;
 import dev.starling.core.Machine;
+import dev.starling.encoding.PeerId;
+import dev.starling.identity.PublicKey;
+import dev.starling.secure.handshake.SecureChannelException;
+import dev.starling.secure.handshake.TlsAlert;
+import dev.starling.secure.handshake.TlsClient;
+import dev.starling.secure.handshake.TlsException;
+import dev.starling.secure.handshake.TlsHandshake;
+import dev.starling.secure.handshake.TlsHandshakeMessages;
+import dev.starling.secure.handshake.TlsServer;
+import dev.starling.secure.handshake.TlsStructReader;
 import dev.starling.util.CloseCode;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,7 +85,8 @@ public final class TlsMachine implements Machine<LayerInput, LayerOutput<Secured
         }
 
         @Override
-        public void complete(Secured result) {
+        public void complete(PublicKey remoteKey, PeerId remoteId, Optional<String> muxer) {
+            Secured result = new Secured(remoteKey, remoteId, muxer, PROTOCOL);
             secured = result;
         }
     }
@@ -108,7 +120,7 @@ public final class TlsMachine implements Machine<LayerInput, LayerOutput<Secured
             throw new SecureChannelException("out-of-order", "the handshake has already begun");
         }
         stage = Stage.HANDSHAKE;
-        TlsHandshake common = new TlsHandshake(setup, new Wire());
+        TlsHandshake common = new TlsHandshake(setup.handshake(), new Wire());
         role = setup.initiator() ? new TlsClient(common) : new TlsServer(common);
         role.begin(env);
         writer.flush(env);

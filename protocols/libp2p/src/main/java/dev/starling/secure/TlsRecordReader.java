@@ -1,5 +1,9 @@
 package dev.starling.secure;
 
+import dev.starling.secure.handshake.SecureChannelException;
+import dev.starling.secure.handshake.TlsAlert;
+import dev.starling.secure.handshake.TlsException;
+import dev.starling.secure.handshake.TlsHandshakeMessages;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;

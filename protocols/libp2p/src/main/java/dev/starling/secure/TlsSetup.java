@@ -3,6 +3,7 @@ package dev.starling.secure;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.HostCertificates;
 import dev.starling.identity.ProofVerifier;
+import dev.starling.secure.handshake.HandshakeSetup;
 import java.util.List;
 import java.util.Optional;
 
@@ -27,5 +28,9 @@ public record TlsSetup(
         TlsLimits limits) {
     public TlsSetup {
         muxers = List.copyOf(muxers);
+    }
+
+    HandshakeSetup handshake() {
+        return new HandshakeSetup(certificates, verifier, initiator, expected, muxers);
     }
 }

@@ -1,6 +1,7 @@
 package dev.starling.secure;
 
 import dev.starling.identity.AesGcm;
+import dev.starling.secure.handshake.TlsKeySchedule;
 import org.jspecify.annotations.Nullable;
 
 /**

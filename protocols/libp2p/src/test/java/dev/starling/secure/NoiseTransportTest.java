@@ -9,6 +9,7 @@ import dev.starling.core.LayerOutput;
 import dev.starling.core.Machine;
 import dev.starling.core.Span;
 import dev.starling.identity.ChaCha20Poly1305;
+import dev.starling.secure.handshake.SecureChannelException;
 import dev.starling.testing.Allocated;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -4,6 +4,13 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.core.LayerOutput;
 import dev.starling.core.Span;
+import dev.starling.encoding.PeerId;
+import dev.starling.identity.PublicKey;
+import dev.starling.secure.handshake.SecureChannelException;
+import dev.starling.secure.handshake.TlsClient;
+import dev.starling.secure.handshake.TlsException;
+import dev.starling.secure.handshake.TlsHandshake;
+import dev.starling.secure.handshake.TlsServer;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -24,8 +31,10 @@ final class TlsForger implements TlsHandshake.Wire, Env<LayerOutput<Secured>> {
     /** Each message passes {@code tamper} after it has been hashed. */
     TlsForger(boolean client, UnaryOperator<byte[]> tamper) {
         this.tamper = tamper;
-        TlsHandshake common =
-                new TlsHandshake(TlsSides.setup(client, Optional.empty(), TlsLimits.DEFAULT, TlsSides.YAMUX), this);
+        TlsHandshake common = new TlsHandshake(
+                TlsSides.setup(client, Optional.empty(), TlsLimits.DEFAULT, TlsSides.YAMUX)
+                        .handshake(),
+                this);
         side = client ? new TlsClient(common) : new TlsServer(common);
         side.begin(this);
     }
@@ -88,7 +97,7 @@ final class TlsForger implements TlsHandshake.Wire, Env<LayerOutput<Secured>> {
     }
 
     @Override
-    public void complete(Secured secured) {
+    public void complete(PublicKey remoteKey, PeerId remoteId, Optional<String> muxer) {
         complete = true;
     }
 

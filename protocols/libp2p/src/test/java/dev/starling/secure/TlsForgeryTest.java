@@ -3,6 +3,9 @@ package dev.starling.secure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
+import dev.starling.secure.handshake.TlsHandshakeMessages;
+import dev.starling.secure.handshake.TlsHello;
+import dev.starling.secure.handshake.TlsKeyShare;
 import dev.starling.secure.struct.TlsStructWriter;
 import java.util.Arrays;
 import java.util.List;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
 import dev.starling.identity.AesGcm;
+import dev.starling.secure.handshake.TlsKeySchedule;
 import org.junit.jupiter.api.Test;
 
 /** The trace of RFC 8448 §3, "Simple 1-RTT Handshake". */

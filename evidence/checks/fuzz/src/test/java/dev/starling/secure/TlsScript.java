@@ -7,9 +7,18 @@ import dev.starling.core.Env;
 import dev.starling.core.LayerInput;
 import dev.starling.core.LayerOutput;
 import dev.starling.core.Span;
+import dev.starling.encoding.PeerId;
 import dev.starling.identity.HostCertificates;
 import dev.starling.identity.Identity;
 import dev.starling.identity.ProofVerifier;
+import dev.starling.identity.PublicKey;
+import dev.starling.secure.handshake.TlsAlert;
+import dev.starling.secure.handshake.TlsClient;
+import dev.starling.secure.handshake.TlsException;
+import dev.starling.secure.handshake.TlsHandshake;
+import dev.starling.secure.handshake.TlsHandshakeMessages;
+import dev.starling.secure.handshake.TlsKeySchedule;
+import dev.starling.secure.handshake.TlsServer;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -162,7 +171,7 @@ public final class TlsScript {
 
         Talker(boolean client) {
             world = new End(client);
-            TlsHandshake common = new TlsHandshake(world.setup, this);
+            TlsHandshake common = new TlsHandshake(world.setup.handshake(), this);
             side = client ? new TlsClient(common) : new TlsServer(common);
             side.begin(world);
         }
@@ -203,7 +212,7 @@ public final class TlsScript {
         }
 
         @Override
-        public void complete(Secured secured) {
+        public void complete(PublicKey remoteKey, PeerId remoteId, Optional<String> muxer) {
             completions++;
         }
     }

@@ -1,9 +1,9 @@
-package dev.starling.secure;
+package dev.starling.secure.handshake;
 
 import java.util.Locale;
 
 /** A TLS alert description (RFC 8446 §6). */
-enum TlsAlert {
+public enum TlsAlert {
     CLOSE_NOTIFY(0),
     UNEXPECTED_MESSAGE(10),
     BAD_RECORD_MAC(20),
@@ -34,14 +34,14 @@ enum TlsAlert {
 
     private static final TlsAlert[] ALL = values();
 
-    final int number;
+    public final int number;
 
     TlsAlert(int number) {
         this.number = number;
     }
 
     /** Returns the failure code for a received alert, such as {@code alert-bad-certificate}. */
-    static String code(int number) {
+    public static String code(int number) {
         for (TlsAlert alert : ALL) {
             if (alert.number == number) {
                 return "alert-" + alert.name().toLowerCase(Locale.ROOT).replace('_', '-');
@@ -51,7 +51,7 @@ enum TlsAlert {
     }
 
     /** Returns whether an alert is one of those with which a peer refuses a certificate. */
-    static boolean concernsCertificate(int number) {
+    public static boolean concernsCertificate(int number) {
         return number >= BAD_CERTIFICATE.number && number <= CERTIFICATE_UNKNOWN.number;
     }
 }

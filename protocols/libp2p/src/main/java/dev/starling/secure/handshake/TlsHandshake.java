@@ -1,10 +1,11 @@
-package dev.starling.secure;
+package dev.starling.secure.handshake;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.CertificateRefused;
 import dev.starling.identity.HostCertificate;
+import dev.starling.identity.PublicKey;
 import dev.starling.identity.RemoteCertificate;
 import dev.starling.identity.Sha256;
 import dev.starling.identity.SignatureScheme;
@@ -20,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  * The handshake steps that client and server share (RFC 8446 §4.4): hashing the transcript, authenticating, and
  * verifying the remote peer. It works on whole messages; {@link Wire} carries them.
  */
-final class TlsHandshake {
+public final class TlsHandshake {
     /** The handshake's interface to the record layer and to the enclosing machine. */
-    interface Wire {
+    public interface Wire {
         void send(byte[] message);
 
         /** Encrypts all further outgoing records with keys derived from this secret. */
@@ -31,11 +32,12 @@ final class TlsHandshake {
         /** Decrypts all further incoming records with keys derived from this secret. */
         void setReadSecret(byte[] secret) throws TlsException;
 
-        void complete(Secured secured);
+        /** Reports the authenticated peer, and the multiplexer if ALPN has selected one. */
+        void complete(PublicKey remoteKey, PeerId remoteId, Optional<String> muxer);
     }
 
     /** The client or server role. */
-    sealed interface Role permits TlsClient, TlsServer {
+    public sealed interface Role permits TlsClient, TlsServer {
         void begin(Env<?> env);
 
         /** Handles the remote peer's next handshake message, which includes its header. */
@@ -48,7 +50,7 @@ final class TlsHandshake {
     private static final byte[] SERVER_SIGNS = signed("TLS 1.3, server CertificateVerify");
     private static final byte[] CLIENT_SIGNS = signed("TLS 1.3, client CertificateVerify");
 
-    final TlsSetup setup;
+    final HandshakeSetup setup;
     final Wire wire;
     private Sha256 transcript = new Sha256();
     private @Nullable TlsKeySchedule secrets;
@@ -56,7 +58,7 @@ final class TlsHandshake {
     private @Nullable RemoteCertificate remote;
     private @Nullable PeerId remoteId;
 
-    TlsHandshake(TlsSetup setup, Wire wire) {
+    public TlsHandshake(HandshakeSetup setup, Wire wire) {
         this.setup = setup;
         this.wire = wire;
     }
@@ -67,7 +69,7 @@ final class TlsHandshake {
     }
 
     /** Returns the type of a handshake message. */
-    static int type(byte[] message) {
+    public static int type(byte[] message) {
         return message[0] & 0xff;
     }
 
@@ -246,12 +248,11 @@ final class TlsHandshake {
         received(message);
     }
 
-    /** Returns the result of the handshake, given the protocol that ALPN has selected. */
-    Secured secured(Optional<String> protocol) {
+    /** Reports the result of the handshake, given the protocol that ALPN has selected. */
+    void complete(Optional<String> protocol) {
         if (remote == null || remoteId == null) {
             throw new IllegalStateException("the remote peer has not been authenticated");
         }
-        return new Secured(
-                remote.hostKey(), remoteId, protocol.filter(name -> !name.equals(LIBP2P)), TlsMachine.PROTOCOL);
+        wire.complete(remote.hostKey(), remoteId, protocol.filter(name -> !name.equals(LIBP2P)));
     }
 }

@@ -1,29 +1,29 @@
-package dev.starling.secure;
+package dev.starling.secure.handshake;
 
 /** A fatal TLS error. */
-final class TlsException extends SecureChannelException {
+public final class TlsException extends SecureChannelException {
     private static final long serialVersionUID = 1L;
 
     /** The alert that is sent to the remote peer. */
-    final TlsAlert alert;
+    public final TlsAlert alert;
 
-    TlsException(TlsAlert alert, String code, String reason) {
+    public TlsException(TlsAlert alert, String code, String reason) {
         super(code, reason);
         this.alert = alert;
     }
 
     /** Returns the error for a message that does not have the structure that RFC 8446 defines. */
-    static TlsException malformed(String reason) {
+    public static TlsException malformed(String reason) {
         return new TlsException(TlsAlert.DECODE_ERROR, "bad-message", reason);
     }
 
     /** Returns the error for a message with a forbidden value. */
-    static TlsException illegal(String reason) {
+    public static TlsException illegal(String reason) {
         return new TlsException(TlsAlert.ILLEGAL_PARAMETER, "illegal-parameter", reason);
     }
 
     /** Returns the error for a message that is not allowed in the current state. */
-    static TlsException unexpected(String reason) {
+    public static TlsException unexpected(String reason) {
         return new TlsException(TlsAlert.UNEXPECTED_MESSAGE, "unexpected-message", reason);
     }
 }

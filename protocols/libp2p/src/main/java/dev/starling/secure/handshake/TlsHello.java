@@ -1,4 +1,4 @@
-package dev.starling.secure;
+package dev.starling.secure.handshake;
 
 import dev.starling.core.Bytes;
 import dev.starling.identity.SignatureScheme;
@@ -12,23 +12,24 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes the TLS hello messages (RFC 8446 §4.1), with the extensions that libp2p needs. */
-final class TlsHello {
+public final class TlsHello {
     static final int TLS_1_3 = 0x0304;
-    static final int TLS_1_2 = 0x0303;
+    public static final int TLS_1_2 = 0x0303;
     /** The mandatory cipher suite (RFC 8446 §9.1). */
     static final int TLS_AES_128_GCM_SHA256 = 0x1301;
 
     static final int SUPPORTED_GROUPS = 10;
-    static final int SIGNATURE_ALGORITHMS = 13;
-    static final int ALPN = 16;
-    static final int SUPPORTED_VERSIONS = 43;
-    static final int COOKIE = 44;
-    static final int KEY_SHARE = 51;
+    public static final int SIGNATURE_ALGORITHMS = 13;
+    public static final int ALPN = 16;
+    public static final int SUPPORTED_VERSIONS = 43;
+    public static final int COOKIE = 44;
+    public static final int KEY_SHARE = 51;
 
     static final int RANDOM_BYTES = 32;
 
     /** The random value that marks a ServerHello as a HelloRetryRequest: the SHA-256 hash of that name. */
-    static final byte[] RETRY_RANDOM = Bytes.fromHex("cf21ad74e59a6111be1d8c021e65b891c2a211167abb8c5e079e09e2c8a8339c")
+    public static final byte[] RETRY_RANDOM = Bytes.fromHex(
+                    "cf21ad74e59a6111be1d8c021e65b891c2a211167abb8c5e079e09e2c8a8339c")
             .toArray();
 
     private static final int SESSION_ID_BYTES_MAX = 32;
@@ -70,7 +71,7 @@ final class TlsHello {
     }
 
     /** Writes a ProtocolNameList (RFC 7301 §3.1). */
-    static void names(TlsStructWriter out, List<String> protocols) {
+    public static void names(TlsStructWriter out, List<String> protocols) {
         out.vector(
                 2,
                 list -> protocols.forEach(
@@ -78,7 +79,7 @@ final class TlsHello {
     }
 
     /** Reads a ProtocolNameList. An excessively long list is truncated. */
-    static List<String> names(byte[] extension) throws TlsException {
+    public static List<String> names(byte[] extension) throws TlsException {
         TlsStructReader in = TlsStructReader.of(extension);
         TlsStructReader list = in.vector(2, 2);
         in.finish();

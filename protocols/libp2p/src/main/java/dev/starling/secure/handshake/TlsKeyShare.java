@@ -1,4 +1,4 @@
-package dev.starling.secure;
+package dev.starling.secure.handshake;
 
 import dev.starling.core.Env;
 import dev.starling.identity.P256;
@@ -8,9 +8,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** One side's ephemeral key share (RFC 8446 §4.2.8): X25519, or P-256 for peers that support nothing else. */
-final class TlsKeyShare {
-    static final int X25519_GROUP = 0x001d;
-    static final int P256_GROUP = 0x0017;
+public final class TlsKeyShare {
+    public static final int X25519_GROUP = 0x001d;
+    public static final int P256_GROUP = 0x0017;
 
     /** The supported groups in order of preference. X25519 is faster. */
     static final List<Integer> GROUPS = List.of(X25519_GROUP, P256_GROUP);

@@ -1,4 +1,4 @@
-package dev.starling.secure;
+package dev.starling.secure.handshake;
 
 import dev.starling.secure.struct.StructCursor;
 import java.util.SortedMap;
@@ -8,7 +8,7 @@ import java.util.TreeMap;
  * Decodes structures in the TLS presentation language (RFC 8446 §3). Truncated or overlong data fails with
  * {@code bad-message}.
  */
-final class TlsStructReader extends StructCursor<TlsException> {
+public final class TlsStructReader extends StructCursor<TlsException> {
     private static final int EXTENSIONS_MAX = 64;
 
     private TlsStructReader(byte[] in, int from, int end) {
@@ -27,7 +27,7 @@ final class TlsStructReader extends StructCursor<TlsException> {
     }
 
     /** Returns a reader for the body of a handshake message, which follows the type and the length. */
-    static TlsStructReader body(byte[] message) {
+    public static TlsStructReader body(byte[] message) {
         return new TlsStructReader(message, TlsHandshakeMessages.HEADER_BYTES, message.length);
     }
 
@@ -36,7 +36,7 @@ final class TlsStructReader extends StructCursor<TlsException> {
     }
 
     /** Reads a vector with a length prefix of {@code lengthBytes}, and returns a reader for its content. */
-    TlsStructReader vector(int lengthBytes, int min) throws TlsException {
+    public TlsStructReader vector(int lengthBytes, int min) throws TlsException {
         int length = number(lengthBytes);
         if (length < min) {
             throw TlsException.malformed("a list in a TLS message has " + length + " bytes; the minimum is " + min);
@@ -45,7 +45,7 @@ final class TlsStructReader extends StructCursor<TlsException> {
     }
 
     /** Reads a vector with a length prefix of {@code lengthBytes}, and returns its content. */
-    byte[] opaque(int lengthBytes, int min) throws TlsException {
+    public byte[] opaque(int lengthBytes, int min) throws TlsException {
         return vector(lengthBytes, min).rest();
     }
 

@@ -1,4 +1,4 @@
-package dev.starling.secure;
+package dev.starling.secure.handshake;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -7,17 +7,17 @@ import dev.starling.secure.struct.TlsStructWriter;
 import java.util.Arrays;
 
 /** The TLS 1.3 key schedule with SHA-256 and without pre-shared keys (RFC 8446 §7.1). */
-final class TlsKeySchedule {
-    static final int HASH_BYTES = 32;
-    static final byte[] NO_CONTEXT = {};
+public final class TlsKeySchedule {
+    public static final int HASH_BYTES = 32;
+    public static final byte[] NO_CONTEXT = {};
 
     private static final byte[] ZEROS = new byte[HASH_BYTES];
     private static final byte[] EMPTY_HASH = Hashes.sha256(NO_CONTEXT);
     private static final byte[] EARLY = Hashes.hmacSha256(ZEROS, ZEROS);
     private static final byte[] BEFORE_HANDSHAKE = expandLabel(EARLY, "derived", EMPTY_HASH, HASH_BYTES);
 
-    final byte[] clientHandshake;
-    final byte[] serverHandshake;
+    public final byte[] clientHandshake;
+    public final byte[] serverHandshake;
     private final byte[] master;
 
     /**
@@ -25,7 +25,7 @@ final class TlsKeySchedule {
      *
      * @param helloHash the transcript hash up to and including ServerHello
      */
-    TlsKeySchedule(byte[] shared, byte[] helloHash) {
+    public TlsKeySchedule(byte[] shared, byte[] helloHash) {
         byte[] handshake = Hashes.hmacSha256(BEFORE_HANDSHAKE, shared);
         clientHandshake = expandLabel(handshake, "c hs traffic", helloHash, HASH_BYTES);
         serverHandshake = expandLabel(handshake, "s hs traffic", helloHash, HASH_BYTES);
@@ -33,12 +33,12 @@ final class TlsKeySchedule {
     }
 
     /** Returns the client's application traffic secret, given the transcript hash up to the server's Finished. */
-    byte[] clientTraffic(byte[] finishedHash) {
+    public byte[] clientTraffic(byte[] finishedHash) {
         return expandLabel(master, "c ap traffic", finishedHash, HASH_BYTES);
     }
 
     /** Returns the server's application traffic secret. */
-    byte[] serverTraffic(byte[] finishedHash) {
+    public byte[] serverTraffic(byte[] finishedHash) {
         return expandLabel(master, "s ap traffic", finishedHash, HASH_BYTES);
     }
 
@@ -48,7 +48,7 @@ final class TlsKeySchedule {
     }
 
     /** Computes HKDF-Expand-Label for up to 32 bytes, which is one block of HKDF-Expand. */
-    static byte[] expandLabel(byte[] secret, String label, byte[] context, int length) {
+    public static byte[] expandLabel(byte[] secret, String label, byte[] context, int length) {
         byte[] info = new TlsStructWriter()
                 .number(2, length)
                 .opaque(1, ("tls13 " + label).getBytes(US_ASCII))

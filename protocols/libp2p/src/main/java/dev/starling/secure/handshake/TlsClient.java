@@ -1,4 +1,4 @@
-package dev.starling.secure;
+package dev.starling.secure.handshake;
 
 import dev.starling.core.Env;
 import java.util.List;
@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /** The client side of the TLS handshake (RFC 8446 §2, appendix A.1). */
-final class TlsClient implements TlsHandshake.Role {
+public final class TlsClient implements TlsHandshake.Role {
     private enum Stage {
         SERVER_HELLO,
         ENCRYPTED_EXTENSIONS,
@@ -25,7 +25,7 @@ final class TlsClient implements TlsHandshake.Role {
     private boolean retried;
     private Optional<String> protocol = Optional.empty();
 
-    TlsClient(TlsHandshake common) {
+    public TlsClient(TlsHandshake common) {
         this.common = common;
     }
 
@@ -149,6 +149,6 @@ final class TlsClient implements TlsHandshake.Role {
         common.authenticate(secrets.clientHandshake);
         common.wire.setWriteSecret(secrets.clientTraffic(hash));
         stage = Stage.DONE;
-        common.wire.complete(common.secured(protocol));
+        common.complete(protocol);
     }
 }

@@ -1,4 +1,4 @@
-package dev.starling.secure;
+package dev.starling.secure.handshake;
 
 import dev.starling.core.Env;
 import dev.starling.secure.struct.TlsStructWriter;
@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The server side of the TLS handshake (RFC 8446 §2, appendix A.2). */
-final class TlsServer implements TlsHandshake.Role {
+public final class TlsServer implements TlsHandshake.Role {
     private enum Stage {
         CLIENT_HELLO,
         CERTIFICATE,
@@ -25,7 +25,7 @@ final class TlsServer implements TlsHandshake.Role {
     private Optional<String> protocol = Optional.empty();
     private byte[] clientTraffic = {};
 
-    TlsServer(TlsHandshake common) {
+    public TlsServer(TlsHandshake common) {
         this.common = common;
     }
 
@@ -130,6 +130,6 @@ final class TlsServer implements TlsHandshake.Role {
         common.finished(message, common.secrets().clientHandshake);
         common.wire.setReadSecret(clientTraffic);
         stage = Stage.DONE;
-        common.wire.complete(common.secured(protocol));
+        common.complete(protocol);
     }
 }

@@ -1,4 +1,4 @@
-package dev.starling.secure;
+package dev.starling.secure.handshake;
 
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -7,16 +7,16 @@ import org.jspecify.annotations.Nullable;
  * Reassembles handshake messages from records, which may contain fragments of one or several messages (RFC 8446 §5.1).
  * It also defines the message types.
  */
-final class TlsHandshakeMessages {
-    static final int CLIENT_HELLO = 1;
-    static final int SERVER_HELLO = 2;
-    static final int NEW_SESSION_TICKET = 4;
-    static final int ENCRYPTED_EXTENSIONS = 8;
-    static final int CERTIFICATE = 11;
-    static final int CERTIFICATE_REQUEST = 13;
-    static final int CERTIFICATE_VERIFY = 15;
-    static final int FINISHED = 20;
-    static final int KEY_UPDATE = 24;
+public final class TlsHandshakeMessages {
+    public static final int CLIENT_HELLO = 1;
+    public static final int SERVER_HELLO = 2;
+    public static final int NEW_SESSION_TICKET = 4;
+    public static final int ENCRYPTED_EXTENSIONS = 8;
+    public static final int CERTIFICATE = 11;
+    public static final int CERTIFICATE_REQUEST = 13;
+    public static final int CERTIFICATE_VERIFY = 15;
+    public static final int FINISHED = 20;
+    public static final int KEY_UPDATE = 24;
     /** The type that replaces the first ClientHello in the transcript after a HelloRetryRequest (RFC 8446 §4.4.1). */
     static final int MESSAGE_HASH = 254;
 
@@ -30,12 +30,12 @@ final class TlsHandshakeMessages {
     private int from;
     private int buffered;
 
-    TlsHandshakeMessages(int messageBytesMax) {
+    public TlsHandshakeMessages(int messageBytesMax) {
         this.messageBytesMax = messageBytesMax;
     }
 
     /** Appends the content of a record. */
-    void add(byte[] data, int at, int length) {
+    public void add(byte[] data, int at, int length) {
         byte[] joined = new byte[buffered + length];
         System.arraycopy(buffer, from, joined, 0, buffered);
         System.arraycopy(data, at, joined, buffered, length);
@@ -45,7 +45,7 @@ final class TlsHandshakeMessages {
     }
 
     /** Returns the next complete message including its header, or null if more bytes are needed. */
-    byte @Nullable [] next() throws TlsException {
+    public byte @Nullable [] next() throws TlsException {
         if (buffered < HEADER_BYTES) {
             return null;
         }
@@ -74,7 +74,7 @@ final class TlsHandshakeMessages {
      * Returns whether an incomplete message has been received. In that state, other record types and key changes are
      * forbidden.
      */
-    boolean midMessage() {
+    public boolean midMessage() {
         return buffered > 0;
     }
 }
