@@ -28,6 +28,8 @@ module dev.starling.core {
             dev.starling.net,
             dev.starling.sockets;
     exports dev.starling.identity;
+    exports dev.starling.identity.packet to
+            dev.starling.libp2p;
     exports dev.starling.identity.simulation to
             dev.starling.documents,
             dev.starling.host,

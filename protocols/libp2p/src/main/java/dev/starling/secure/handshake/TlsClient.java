@@ -38,7 +38,7 @@ public final class TlsClient implements TlsHandshake.Role {
 
     private void hello(TlsKeyShare offered, byte @Nullable [] cookie) {
         share = offered;
-        common.send(TlsHello.client(random, offered, common.protocols(), cookie));
+        common.send(TlsHello.client(random, offered, common, cookie));
     }
 
     @Override
@@ -62,7 +62,9 @@ public final class TlsClient implements TlsHandshake.Role {
 
     private void serverHello(byte[] message, Env<?> env) throws TlsException {
         TlsHandshake.require(message, TlsHandshakeMessages.SERVER_HELLO);
-        TlsHello.ServerHello hello = TlsHello.ServerHello.read(message);
+        TlsHello.ServerHello hello =
+                TlsHello.ServerHello.read(message, retried ? List.of(common.suite()) : common.suites());
+        common.selectSuite(hello.suite());
         TlsKeyShare offered = share;
         if (offered == null) {
             throw new IllegalStateException("received a ServerHello before the ClientHello was sent");
@@ -103,10 +105,14 @@ public final class TlsClient implements TlsHandshake.Role {
         if (alpn != null) {
             List<String> chosen = TlsHello.names(alpn);
             if (chosen.size() != 1 || !common.protocols().contains(chosen.getFirst())) {
-                throw TlsException.illegal("the server selected an ALPN protocol that was not offered");
+                throw new TlsException(
+                        common.wrongProtocolAlert(),
+                        "illegal-parameter",
+                        "the server selected an ALPN protocol that was not offered");
             }
             protocol = Optional.of(chosen.getFirst());
         }
+        common.readQuicExtension(extensions, protocol);
         extensions.remove(TlsHello.SUPPORTED_GROUPS); // This is only a hint for later connections.
         if (!extensions.isEmpty()) {
             throw TlsHello.unsupported(extensions.firstKey());

@@ -9,12 +9,14 @@ import dev.starling.identity.PublicKey;
 import dev.starling.identity.RemoteCertificate;
 import dev.starling.identity.Sha256;
 import dev.starling.identity.SignatureScheme;
+import dev.starling.identity.packet.CipherSuite;
 import dev.starling.secure.struct.TlsStructWriter;
 import dev.starling.util.CloseCode;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,10 +59,67 @@ public final class TlsHandshake {
     private @Nullable HostCertificate localCertificate;
     private @Nullable RemoteCertificate remote;
     private @Nullable PeerId remoteId;
+    private final @Nullable QuicExtension quic;
+    private CipherSuite suite = CipherSuite.AES_128_GCM;
+    private byte @Nullable [] transportParameters;
 
+    /** Creates a handshake that TLS records carry. */
     public TlsHandshake(HandshakeSetup setup, Wire wire) {
+        this(setup, wire, null);
+    }
+
+    /** Creates a handshake that QUIC carries, unless the extension is null. */
+    public TlsHandshake(HandshakeSetup setup, Wire wire, @Nullable QuicExtension quic) {
         this.setup = setup;
         this.wire = wire;
+        this.quic = quic;
+    }
+
+    /** Returns the cipher suites that we offer or accept. The record layer has only the mandatory one. */
+    List<CipherSuite> suites() {
+        return quic == null ? List.of(CipherSuite.AES_128_GCM) : quic.suites();
+    }
+
+    void selectSuite(CipherSuite selected) {
+        suite = selected;
+    }
+
+    /** Returns the negotiated cipher suite, once the hello messages have been exchanged. */
+    public CipherSuite suite() {
+        return suite;
+    }
+
+    /** Writes our transport parameters, if QUIC carries the handshake. */
+    void writeQuicExtension(TlsStructWriter extensions) {
+        if (quic != null) {
+            byte[] content = quic.transportParameters().backingArray();
+            extensions.extension(QuicExtension.TYPE, out -> out.bytes(content));
+        }
+    }
+
+    /** Removes the remote transport parameters from the extensions, if QUIC carries the handshake. It also requires ALPN (RFC 9001 §8). */
+    void readQuicExtension(SortedMap<Integer, byte[]> extensions, Optional<String> protocol) throws TlsException {
+        if (quic == null) {
+            return;
+        }
+        if (protocol.isEmpty()) {
+            throw new TlsException(
+                    TlsAlert.NO_APPLICATION_PROTOCOL, "no-common-protocol", "the remote peer does not use ALPN");
+        }
+        transportParameters = TlsHello.required(extensions, QuicExtension.TYPE);
+        extensions.remove(QuicExtension.TYPE);
+    }
+
+    /** Returns the alert for a server's choice of an ALPN protocol that was not offered. */
+    TlsAlert wrongProtocolAlert() {
+        return quic == null ? TlsAlert.ILLEGAL_PARAMETER : TlsAlert.NO_APPLICATION_PROTOCOL;
+    }
+
+    /** Returns the remote transport parameters once after their message, and otherwise null. */
+    public byte @Nullable [] takeTransportParameters() {
+        byte[] taken = transportParameters;
+        transportParameters = null;
+        return taken;
     }
 
     private static byte[] signed(String context) {

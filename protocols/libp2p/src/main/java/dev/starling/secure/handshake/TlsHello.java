@@ -2,6 +2,7 @@ package dev.starling.secure.handshake;
 
 import dev.starling.core.Bytes;
 import dev.starling.identity.SignatureScheme;
+import dev.starling.identity.packet.CipherSuite;
 import dev.starling.secure.struct.TlsStructWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,8 +16,6 @@ import org.jspecify.annotations.Nullable;
 public final class TlsHello {
     static final int TLS_1_3 = 0x0304;
     public static final int TLS_1_2 = 0x0303;
-    /** The mandatory cipher suite (RFC 8446 §9.1). */
-    static final int TLS_AES_128_GCM_SHA256 = 0x1301;
 
     static final int SUPPORTED_GROUPS = 10;
     public static final int SIGNATURE_ALGORITHMS = 13;
@@ -38,13 +37,13 @@ public final class TlsHello {
     private TlsHello() {}
 
     /** Encodes a ClientHello. The session id is empty, because middlebox compatibility mode is not needed. */
-    static byte[] client(byte[] random, TlsKeyShare share, List<String> protocols, byte @Nullable [] cookie) {
+    static byte[] client(byte[] random, TlsKeyShare share, TlsHandshake common, byte @Nullable [] cookie) {
         return TlsStructWriter.message(
                 TlsHandshakeMessages.CLIENT_HELLO,
                 hello -> hello.number(2, TLS_1_2)
                         .bytes(random)
                         .opaque(1, TlsKeySchedule.NO_CONTEXT)
-                        .vector(2, suites -> suites.number(2, TLS_AES_128_GCM_SHA256))
+                        .vector(2, suites -> common.suites().forEach(one -> suites.number(2, one.number)))
                         .vector(1, compressions -> compressions.number(1, 0))
                         .vector(2, extensions -> {
                             extensions
@@ -55,7 +54,8 @@ public final class TlsHello {
                                                     2, list -> TlsKeyShare.GROUPS.forEach(one -> list.number(2, one))))
                                     .extension(SIGNATURE_ALGORITHMS, TlsHello::signatureAlgorithms)
                                     .extension(KEY_SHARE, in -> in.vector(2, list -> share(list, share)))
-                                    .extension(ALPN, in -> names(in, protocols));
+                                    .extension(ALPN, in -> names(in, common.protocols()));
+                            common.writeQuicExtension(extensions);
                             if (cookie != null) {
                                 extensions.extension(COOKIE, in -> in.bytes(cookie));
                             }
@@ -94,22 +94,22 @@ public final class TlsHello {
     }
 
     /** Encodes a ServerHello. */
-    static byte[] server(byte[] random, byte[] sessionId, TlsKeyShare share) {
-        return server(random, sessionId, in -> share(in, share));
+    static byte[] server(byte[] random, ClientHello offer, TlsKeyShare share) {
+        return server(random, offer, in -> share(in, share));
     }
 
     /** Encodes a HelloRetryRequest that asks for a key share of the given group. */
-    static byte[] retry(byte[] sessionId, int group) {
-        return server(RETRY_RANDOM, sessionId, in -> in.number(2, group));
+    static byte[] retry(ClientHello offer, int group) {
+        return server(RETRY_RANDOM, offer, in -> in.number(2, group));
     }
 
-    private static byte[] server(byte[] random, byte[] sessionId, Consumer<TlsStructWriter> keyShare) {
+    private static byte[] server(byte[] random, ClientHello offer, Consumer<TlsStructWriter> keyShare) {
         return TlsStructWriter.message(
                 TlsHandshakeMessages.SERVER_HELLO,
                 hello -> hello.number(2, TLS_1_2)
                         .bytes(random)
-                        .opaque(1, sessionId)
-                        .number(2, TLS_AES_128_GCM_SHA256)
+                        .opaque(1, offer.sessionId())
+                        .number(2, offer.suite().number)
                         .number(1, 0)
                         .vector(
                                 2,
@@ -118,15 +118,23 @@ public final class TlsHello {
                                         .extension(KEY_SHARE, keyShare)));
     }
 
-    /** A decoded ClientHello. */
-    record ClientHello(byte[] sessionId, SortedMap<Integer, byte[]> extensions) {
-        /** Decodes a ClientHello, and performs the checks that do not depend on our configuration. */
-        static ClientHello read(byte[] message) throws TlsException {
+    /** Returns the first of our cipher suites that the remote peer has named, or null. */
+    private static @Nullable CipherSuite commonSuite(List<CipherSuite> ours, int... theirs) {
+        return ours.stream()
+                .filter(suite -> Arrays.stream(theirs).anyMatch(number -> number == suite.number))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** A decoded ClientHello, with the cipher suite that we select from it. */
+    record ClientHello(byte[] sessionId, CipherSuite suite, SortedMap<Integer, byte[]> extensions) {
+        /** Decodes a ClientHello, and checks its version, compression and cipher suites. */
+        static ClientHello read(byte[] message, List<CipherSuite> suites) throws TlsException {
             TlsStructReader in = TlsStructReader.body(message);
             in.number(2);
             in.bytes(RANDOM_BYTES);
             byte[] sessionId = readSessionId(in);
-            boolean suite = in.listHas(2, TLS_AES_128_GCM_SHA256);
+            CipherSuite suite = commonSuite(suites, in.numbers(2));
             byte[] compressions = in.opaque(1, 1);
             SortedMap<Integer, byte[]> extensions = in.hasMore() ? in.extensions() : new TreeMap<>();
             in.finish();
@@ -137,13 +145,13 @@ public final class TlsHello {
             if (compressions.length != 1 || compressions[0] != 0) {
                 throw TlsException.illegal("the client offers compression, which TLS 1.3 forbids");
             }
-            if (!suite) {
+            if (suite == null) {
                 throw new TlsException(
                         TlsAlert.HANDSHAKE_FAILURE,
                         "no-common-cipher",
-                        "the client does not offer TLS_AES_128_GCM_SHA256");
+                        "the client does not offer TLS_" + suites.getFirst() + "_SHA256");
             }
-            return new ClientHello(sessionId, extensions);
+            return new ClientHello(sessionId, suite, extensions);
         }
 
         /** Returns a mandatory extension, and fails the handshake if it is missing. */
@@ -175,13 +183,13 @@ public final class TlsHello {
     }
 
     /** A decoded ServerHello with its key share, or a HelloRetryRequest with only the requested group. */
-    record ServerHello(boolean retry, int group, byte[] keyExchange, byte @Nullable [] cookie) {
-        static ServerHello read(byte[] message) throws TlsException {
+    record ServerHello(boolean retry, CipherSuite suite, int group, byte[] keyExchange, byte @Nullable [] cookie) {
+        static ServerHello read(byte[] message, List<CipherSuite> suites) throws TlsException {
             TlsStructReader in = TlsStructReader.body(message);
             in.number(2);
             boolean retry = Arrays.equals(in.bytes(RANDOM_BYTES), RETRY_RANDOM);
             byte[] sessionId = readSessionId(in);
-            int suite = in.number(2);
+            CipherSuite suite = commonSuite(suites, in.number(2));
             int compression = in.number(1);
             SortedMap<Integer, byte[]> extensions = in.hasMore() ? in.extensions() : new TreeMap<>();
             in.finish();
@@ -189,7 +197,7 @@ public final class TlsHello {
             if (version == null || TlsStructReader.of(version).number(2) != TLS_1_3 || version.length != 2) {
                 throw new TlsException(TlsAlert.PROTOCOL_VERSION, "tls-version", "the server did not select TLS 1.3");
             }
-            if (sessionId.length != 0 || suite != TLS_AES_128_GCM_SHA256 || compression != 0) {
+            if (sessionId.length != 0 || suite == null || compression != 0) {
                 throw TlsException.illegal(
                         "the server selected a session id, cipher suite or compression method that was not offered");
             }
@@ -202,7 +210,7 @@ public final class TlsHello {
             if (!extensions.isEmpty()) {
                 throw unsupported(extensions.firstKey());
             }
-            return new ServerHello(retry, group, keyExchange, cookie);
+            return new ServerHello(retry, suite, group, keyExchange, cookie);
         }
     }
 
@@ -221,7 +229,7 @@ public final class TlsHello {
         return sessionId;
     }
 
-    private static byte[] required(SortedMap<Integer, byte[]> extensions, int type) throws TlsException {
+    static byte[] required(SortedMap<Integer, byte[]> extensions, int type) throws TlsException {
         byte[] found = extensions.get(type);
         if (found == null) {
             throw new TlsException(

@@ -51,7 +51,9 @@ public final class TlsServer implements TlsHandshake.Role {
 
     private void clientHello(byte[] message, Env<?> env) throws TlsException {
         TlsHandshake.require(message, TlsHandshakeMessages.CLIENT_HELLO);
-        TlsHello.ClientHello hello = TlsHello.ClientHello.read(message);
+        TlsHello.ClientHello hello =
+                TlsHello.ClientHello.read(message, wantedGroup == NO_GROUP ? common.suites() : List.of(common.suite()));
+        common.selectSuite(hello.suite());
         common.selectCertificate(hello.required(TlsHello.SIGNATURE_ALGORITHMS));
         protocol = selectProtocol(hello);
         common.received(message);
@@ -90,7 +92,7 @@ public final class TlsServer implements TlsHandshake.Role {
             if (wantedGroup == NO_GROUP && hello.hasGroup(group)) {
                 wantedGroup = group;
                 common.replaceFirstHello();
-                common.send(TlsHello.retry(hello.sessionId(), group));
+                common.send(TlsHello.retry(hello, group));
                 return;
             }
         }
@@ -100,21 +102,23 @@ public final class TlsServer implements TlsHandshake.Role {
 
     private void sendServerFlight(TlsHello.ClientHello hello, int group, byte[] clientKey, Env<?> env)
             throws TlsException {
+        common.readQuicExtension(hello.extensions(), protocol);
         TlsKeyShare share = TlsKeyShare.generate(group, env);
         byte[] shared = share.agree(clientKey);
         byte[] random = new byte[TlsHello.RANDOM_BYTES];
         env.random().nextBytes(random);
-        common.send(TlsHello.server(random, hello.sessionId(), share));
+        common.send(TlsHello.server(random, hello, share));
         common.deriveHandshakeSecrets(shared);
         TlsKeySchedule secrets = common.secrets();
         common.wire.setReadSecret(secrets.clientHandshake);
         common.wire.setWriteSecret(secrets.serverHandshake);
         common.send(TlsStructWriter.message(
                 TlsHandshakeMessages.ENCRYPTED_EXTENSIONS,
-                body -> body.vector(
-                        2,
-                        extensions -> protocol.ifPresent(name ->
-                                extensions.extension(TlsHello.ALPN, in -> TlsHello.names(in, List.of(name)))))));
+                body -> body.vector(2, extensions -> {
+                    protocol.ifPresent(
+                            name -> extensions.extension(TlsHello.ALPN, in -> TlsHello.names(in, List.of(name))));
+                    common.writeQuicExtension(extensions);
+                })));
         common.send(TlsStructWriter.message(
                 TlsHandshakeMessages.CERTIFICATE_REQUEST,
                 body -> body.opaque(1, TlsKeySchedule.NO_CONTEXT)
