@@ -1,0 +1,37 @@
+package dev.starling.quic.recovery;
+
+import static dev.starling.util.Nanos.MS;
+import static dev.starling.util.Nanos.SECOND;
+
+/** Spreads packets over time (RFC 9002 §7.7). It is a token bucket whose rate, in bytes per second, changes with each acknowledgment. */
+final class Pacer {
+    private static final int QUANTUM_BYTES_MIN = 1500;
+    private static final int QUANTUM_BYTES_MAX = 64 << 10;
+
+    /** The bucket holds the tokens of this time, so that a timer with a resolution of 1 ms loses none. */
+    private static final long BURST_NS = 2 * MS;
+
+    private double tokens = Bbr.INITIAL_WINDOW_BYTES;
+    private long filledNs;
+
+    /** Returns the size of the batch for which the sender wakes up. */
+    static int quantumBytes(double rate) {
+        return Math.clamp((long) (rate * MS / SECOND), QUANTUM_BYTES_MIN, QUANTUM_BYTES_MAX);
+    }
+
+    boolean allows(int bytes, double rate, long nowNs) {
+        double capacity = Math.max(Bbr.INITIAL_WINDOW_BYTES, rate * BURST_NS / SECOND);
+        tokens = Math.min(capacity, tokens + rate * (nowNs - filledNs) / SECOND);
+        filledNs = nowNs;
+        return tokens >= bytes;
+    }
+
+    void onSent(int bytes) {
+        tokens = Math.max(0, tokens - bytes);
+    }
+
+    /** Returns the time of the next batch, after {@link #allows} has refused a packet. */
+    long nextNs(double rate) {
+        return filledNs + 1 + (long) ((quantumBytes(rate) - tokens) * SECOND / rate);
+    }
+}
