@@ -1,0 +1,77 @@
+package dev.starling.quic.stream;
+
+import dev.starling.quic.recovery.SentPacket;
+import dev.starling.quic.wire.FrameType;
+import dev.starling.quic.wire.TransportError;
+import dev.starling.quic.wire.TransportException;
+import dev.starling.quic.wire.WireWriter;
+
+/** The totals of all streams of a connection, and the limits on them (RFC 9000 §4.1). */
+final class FlowControl {
+    /** The limit for gaps in received data (RFC 9000 §21.7). Loss reaches it only if it hits every other packet of 20 MB. */
+    private static final int GAPS_MAX = 8192;
+
+    /** The sent data that a connection may retain while its endpoint is short of memory. */
+    private static final int SCARCE_RETAINED_BYTES = 64 << 10;
+
+    final ChunkPool sendPool;
+    final ChunkPool receivePool;
+    long unsentBytes;
+    long sentBytes;
+    long retainedBytes;
+    int gaps;
+
+    private final int windowBytes;
+    private final LimitFrame maxData;
+    private final LimitFrame dataBlocked = new LimitFrame(FrameType.DATA_BLOCKED, -1);
+    private long sendLimit;
+    private long receivedBytes;
+    private long readBytes;
+
+    FlowControl(int windowBytes, ChunkPool sendPool, ChunkPool receivePool) {
+        this.windowBytes = windowBytes;
+        this.sendPool = sendPool;
+        this.receivePool = receivePool;
+        maxData = new LimitFrame(FrameType.MAX_DATA, windowBytes);
+    }
+
+    void onMaxData(long limit) {
+        sendLimit = Math.max(sendLimit, limit);
+    }
+
+    /** Returns how much new data may be sent. Without the local limit, a receiver could pin any amount by never acknowledging one byte. */
+    long sendCredit() {
+        long retainedMax = sendPool.isOverBudget() ? Math.min(windowBytes, SCARCE_RETAINED_BYTES) : windowBytes;
+        return Math.max(0, Math.min(sendLimit - sentBytes, retainedMax - retainedBytes));
+    }
+
+    void onSent(long bytes) {
+        unsentBytes -= bytes;
+        sentBytes += bytes;
+        retainedBytes += bytes;
+    }
+
+    /** Accounts for the increase of a stream's highest offset. */
+    void onReceived(long bytes) throws TransportException {
+        if (bytes > maxData.value - receivedBytes) {
+            throw TransportError.FLOW_CONTROL_ERROR.exception("the data exceeds the connection's limit");
+        }
+        if (gaps > GAPS_MAX) {
+            throw TransportError.INTERNAL_ERROR.exception("the received data has too many gaps");
+        }
+        receivedBytes += bytes;
+    }
+
+    void onRead(long bytes) {
+        readBytes += bytes;
+    }
+
+    void write(WireWriter out, SentPacket packet) {
+        maxData.offer(readBytes + windowBytes, receivedBytes);
+        maxData.write(out, packet);
+        if (unsentBytes > 0 && sentBytes == sendLimit) {
+            dataBlocked.raise(sendLimit);
+            dataBlocked.write(out, packet);
+        }
+    }
+}
