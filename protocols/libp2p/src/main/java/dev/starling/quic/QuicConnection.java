@@ -1,0 +1,349 @@
+package dev.starling.quic;
+
+import static dev.starling.util.Nanos.SECOND;
+
+import dev.starling.core.Bytes;
+import dev.starling.core.Endpoint;
+import dev.starling.core.Env;
+import dev.starling.identity.PublicKey;
+import dev.starling.quic.crypto.ConnectionKeys;
+import dev.starling.quic.recovery.ReceivedPackets;
+import dev.starling.quic.recovery.Recovery;
+import dev.starling.quic.stream.QuicStream;
+import dev.starling.quic.stream.Streams;
+import dev.starling.quic.wire.Space;
+import dev.starling.quic.wire.TransportException;
+import dev.starling.quic.wire.TransportParameters;
+import dev.starling.quic.wire.WireWriter;
+import dev.starling.secure.handshake.HandshakeSetup;
+import org.jspecify.annotations.Nullable;
+
+/** One connection of a {@link QuicEndpoint}: the application's interface to it, and its life cycle (RFC 9000 §10). */
+public final class QuicConnection {
+    public enum State {
+        HANDSHAKING,
+        OPEN,
+        CLOSING,
+        DRAINING,
+        CLOSED
+    }
+
+    /** A snapshot of a connection's sending state. */
+    public record Statistics(
+            long rttNs, long windowBytes, long bytesInFlight, int datagramBytes, long lostPackets, long keyUpdates) {}
+
+    private static final long TRIM_AFTER_NS = SECOND;
+
+    /** The closing period is three probe timeouts, which a remote peer could stretch far beyond this. */
+    private static final long CLOSING_NS_MAX = 10 * SECOND;
+
+    final QuicEndpoint endpoint;
+    final boolean client;
+    final Scheduler.Entry entry;
+    final HandshakeIds ids;
+    final ConnectionKeys keys;
+    final Recovery recovery;
+    final Streams streams;
+    final Datagrams datagrams = new Datagrams();
+    final LocalIds localIds;
+    final RemoteIds remoteIds;
+    final Paths paths;
+    final IdleTimer idle;
+    final PacketSender sender;
+    final Handshake handshake;
+
+    private final PacketReceiver receiver;
+    private final ReceivedPackets[] received = {new ReceivedPackets(), new ReceivedPackets(), new ReceivedPackets()};
+    private final Endpoint firstAddress;
+    private State state = State.HANDSHAKING;
+    private @Nullable PublicKey remoteKey;
+    private @Nullable Closure closure;
+    private boolean changed;
+    private long lastTurnNs;
+    private long receivedDatagrams;
+
+    /** The end of the handshake's time, or of the closing or draining period. */
+    private long stateEndNs;
+
+    private long datagramsWhileClosing;
+    private boolean closePending;
+
+    QuicConnection(QuicEndpoint endpoint, Endpoint remote, HandshakeSetup setup, HandshakeIds ids, Env<?> env) {
+        QuicConfig config = endpoint.config;
+        this.endpoint = endpoint;
+        this.ids = ids;
+        client = setup.initiator();
+        firstAddress = remote;
+        stateEndNs = env.nowNs() + config.handshakes.timeoutNs();
+        entry = endpoint.scheduler.register(this);
+        keys = new ConnectionKeys(config.aead);
+        keys.installInitial(ids.initialId(), client);
+        recovery = new Recovery(client, env.nowNs());
+        streams = new Streams(client, config.streams, endpoint.sendPool, endpoint.receivePool, this::wake);
+        localIds = new LocalIds(this, env.random());
+        remoteIds = new RemoteIds(this, ids.destinationId());
+        paths = new Paths(this, new Path(remote, remoteIds.first, client || ids.isRetried()));
+        idle = new IdleTimer(config, client, env.nowNs());
+        sender = new PacketSender(this);
+        receiver = new PacketReceiver(this);
+        handshake = new Handshake(this, setup, env);
+    }
+
+    // ---- the application
+
+    public State state() {
+        return state;
+    }
+
+    /** Returns the authenticated identity key, or null unless the handshake has been completed. */
+    public @Nullable PublicKey remoteKey() {
+        return remoteKey;
+    }
+
+    /** Returns why the connection has ended, or null. Received data stays readable until the state is {@code CLOSED}. */
+    public @Nullable Closure closure() {
+        return closure;
+    }
+
+    public Endpoint remoteAddress() {
+        return paths.active.address;
+    }
+
+    /** Opens a stream. Returns null if the connection is not open, the remote peer allows no more, or {@code outboundMax} are open. */
+    public @Nullable QuicStream openStream(int outboundMax) {
+        return state == State.OPEN ? streams.open(outboundMax) : null;
+    }
+
+    /** Returns the next stream that is new, has become readable or writable, or has ended in one direction; or null. */
+    public @Nullable QuicStream pollStream() {
+        return streams.pollChanged();
+    }
+
+    /** Returns the number of written bytes that have not been sent. */
+    public long unsentBytes() {
+        return streams.unsentBytes();
+    }
+
+    /** Returns the number of written bytes that have been sent at least once. */
+    public long sentBytes() {
+        return streams.sentBytes();
+    }
+
+    public long unacknowledgedBytes() {
+        return streams.unacknowledgedBytes();
+    }
+
+    /** Returns whether the remote peer has acknowledged the data and the FIN of every finished stream. */
+    public boolean isDelivered() {
+        return streams.isDelivered();
+    }
+
+    /** Returns the largest size for {@link #sendDatagram}, which is negative if the remote peer accepts no datagrams. */
+    public int datagramBytesMax() {
+        return datagrams.bytesMax;
+    }
+
+    /** Queues an unreliable datagram. Returns false if it is too large, the queue is full, or the connection is not open. */
+    public boolean sendDatagram(Bytes data) {
+        wake();
+        return state == State.OPEN && datagrams.offer(data);
+    }
+
+    public int unsentDatagrams() {
+        return datagrams.unsent();
+    }
+
+    public @Nullable Bytes pollDatagram() {
+        return datagrams.poll();
+    }
+
+    /** Sends a PING frame. */
+    public void ping() {
+        sender.pingPending = true;
+        wake();
+    }
+
+    /**
+     * Moves a client to a new connection ID and a new congestion state, because its local address changes (RFC 9000 §9.2).
+     *
+     * @return false if the handshake is not confirmed, the server forbids migration, or it has provided no spare ID
+     */
+    public boolean migrate() {
+        wake();
+        return client && state == State.OPEN && handshake.isConfirmed() && paths.migrateLocally();
+    }
+
+    /** Closes the connection at once with an application's error code. Unacknowledged data may be lost. */
+    public void close(long code) {
+        end(new Closure(Closure.Cause.LOCAL_APPLICATION, WireWriter.requireVarint(code), "closed by this side"));
+    }
+
+    /** Returns the number of UDP datagrams that have carried a new, authentic packet. */
+    public long receivedDatagrams() {
+        return receivedDatagrams;
+    }
+
+    public Statistics statistics() {
+        return new Statistics(
+                recovery.smoothedRttNs(),
+                recovery.windowBytes(),
+                recovery.bytesInFlight(),
+                recovery.datagramBytes(),
+                recovery.lostPackets(),
+                keys.updates());
+    }
+
+    // ---- the components
+
+    ReceivedPackets received(Space space) {
+        return received[space.ordinal()];
+    }
+
+    void wake() {
+        endpoint.scheduler.wake(entry);
+    }
+
+    void onParameters(TransportParameters remote) throws TransportException {
+        ids.authenticate(remote, client);
+        recovery.onParameters(remote, endpoint.config.datagramBytesMax);
+        streams.onParameters(remote);
+        datagrams.onParameters(remote);
+        localIds.onParameters(remote);
+        remoteIds.onParameters(remote);
+        paths.onParameters(remote);
+        idle.onParameters(remote);
+    }
+
+    void onHandshakeComplete(PublicKey key) {
+        remoteKey = key;
+        state = State.OPEN;
+        stateEndNs = Env.NEVER;
+        if (!client) {
+            endpoint.acceptor.onHandshakeEnded(firstAddress);
+        }
+    }
+
+    void fail(TransportException error) {
+        endpoint.driver.count(QuicCounter.CONNECTION_ERRORS);
+        end(Closure.of(error));
+    }
+
+    void end(Closure why) {
+        State next = switch (why.cause()) {
+            case LOCAL_APPLICATION, LOCAL_ERROR -> State.CLOSING;
+            case REMOTE_APPLICATION, REMOTE_ERROR, STATELESS_RESET -> State.DRAINING;
+            case IDLE_TIMEOUT, HANDSHAKE_TIMEOUT, NO_COMMON_VERSION -> State.CLOSED;
+        };
+        if (closure == null) {
+            closure = why;
+            stateEndNs = Env.NEVER;
+        }
+        if (next.compareTo(state) > 0) {
+            state = next;
+            closePending = next == State.CLOSING;
+            changed = true;
+            wake();
+        }
+    }
+
+    // ---- the endpoint
+
+    /** Handles the datagram whose first header the endpoint has parsed, and returns whether it had an authentic packet. */
+    boolean receive(Endpoint from, int end, Env<?> env) {
+        Path path = paths.find(from);
+        if (path != null) {
+            path.onReceived(end - endpoint.header.start);
+        }
+        wake();
+        if (closure != null) {
+            // Responses become exponentially rarer, so that two closing endpoints fall silent.
+            closePending |= state == State.CLOSING && path != null && Long.bitCount(++datagramsWhileClosing) == 1;
+            return false;
+        }
+        try {
+            boolean authentic = receiver.receive(from, end, env);
+            changed |= authentic;
+            receivedDatagrams += authentic ? 1 : 0;
+            return authentic;
+        } catch (TransportException error) {
+            fail(error);
+            return true;
+        }
+    }
+
+    /** Runs the timers, reports to the driver and sends. Returns whether more work remains. */
+    boolean takeTurn(Env<?> env) {
+        runTimers(env.nowNs());
+        if (changed) {
+            changed = false;
+            if (client || remoteKey != null) {
+                endpoint.driver.changed(this);
+            }
+        }
+        boolean more = false;
+        if (closure == null) {
+            long queued = streams.unsentBytes() + datagrams.unsent();
+            more = sender.sendBurst(env);
+            changed |= streams.unsentBytes() + datagrams.unsent() < queued;
+        } else {
+            stateEndNs = Math.min(stateEndNs, env.nowNs() + Math.min(3 * recovery.probeTimeoutNs(), CLOSING_NS_MAX));
+            closePending = closePending && !sender.sendClose(env);
+        }
+        endpoint.batch.flush();
+        return more || changed;
+    }
+
+    private void runTimers(long nowNs) {
+        if (closure != null) {
+            if (nowNs >= stateEndNs) {
+                state = State.CLOSED;
+                changed = true;
+            }
+        } else if (nowNs >= stateEndNs) {
+            end(new Closure(Closure.Cause.HANDSHAKE_TIMEOUT, 0, "the handshake timed out"));
+        } else if (nowNs >= idle.timeoutAtNs(recovery.probeTimeoutNs())) {
+            end(new Closure(Closure.Cause.IDLE_TIMEOUT, 0, "no packet arrived within the idle timeout"));
+        } else {
+            if (nowNs - lastTurnNs > TRIM_AFTER_NS) {
+                recovery.trim();
+            }
+            lastTurnNs = nowNs;
+            sender.pingPending |= idle.pollKeepAlive(nowNs);
+            paths.onTime(nowNs);
+            recovery.onTime(paths.active.isBlocked(), keys.has(Space.HANDSHAKE), nowNs);
+            try {
+                keys.maintain(
+                        handshake.isConfirmed(),
+                        recovery.largestAcked(Space.APPLICATION),
+                        recovery.probeTimeoutNs(),
+                        nowNs);
+            } catch (TransportException exhausted) {
+                fail(exhausted);
+            }
+        }
+    }
+
+    long deadlineNs() {
+        if (closure != null) {
+            return stateEndNs;
+        }
+        boolean blocked = paths.active.isBlocked();
+        long nextNs = Math.min(stateEndNs, idle.deadlineNs(recovery.probeTimeoutNs()));
+        nextNs = Math.min(nextNs, Math.min(paths.deadlineNs(), recovery.deadlineNs(blocked)));
+        return blocked ? nextNs : Math.min(nextNs, received(Space.APPLICATION).deadlineNs());
+    }
+
+    /** Returns everything that the connection holds of its endpoint. */
+    void release() {
+        streams.discard();
+        Space.ALL.forEach(handshake::discard);
+        localIds.release();
+        remoteIds.release();
+        if (!client) {
+            endpoint.routes.removeInitialId(firstAddress, ids.initialId());
+            if (remoteKey == null) {
+                endpoint.acceptor.onHandshakeEnded(firstAddress);
+            }
+        }
+    }
+}

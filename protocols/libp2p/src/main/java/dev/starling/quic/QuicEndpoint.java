@@ -1,0 +1,174 @@
+package dev.starling.quic;
+
+import dev.starling.core.Bytes;
+import dev.starling.core.Endpoint;
+import dev.starling.core.Env;
+import dev.starling.quic.crypto.Tokens;
+import dev.starling.quic.stream.ChunkPool;
+import dev.starling.quic.wire.AckFrame;
+import dev.starling.quic.wire.PacketHeader;
+import dev.starling.quic.wire.TransportError;
+import dev.starling.quic.wire.WireReader;
+import dev.starling.secure.handshake.HandshakeSetup;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The QUIC connections of one UDP socket, in both roles. The driver passes a burst of datagrams to {@link #receive}, and calls
+ * {@link #poll} at {@link #deadlineNs}. Connections send only during a poll, so one packet acknowledges a whole burst and can carry the
+ * application's response. This class is not thread-safe.
+ */
+public final class QuicEndpoint {
+    /** Takes the outputs of an endpoint. */
+    public interface Driver {
+        /**
+         * Sends consecutive datagrams of {@code segmentBytes}, of which the last may be shorter. That is the form of segmentation offload.
+         * The array is valid only during this call, which must not use the endpoint.
+         */
+        void send(Endpoint to, byte[] batch, int length, int segmentBytes);
+
+        /**
+         * Reports that the state, the streams or the datagrams of a connection may have changed. An inbound connection first appears when its
+         * handshake is complete. The driver may use any connection during this call.
+         */
+        void changed(QuicConnection connection);
+
+        void count(QuicCounter counter);
+    }
+
+    final QuicConfig config;
+    final Driver driver;
+    final Tokens tokens;
+    final Routes routes;
+    final Acceptor acceptor;
+    final Scheduler scheduler = new Scheduler();
+    final ChunkPool sendPool;
+    final ChunkPool receivePool;
+
+    // The connections take turns, and so share this working memory.
+    final Batch batch;
+    final PacketHeader header = new PacketHeader();
+    final WireReader frames = new WireReader();
+    final AckFrame ack = new AckFrame();
+    final byte[] plaintext = new byte[QuicConfig.RECEIVE_BYTES_MAX];
+
+    private final StatelessResponder responder;
+    private final Set<QuicConnection> connections = new LinkedHashSet<>();
+
+    /**
+     * Creates an endpoint.
+     *
+     * @param resetKey the secret behind stateless resets. It should survive a restart, and no other running endpoint may have it (RFC 9000 §21.11)
+     */
+    public QuicEndpoint(QuicConfig config, Bytes resetKey, Driver driver, RandomGenerator random) {
+        this.config = config;
+        this.driver = driver;
+        tokens = new Tokens(resetKey, random);
+        routes = new Routes(tokens);
+        sendPool = new ChunkPool(config.bufferBytesMax);
+        receivePool = new ChunkPool(config.bufferBytesMax);
+        batch = new Batch(driver);
+        responder = new StatelessResponder(batch, tokens, driver);
+        acceptor = new Acceptor(this, responder);
+    }
+
+    /** Accepts clients with these credentials, or refuses them if the argument is null, as it is initially. */
+    public void listen(@Nullable HandshakeSetup server) {
+        acceptor.setup = server;
+    }
+
+    public QuicConnection connect(Endpoint to, HandshakeSetup client, Env<?> env) {
+        return add(to, client, HandshakeIds.forClient(env.random()), env);
+    }
+
+    QuicConnection add(Endpoint remote, HandshakeSetup setup, HandshakeIds ids, Env<?> env) {
+        QuicConnection connection = new QuicConnection(this, remote, setup, ids, env);
+        connections.add(connection);
+        connection.wake();
+        return connection;
+    }
+
+    /** Returns the connections, including those that are closing. */
+    public List<QuicConnection> connections() {
+        return List.copyOf(connections);
+    }
+
+    public int connectionCount() {
+        return connections.size();
+    }
+
+    /** Handles a datagram, whose bytes it overwrites. No content makes this method throw. */
+    public void receive(Endpoint from, byte[] datagram, int offset, int length, Env<?> env) {
+        int end = offset + length;
+        boolean valid =
+                length <= QuicConfig.RECEIVE_BYTES_MAX && from.port() != 0 && header.parse(datagram, offset, end);
+        QuicConnection connection = valid ? routes.find(header, from) : null;
+        if (connection != null && connection.receive(from, end, env)) {
+            evictIfOverBudget();
+            return;
+        }
+        QuicConnection reset =
+                length < StatelessResponder.RESET_BYTES_MIN ? null : routes.findByResetToken(datagram, end);
+        if (reset != null && reset.paths.find(from) != null) {
+            reset.end(new Closure(Closure.Cause.STATELESS_RESET, 0, "the remote peer has lost the connection's state"));
+        } else if (!valid) {
+            driver.count(QuicCounter.DROPPED_MALFORMED);
+        } else if (connection == null) {
+            receiveUnrouted(from, length, env);
+        }
+    }
+
+    private void receiveUnrouted(Endpoint from, int datagramBytes, Env<?> env) {
+        if (header.type == PacketHeader.Type.INITIAL) {
+            acceptor.onInitial(from, datagramBytes, env);
+            return;
+        }
+        driver.count(QuicCounter.DROPPED_UNKNOWN_CONNECTION);
+        if (header.type == PacketHeader.Type.ONE_RTT) {
+            responder.reset(header, from, env);
+        } else if (header.type == PacketHeader.Type.OTHER_VERSION
+                && datagramBytes >= PacketHeader.BASE_DATAGRAM_BYTES) {
+            responder.negotiateVersion(header, from, env);
+        }
+    }
+
+    private void evictIfOverBudget() {
+        while (receivePool.isOverBudget()) {
+            QuicConnection largest = connections.iterator().next();
+            long largestBytes = 0;
+            for (QuicConnection connection : connections) {
+                long bytes = connection.streams.receiveMemoryBytes();
+                if (bytes > largestBytes) {
+                    largest = connection;
+                    largestBytes = bytes;
+                }
+            }
+            driver.count(QuicCounter.EVICTIONS);
+            largest.fail(TransportError.INTERNAL_ERROR.exception("the endpoint's receive buffers are full"));
+            largest.streams.discard();
+        }
+    }
+
+    /** Returns the time of the next {@link #poll}, which any use of the endpoint, its connections or their streams can advance. */
+    public long deadlineNs() {
+        return scheduler.deadlineNs();
+    }
+
+    /** Gives one turn to each connection that has work: it runs its timers, reports to the driver, and sends. */
+    public void poll(Env<?> env) {
+        for (int turns = scheduler.collectDue(env.nowNs()); turns > 0; turns--) {
+            QuicConnection connection = scheduler.beginTurn();
+            boolean again = connection.takeTurn(env);
+            if (connection.state() == QuicConnection.State.CLOSED) {
+                connection.release();
+                connections.remove(connection);
+                scheduler.remove(connection.entry);
+            } else {
+                scheduler.endTurn(connection.entry, again, connection.deadlineNs());
+            }
+        }
+    }
+}
