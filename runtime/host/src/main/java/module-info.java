@@ -62,6 +62,8 @@ module dev.starling.host {
             dev.starling.sockets,
             dev.starling.torrent,
             dev.starling.transfer;
+    exports dev.starling.peer.loop to
+            dev.starling.webrtc;
     exports dev.starling.peer.mdns to
             dev.starling.simulator,
             dev.starling.sockets;

@@ -77,7 +77,7 @@ final class DirectTransport implements Transport {
         Server server = new Server(sockets.listen(endpoint), certificate, acceptor);
         server.loop.execute(server::start);
         if (endpoint.ip().isWildcard()) {
-            sockets.awaitNetworks();
+            sockets.localAddresses().awaitNetworks();
         }
         return server;
     }
@@ -133,7 +133,7 @@ final class DirectTransport implements Transport {
 
         @Override
         public List<Multiaddr> addresses() {
-            return sockets.expand(loop.firstAddress()).stream()
+            return sockets.localAddresses().expand(loop.firstAddress()).stream()
                     .map(endpoint -> WebRtcAddresses.direct(endpoint, fingerprint))
                     .toList();
         }

@@ -12,6 +12,7 @@ import dev.starling.ice.IceAgent;
 import dev.starling.ice.IceConfig;
 import dev.starling.ice.IceCredentials;
 import dev.starling.ice.MdnsResolver;
+import dev.starling.peer.loop.DatagramEventLoop;
 import dev.starling.peerstore.PeerBook;
 import dev.starling.sctp.SctpConfig;
 import dev.starling.sdp.SessionDescription;
@@ -87,12 +88,17 @@ public final class IceSession extends SessionRunner {
     public void start(Handler handler, Sockets owner, Signals listener) {
         signals = listener;
         sockets = owner;
-        open(handler, () -> owner.scanned().onValue(known -> loop.execute(() -> gather(owner.expand(local)))));
+        open(
+                handler,
+                () -> owner.localAddresses()
+                        .scanned()
+                        .onValue(known ->
+                                loop.execute(() -> gather(owner.localAddresses().expand(local)))));
     }
 
     private void open(Handler handler, Runnable opened) {
         register(handler);
-        socket = loop.openSocket(new SocketLoop.SocketHandler() {
+        socket = loop.openSocket(new DatagramEventLoop.SocketHandler() {
             @Override
             public void opened(Endpoint bound) {
                 local = bound;
@@ -196,9 +202,9 @@ public final class IceSession extends SessionRunner {
             agent.skipCandidate("ice-candidate-refused", "they exceed the limit of " + NAMES_MAX + " .local names");
         } else {
             names++;
-            Runnable lookup =
-                    () -> loop.localNames().resolve(named.name(), owner.networks(), answer -> resolved(named, answer));
-            owner.scanned().onValue(known -> loop.execute(lookup));
+            Runnable lookup = () -> loop.localNames()
+                    .resolve(named.name(), owner.localAddresses().networks(), answer -> resolved(named, answer));
+            owner.localAddresses().scanned().onValue(known -> loop.execute(lookup));
         }
     }
 

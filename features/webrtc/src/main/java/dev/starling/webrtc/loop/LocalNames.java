@@ -6,6 +6,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.ice.MdnsResolver;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LocalNetwork;
+import dev.starling.peer.loop.DatagramEventLoop;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +59,7 @@ final class LocalNames implements MdnsResolver.Listener {
         opening++;
     }
 
-    private final class Link implements SocketLoop.SocketHandler {
+    private final class Link implements DatagramEventLoop.SocketHandler {
         final LocalNetwork network;
         int socket;
         boolean answered;

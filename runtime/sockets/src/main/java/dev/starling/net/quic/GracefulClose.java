@@ -1,5 +1,6 @@
 package dev.starling.net.quic;
 
+import dev.starling.peer.flow.ReadGrace;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicConnectionPathStats;
 import io.netty.handler.codec.quic.QuicConnectionStats;

@@ -1,9 +1,11 @@
 package dev.starling.net.quic;
 
+import static dev.starling.util.Nanos.MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Env;
 import dev.starling.peer.Peer;
+import dev.starling.peer.flow.ReadGrace;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamType;

@@ -1,4 +1,4 @@
-package dev.starling.net.quic;
+package dev.starling.peer.flow;
 
 import dev.starling.core.Env;
 import java.util.LinkedHashMap;
@@ -9,7 +9,7 @@ import java.util.SequencedMap;
  * the remote QUIC stack, and other libp2p implementations discard unread data when the connection closes. A FIN that
  * follows all of a stream's data ends the wait for that stream.
  */
-final class ReadGrace {
+public final class ReadGrace {
     private static final long BASE_NS = 50_000_000L;
     /** The time for each byte, which assumes a reader of at least 8 MB/s. */
     private static final long BYTE_NS = 125;
@@ -22,7 +22,7 @@ final class ReadGrace {
     private long deadlineNs = Env.NEVER;
 
     /** Records how many bytes a finished stream has sent since the remote peer's FIN, or in total if there was none. */
-    void update(long stream, long unansweredBytes, long nowNs) {
+    public void update(long stream, long unansweredBytes, long nowNs) {
         if (unansweredBytes == 0) {
             waits.remove(stream);
             return;
@@ -34,13 +34,13 @@ final class ReadGrace {
     }
 
     /** Tests whether no stream is waited for. Otherwise the caller asks again at {@link #deadlineNs}. */
-    boolean isOver(long nowNs) {
+    public boolean isOver(long nowNs) {
         waits.values().removeIf(untilNs -> untilNs <= nowNs);
         deadlineNs = waits.values().stream().mapToLong(Long::longValue).max().orElse(Env.NEVER);
         return waits.isEmpty();
     }
 
-    long deadlineNs() {
+    public long deadlineNs() {
         return deadlineNs;
     }
 }
