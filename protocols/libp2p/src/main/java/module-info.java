@@ -28,6 +28,10 @@ module dev.starling.libp2p {
     exports dev.starling.mux;
     exports dev.starling.peerstore;
     exports dev.starling.ping;
+    exports dev.starling.quic to
+            dev.starling.host;
+    exports dev.starling.quic.stream to
+            dev.starling.host;
     exports dev.starling.relay;
     exports dev.starling.rendezvous;
     exports dev.starling.resources;
@@ -37,6 +41,8 @@ module dev.starling.libp2p {
             dev.starling.simulator;
     exports dev.starling.secure;
     exports dev.starling.swarm;
+    exports dev.starling.secure.handshake to
+            dev.starling.host;
     exports dev.starling.secure.struct to
             dev.starling.webrtc;
 }

@@ -84,6 +84,9 @@ module dev.starling.host {
     exports dev.starling.peer.proxy to
             dev.starling.sockets,
             dev.starling.transfer;
+    exports dev.starling.peer.quic to
+            dev.starling.simulator,
+            dev.starling.sockets;
     exports dev.starling.peer.runner to
             dev.starling.apps,
             dev.starling.net,

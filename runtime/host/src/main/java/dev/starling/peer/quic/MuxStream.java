@@ -1,0 +1,107 @@
+package dev.starling.peer.quic;
+
+import dev.starling.core.Env;
+import dev.starling.mux.MuxOutput;
+import dev.starling.peer.flow.QuicSettings;
+import dev.starling.peer.flow.ReceiveWindow;
+import dev.starling.quic.QuicConnection;
+import dev.starling.quic.stream.QuicStream;
+import java.nio.ByteBuffer;
+
+/** Gives a QUIC stream the semantics of libp2p, in which a reset ends both directions. */
+final class MuxStream {
+    final QuicStream quic;
+    final ReceiveWindow window;
+
+    private final QuicConnection connection;
+    private long writtenBytes;
+    private long creditedBytes;
+    private int unreadBytes;
+    private boolean unwanted;
+    private long unwantedBytes;
+
+    /** The bytes that had been sent when the remote peer's FIN was emitted, or -1 before that. */
+    private long sentBeforeRemoteFin = -1;
+
+    MuxStream(QuicConnection connection, QuicStream quic, ReceiveWindow window) {
+        this.connection = connection;
+        this.quic = quic;
+        this.window = window;
+    }
+
+    void write(ByteBuffer data) {
+        if (!quic.out.isFinished()) {
+            writtenBytes += data.remaining();
+            quic.out.write(data);
+        }
+    }
+
+    void consume(int reported, long nowNs) {
+        int bytes = Math.min(reported, unreadBytes);
+        unreadBytes -= bytes;
+        if (window.consume(bytes, nowNs, () -> connection.statistics().rttNs())) {
+            quic.in.raiseLimit(window.limit());
+        }
+    }
+
+    /** Discards further data. STOP_SENDING would make some implementations drop what this side still sends. */
+    void stopReading(long nowNs) {
+        unwanted = true;
+        consume(unreadBytes, nowNs);
+    }
+
+    /** Emits the data, the credit and the FIN that are new. */
+    void emit(Env<? super MuxOutput> env) {
+        long credit = quic.out.sentBytes() + QuicSettings.UNSENT_BYTES - creditedBytes;
+        if (credit > 0 && !quic.out.isFinished()) {
+            creditedBytes += credit;
+            env.out(new MuxOutput.Writable(quic.id(), (int) credit));
+        }
+        for (ByteBuffer data = quic.in.read(); data != null; data = quic.in.read()) {
+            unreadBytes += data.remaining();
+            if (unwanted) {
+                unwantedBytes += unreadBytes;
+                consume(unreadBytes, env.nowNs());
+            } else {
+                env.out(new MuxOutput.Data(quic.id(), data));
+            }
+        }
+        if (quic.in.isFinished() && sentBeforeRemoteFin < 0) {
+            sentBeforeRemoteFin = quic.out.sentBytes();
+            env.out(new MuxOutput.Finished(quic.id()));
+        }
+    }
+
+    /** Returns the code with which the stream has failed, or {@link QuicStream#NO_CODE}. STOP_SENDING matters only if it cuts data off. */
+    long failure() {
+        if (quic.in.resetCode() != QuicStream.NO_CODE) {
+            return quic.in.resetCode();
+        }
+        if (unwantedBytes > QuicSettings.UNWANTED_BYTES_MAX) {
+            return 0;
+        }
+        return unsentBytes() > 0 ? quic.out.stopCode() : QuicStream.NO_CODE;
+    }
+
+    long unsentBytes() {
+        return writtenBytes - quic.out.sentBytes();
+    }
+
+    boolean hasSentAll() {
+        return quic.out.isFinished() && unsentBytes() == 0;
+    }
+
+    boolean isComplete() {
+        return hasSentAll() && quic.in.isFinished() && unreadBytes == 0;
+    }
+
+    /** Returns whether this side neither writes nor reads any more. */
+    boolean isAbandoned() {
+        return hasSentAll() && unwanted;
+    }
+
+    /** Returns the bytes that the remote application may not have read, since no FIN has followed them. */
+    long unansweredBytes() {
+        return quic.out.sentBytes() - Math.max(0, sentBeforeRemoteFin);
+    }
+}
