@@ -14,6 +14,7 @@ final class FuzzTargets {
                     KeyTargets.ALL,
                     LayerTargets.ALL,
                     OverlayTargets.ALL,
+                    QuicTargets.ALL,
                     SnapshotTargets.ALL,
                     SrpTargets.ALL,
                     StoreTargets.ALL,
