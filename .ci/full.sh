@@ -72,6 +72,7 @@ step libp2p 120 1200 env INTEROP_ECHO_MIB=100 evidence/interop/libp2p/run
 step bittorrent 60 900 evidence/interop/bittorrent/run
 step ipfs-homes 100 900 evidence/interop/ipfs/homes
 step kubo-tunnels 70 900 evidence/interop/kubo/tunnels
+step quic 100 900 evidence/interop/quic/run
 step official 100 600 evidence/interop/libp2p/official/run
 step file-sharing 60 600 evidence/interop/file-sharing/run
 
