@@ -3,7 +3,9 @@ import dev.starling.identity.Identity;
 import dev.starling.net.RealWorld;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
+import dev.starling.peer.PeerOptions;
 import dev.starling.peer.Perf;
+import dev.starling.peer.quic.QuicProtocol;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
@@ -38,11 +40,13 @@ import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
  * Downloads twice over QUIC on loopback, with both ends in this process, and prints the CPU seconds of the second
- * download. Arguments: "starling", or the packet size for Netty's codec without Starling; and the number of bytes.
+ * download. Arguments: "starling", "machine", "bare-machine", or the packet size for Netty's codec without Starling;
+ * and the number of bytes.
  */
 final class WarmQuic {
     private static final int BLOCK_BYTES = 64 << 10;
@@ -50,7 +54,12 @@ final class WarmQuic {
     private static final int SOCKET_BUFFER_BYTES = 4 << 20;
 
     public static void main(String[] arguments) throws Exception {
-        LongConsumer download = arguments[0].equals("starling") ? starling() : bare(Integer.parseInt(arguments[0]));
+        LongConsumer download = switch (arguments[0]) {
+            case "starling" -> starling(options -> options.srp(false));
+            case "machine" -> starling(options -> options.srp(false).protocol(new QuicProtocol()));
+            case "bare-machine" -> BareMachine.transfers();
+            default -> bare(Integer.parseInt(arguments[0]));
+        };
         long bytes = Long.parseLong(arguments[1]);
         download.accept(bytes);
         Duration before = cpuTime();
@@ -63,12 +72,11 @@ final class WarmQuic {
         return ProcessHandle.current().info().totalCpuDuration().orElseThrow();
     }
 
-    private static LongConsumer starling() {
+    private static LongConsumer starling(Consumer<PeerOptions> options) {
         RealWorld world = RealWorld.open();
-        Peer server = world.peer(options -> options.srp(false).listen("/ip4/127.0.0.1/udp/0/quic-v1"));
+        Peer server = world.peer(options.andThen(more -> more.listen("/ip4/127.0.0.1/udp/0/quic-v1")));
         server.handle(Perf.PROTOCOL, Perf.server());
-        Connection connection =
-                world.peer(options -> options.srp(false)).connect(server.addresses(), Duration.ofSeconds(30));
+        Connection connection = world.peer(options).connect(server.addresses(), Duration.ofSeconds(30));
         return bytes -> Perf.run(world, connection, 0, bytes, received -> {});
     }
 
@@ -117,7 +125,7 @@ final class WarmQuic {
                 .maxRecvUdpPayloadSize(packetBytes);
     }
 
-    private static Channel bind(ChannelHandler codec) {
+    static Channel bind(ChannelHandler codec) {
         Channel socket = new EpollDatagramChannel(SocketProtocolFamily.INET);
         socket.config().setAllocator(PooledByteBufAllocator.DEFAULT);
         socket.config().setRecvByteBufAllocator(new FixedRecvByteBufAllocator(BLOCK_BYTES).maxMessagesPerRead(16));

@@ -248,7 +248,8 @@ def cpu() -> None:
         run('b', *perf(address(LOOPBACK, 'QUIC'), LOCAL_BYTES), timeout=600)
         ours = show('Starling, QUIC, new processes', (host.cpu_seconds() + children_cpu_seconds() - before) * per_gib, unit)
     for variant, name in (('starling', 'Starling, QUIC, warm'), ('1200', 'Netty and quiche alone, warm'),
-                          ('1452', '… with packets of 1,452 bytes')):
+                          ('1452', '… with packets of 1,452 bytes'), ('bare-machine', 'the state machine alone, warm'),
+                          ('machine', '… in a host, on its datagram sockets')):
         show(name, float(run('b', *java('WarmQuic.java', variant, LOCAL_BYTES), timeout=600)) * per_gib, unit)
     target('Starling over Kubo', ours / go, at_most=0.6)
 
