@@ -66,6 +66,8 @@ module dev.starling.host {
             dev.starling.transfer;
     exports dev.starling.peer.liveness to
             dev.starling.node;
+    exports dev.starling.peer.loop to
+            dev.starling.webrtc;
     exports dev.starling.peer.mdns to
             dev.starling.simulator,
             dev.starling.sockets;
@@ -86,6 +88,9 @@ module dev.starling.host {
     exports dev.starling.peer.proxy to
             dev.starling.sockets,
             dev.starling.transfer;
+    exports dev.starling.peer.quic to
+            dev.starling.simulator,
+            dev.starling.sockets;
     exports dev.starling.peer.runner to
             dev.starling.apps,
             dev.starling.net,
