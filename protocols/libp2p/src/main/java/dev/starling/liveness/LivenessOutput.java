@@ -10,9 +10,6 @@ public sealed interface LivenessOutput {
     /** Asks the peer to respond after all its event loops have run. */
     record Confirm(long path) implements LivenessOutput {}
 
-    /** Closes a replaced connection gracefully, so that protocols with lasting streams need not wait for the proof. */
-    record Retire(long path) implements LivenessOutput {}
-
     /** The path has failed, unless its relay or its local event loop is late, or it receives more than it has so far. */
     record Abort(long path, long receiveCount) implements LivenessOutput {}
 

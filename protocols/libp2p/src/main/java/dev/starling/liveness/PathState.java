@@ -18,8 +18,6 @@ final class PathState {
     /** The silence that proves a failure. A lost packet is retransmitted after 200 ms, and again after another 400 ms. */
     private static final long PROOF_NS = 850 * MS;
 
-    private static final long RETIREMENT_NS = 2 * SECOND;
-
     private static final int BULK_BYTES = 8 << 10;
     private static final int SPARSE_SURVEYS_MAX = 3;
     private static final long SLACK_MAX_NS = 15 * SECOND;
@@ -128,9 +126,6 @@ final class PathState {
             verdict = Verdict.SILENT;
             // After an outage, heartbeats may arrive while the opposite direction is still in its backoff.
             needsRoundTrip |= path.heartbeats();
-        }
-        if (verdict == Verdict.REPLACED && path.open() && nowNs - quietNs >= RETIREMENT_NS + slackNs) {
-            env.out(new LivenessOutput.Retire(path.id()));
         }
         if (!probing && nowNs - probedNs >= SECOND) {
             probe(env);

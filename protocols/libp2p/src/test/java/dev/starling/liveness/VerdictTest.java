@@ -161,13 +161,4 @@ final class VerdictTest {
         peer.run(500);
         assertThat(other.verdict).isEqualTo(Verdict.SILENT);
     }
-
-    @Test
-    void a_replaced_connection_with_a_long_backlog_is_retired_after_two_seconds() {
-        peer.connect();
-        path.backlogMs = 20_000;
-        path.suspect(false);
-        peer.run(2000);
-        assertThat(peer.timesMs(LivenessOutput.Retire.class)).containsOnly(2000L);
-    }
 }

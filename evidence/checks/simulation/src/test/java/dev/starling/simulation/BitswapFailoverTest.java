@@ -103,6 +103,7 @@ class BitswapFailoverTest {
             world.spawn("dial", () -> moving.dialNewConnection(fixed.addresses(), TIMEOUT));
         };
         assertThat(download(clientMoves ? moving : fixed, clientMoves ? fixed : moving, move))
-                .isLessThan(ofSeconds(6));
+                .as("a sender's backlog delays the proof")
+                .isLessThan(ofSeconds(clientMoves ? 25 : 3));
     }
 }

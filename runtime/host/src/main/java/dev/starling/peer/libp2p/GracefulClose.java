@@ -129,10 +129,7 @@ final class GracefulClose {
         unarrivedBytes = listeners.waitingBytes() + machine.unarrivedBytes();
         takenBytes = machine.takenBytes();
         updateDeadline();
-        // The host's protocols repeat their messages on the connection that has replaced a silent one.
-        boolean replaced =
-                connection.isSuperseded() && connection.activityMonitor().isSilent() && listeners.hasProtocolStreams();
-        if (closeSent || (waiting > 0 && !replaced) || listeners.hasApplications() || listeners.carryLinks()) {
+        if (closeSent || waiting > 0 || listeners.hasApplications() || listeners.carryLinks()) {
             return;
         }
         if (!listeners.hasProtocolStreams()) {

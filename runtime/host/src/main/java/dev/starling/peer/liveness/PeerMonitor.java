@@ -198,7 +198,6 @@ final class PeerMonitor {
                         connections.values().stream().anyMatch(one -> StarlingPeers.isStarling(one.connection));
                 path(id).confirm(starling, answered -> submit(new LivenessInput.Confirmed(id, answered)));
             }
-            case LivenessOutput.Retire(long id) -> path(id).connection.close();
             case LivenessOutput.Abort(long id, long receiveCount) -> path(id).abort(receiveCount);
             case LivenessOutput.Search(boolean additional) -> search(additional ? silent().orElse(null) : null);
             case LivenessOutput.Dial(boolean relayed, long timeoutNs) -> dial(relayed, timeoutNs);
