@@ -33,6 +33,7 @@ public final class QuicConnection {
             long rttNs, long windowBytes, long bytesInFlight, int datagramBytes, long lostPackets, long keyUpdates) {}
 
     private static final long TRIM_AFTER_NS = SECOND;
+    private static final long UNVALIDATED_PROBE_TIMEOUT_NS_MIN = SECOND;
 
     /** The closing period is three probe timeouts, which a remote peer could stretch far beyond this. */
     private static final long CLOSING_NS_MAX = 10 * SECOND;
@@ -286,7 +287,7 @@ public final class QuicConnection {
             more = sender.sendBurst(env);
             changed |= streams.unsentBytes() + datagrams.unsent() < queued;
         } else {
-            stateEndNs = Math.min(stateEndNs, env.nowNs() + Math.min(3 * recovery.probeTimeoutNs(), CLOSING_NS_MAX));
+            stateEndNs = Math.min(stateEndNs, env.nowNs() + Math.min(3 * expiryProbeTimeoutNs(), CLOSING_NS_MAX));
             closePending = closePending && !sender.sendClose(env);
         }
         endpoint.batch.flush();
@@ -301,7 +302,7 @@ public final class QuicConnection {
             }
         } else if (nowNs >= stateEndNs) {
             end(new Closure(Closure.Cause.HANDSHAKE_TIMEOUT, 0, "the handshake timed out"));
-        } else if (nowNs >= idle.timeoutAtNs(recovery.probeTimeoutNs())) {
+        } else if (nowNs >= idle.timeoutAtNs(expiryProbeTimeoutNs())) {
             end(new Closure(Closure.Cause.IDLE_TIMEOUT, 0, "no packet arrived within the idle timeout"));
         } else {
             if (nowNs - lastTurnNs > TRIM_AFTER_NS) {
@@ -323,12 +324,21 @@ public final class QuicConnection {
         }
     }
 
+    /**
+     * Returns the probe timeout for the idle timeout and the closing period. A client with a spoofed address can forge a tiny RTT sample.
+     * Without a minimum, its handshakes would expire too soon to reach the threshold for Retry.
+     */
+    private long expiryProbeTimeoutNs() {
+        boolean unvalidated = remoteKey == null && !paths.active.validated;
+        return Math.max(recovery.probeTimeoutNs(), unvalidated ? UNVALIDATED_PROBE_TIMEOUT_NS_MIN : 0);
+    }
+
     long deadlineNs() {
         if (closure != null) {
             return stateEndNs;
         }
         boolean blocked = paths.active.isBlocked();
-        long nextNs = Math.min(stateEndNs, idle.deadlineNs(recovery.probeTimeoutNs()));
+        long nextNs = Math.min(stateEndNs, idle.deadlineNs(expiryProbeTimeoutNs()));
         nextNs = Math.min(nextNs, Math.min(paths.deadlineNs(), recovery.deadlineNs(blocked)));
         return blocked ? nextNs : Math.min(nextNs, received(Space.APPLICATION).deadlineNs());
     }

@@ -309,4 +309,23 @@ final class QuicHandshakeTest {
         network.server.connection = network.server.endpoint.connections().getFirst();
         network.server.assertClosed(Closure.Cause.REMOTE_ERROR, 0x0c);
     }
+
+    @ParameterizedTest
+    @CsvSource({"02 00 00 00 00 1c 00 00 00, 30000", "02 00 00 00 00, 1"})
+    void an_unvalidated_client_cannot_free_its_slot_early(String frames, long idleTimeoutMs) {
+        byte[] initial = interceptFirstInitial();
+        PacketHeader header = Forger.header(initial);
+        network.client.restart();
+        network.intercept();
+        network.server.receive(network.client.address, initial);
+        QuicConnection server = network.server.endpoint.connections().getFirst();
+        server.idle.onParameters(
+                new TransportParameters().set(TransportParameters.Numeric.MAX_IDLE_TIMEOUT, idleTimeoutMs));
+        network.run(MS);
+        network.server.receive(
+                network.client.address,
+                Forger.clientInitial(header.destinationId(), header.sourceId, Forger.hex(frames), 1200));
+        assertThat(network.runUntil(() -> network.server.endpoint.connectionCount() == 0))
+                .isBetween(3 * SECOND, 4 * SECOND);
+    }
 }
