@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 final class Paths {
     private static final int PATHS_MAX = 3;
 
-    /** Validation is outside congestion control, so this rate limits the challenges and migrations to which a connection responds. */
-    private static final int EVENTS_PER_SECOND = 20;
+    /** Validation is outside congestion control, so this rate limits the challenges to which a connection responds. */
+    private static final int CHALLENGES_PER_SECOND = 20;
 
     final List<Path> all = new ArrayList<>(1);
     Path active;
 
     private final QuicConnection connection;
-    private final TokenBucket rate = TokenBucket.perSecond(EVENTS_PER_SECOND, EVENTS_PER_SECOND);
+    private final TokenBucket rate = TokenBucket.perSecond(CHALLENGES_PER_SECOND, CHALLENGES_PER_SECOND);
 
     /** The path to return to if the active one fails its validation. */
     private Path fallback;
@@ -82,10 +82,8 @@ final class Paths {
         }
         long probeTimeoutNs = connection.recovery.probeTimeoutNs();
         // If an attacker has forwarded a copy of the packet, the response on the old path moves the connection back
-        // (§9.3.3).
-        if (rate.take(1, nowNs)) {
-            active.validate(probeTimeoutNs, nowNs);
-        }
+        // (§9.3.3). This needs no rate limit, because a path has one validation at a time.
+        active.validate(probeTimeoutNs, nowNs);
         if (!path.equals(fallback)) {
             path.validate(probeTimeoutNs, nowNs);
         }

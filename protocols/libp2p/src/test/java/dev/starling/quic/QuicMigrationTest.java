@@ -114,4 +114,15 @@ final class QuicMigrationTest {
                 new TransportParameters().set(TransportParameters.Opaque.DISABLE_ACTIVE_MIGRATION, Bytes.EMPTY));
         assertThat(client.migrate()).isFalse();
     }
+
+    @Test
+    void forwarded_packets_cannot_use_up_the_challenges_of_the_previous_path() {
+        for (int round = 0; round < 5; round++) {
+            for (int port = 1; port < 30; port++) {
+                network.server.receive(new Endpoint(ELSEWHERE.ip(), port), packet("01"));
+            }
+            assertThat(network.runUntil(() -> server.remoteAddress().equals(network.client.address)))
+                    .isBetween(20 * MS, 21 * MS);
+        }
+    }
 }
