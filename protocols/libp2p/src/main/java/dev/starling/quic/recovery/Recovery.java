@@ -173,11 +173,12 @@ public final class Recovery {
             long delayNs = space == Space.INITIAL ? 0 : ack.delayNs(ackDelayExponent);
             rtt.add(sampleNs, confirmed ? Math.min(delayNs, maxAckDelayNs) : delayNs, nowNs);
         }
+        boolean persistent = detectLosses(sent, nowNs);
         if (newest != null || advanced) {
             lastEventNs = nowNs;
-            backoff = awaitsValidation ? backoff : 0;
+            // Probes bypass the limit on records, so only the backoff restrains them there.
+            backoff = awaitsValidation || sent.size() >= PACKETS_MAX ? backoff : 0;
         }
-        boolean persistent = detectLosses(sent, nowNs);
         if (ackedBytes > 0) {
             controller.onAck(ackedBytes, sampleNs, bytesInFlight(), env);
         }

@@ -160,4 +160,17 @@ final class QuicRecoveryTest implements FrameOwner {
                 .containsExactly(0L, 1L, 998L);
         assertThat(received.deadlineNs()).isEqualTo(Env.NEVER);
     }
+
+    @Test
+    void acknowledgments_that_free_no_records_do_not_speed_up_probes_at_the_limit() throws TransportException {
+        long unrecorded = recovery.takeNumber(space);
+        send(new long[32_000]);
+        recovery.onTime(false, true, 999 * MS);
+        send(999, 999);
+        ack(unrecorded, 0, 1000);
+        assertThat(recovery.deadlineNs(false)).isEqualTo(2997 * MS);
+        ack(10, 0, 1000);
+        recovery.onTime(false, true, 1125 * MS);
+        assertThat(recovery.deadlineNs(false)).isEqualTo(3999 * MS);
+    }
 }
