@@ -128,11 +128,12 @@ final class PacketSender {
         ReceivedPackets received = connection.received(space);
         boolean probe = recovery.needsProbe(space);
         boolean application = space == Space.APPLICATION;
-        boolean hasAck = received.write(out, packet, probe, env.nowNs());
-        // An ACK frame leaves early if it would keep a large datagram out of every packet.
-        boolean ackDue = hasAck
-                && (received.deadlineNs() <= env.nowNs()
-                        || (application && allowed && connection.datagrams.unsent() > 0));
+        // An ACK frame could keep a large datagram out of every packet. It therefore leaves early, or is omitted
+        // if no packet has elicited it (RFC 9000 §13.2.1).
+        boolean datagramWaits = application && allowed && connection.datagrams.unsent() > 0;
+        boolean omitAck = datagramWaits && !probe && received.deadlineNs() == Env.NEVER;
+        boolean hasAck = !omitAck && received.write(out, packet, probe, env.nowNs());
+        boolean ackDue = hasAck && (received.deadlineNs() <= env.nowNs() || datagramWaits);
         if (allowed || probe) {
             writeFrames(space, out, packet, env);
             if (probe && !packet.isAckEliciting()) {

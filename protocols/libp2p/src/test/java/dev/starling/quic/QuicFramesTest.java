@@ -216,4 +216,18 @@ final class QuicFramesTest {
                         .takeWhile(Objects::nonNull))
                 .hasSize(256 - lost.size());
     }
+
+    @Test
+    void a_waiting_datagram_causes_no_bare_acknowledgment_of_packets_that_elicit_none() {
+        List<Network.Datagram> sent = network.intercept();
+        for (int gap = 0; gap < 10; gap++) {
+            network.client.connection.recovery.takeNumber(Space.APPLICATION);
+            toServer("00");
+        }
+        QuicConnection server = network.server.connection;
+        server.sendDatagram(Bytes.wrap(new byte[server.datagramBytesMax()]));
+        network.run(0);
+        assertThat(server.unsentDatagrams()).isZero();
+        assertThat(sent).hasSize(1);
+    }
 }
