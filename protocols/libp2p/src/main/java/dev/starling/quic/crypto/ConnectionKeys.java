@@ -26,6 +26,7 @@ public final class ConnectionKeys {
     private long updatedNs;
     private long firstReceived;
     private long largestReceived = PacketNumbers.NONE;
+    private long largestWithOlderKeys = PacketNumbers.NONE;
     private long firstSent;
     private long sentInPhase;
     private long forgeries;
@@ -97,7 +98,10 @@ public final class ConnectionKeys {
         } else if (space == Space.APPLICATION) {
             if (otherPhase && !delayed) {
                 updateRead(keys, number, nowNs);
-            } else if (!otherPhase) {
+            } else if (otherPhase) {
+                largestWithOlderKeys = Math.max(largestWithOlderKeys, number);
+            } else {
+                requireAfter(number, largestWithOlderKeys);
                 firstReceived = Math.min(firstReceived, number);
             }
             largestReceived = Math.max(largestReceived, number);
@@ -105,10 +109,15 @@ public final class ConnectionKeys {
         return length;
     }
 
-    private void updateRead(PacketKeys keys, long number, long nowNs) throws TransportException {
-        if (number <= largestReceived) {
+    private static void requireAfter(long number, long withOlderKeys) throws TransportException {
+        if (number <= withOlderKeys) {
             throw TransportError.KEY_UPDATE_ERROR.exception("a later packet was protected with older keys");
         }
+    }
+
+    private void updateRead(PacketKeys keys, long number, long nowNs) throws TransportException {
+        requireAfter(number, largestReceived);
+        largestWithOlderKeys = largestReceived;
         if (writePhase == readPhase) {
             if (readPhase > 0 && sentInPhase == 0) {
                 throw TransportError.KEY_UPDATE_ERROR.exception("the previous key update has not been acknowledged");

@@ -187,4 +187,17 @@ final class QuicProtectionTest {
         }
         assertThatThrownBy(() -> keys.maintain(true, -1, 1, SECOND)).hasFieldOrPropertyWithValue("code", 0x0fL);
     }
+
+    @Test
+    void an_update_that_a_delayed_packet_shows_to_be_out_of_order_is_an_error() throws TransportException {
+        ConnectionKeys keys = connectionKeys();
+        assertThat(accepts(keys, 1, 12)).isTrue();
+        assertThat(accepts(keys, 0, 10)).isTrue();
+        assertThat(accepts(keys, 1, 11)).isTrue();
+        assertThatThrownBy(() -> accepts(keys, 1, 9)).hasFieldOrPropertyWithValue("code", 0x0eL);
+        ConnectionKeys others = connectionKeys();
+        assertThat(accepts(others, 0, 10)).isTrue();
+        assertThat(accepts(others, 1, 12)).isTrue();
+        assertThatThrownBy(() -> accepts(others, 1, 9)).hasFieldOrPropertyWithValue("code", 0x0eL);
+    }
 }
