@@ -11,6 +11,7 @@ import dev.starling.quic.stream.StreamLimits;
 import dev.starling.quic.wire.FrameType;
 import dev.starling.quic.wire.Space;
 import dev.starling.quic.wire.TransportError;
+import dev.starling.quic.wire.TransportParameters;
 import dev.starling.quic.wire.WireReader;
 import dev.starling.quic.wire.WireWriter;
 import java.nio.ByteBuffer;
@@ -229,5 +230,41 @@ final class QuicFramesTest {
         network.run(0);
         assertThat(server.unsentDatagrams()).isZero();
         assertThat(sent).hasSize(1);
+    }
+
+    @Test
+    void datagrams_are_sent_only_within_the_limit_of_the_peer() {
+        Datagrams datagrams = new Datagrams();
+        assertThat(datagrams.offer(Bytes.EMPTY)).isFalse();
+        datagrams.onParameters(new TransportParameters());
+        assertThat(datagrams.offer(Bytes.EMPTY)).isFalse();
+        datagrams.onParameters(new TransportParameters().set(TransportParameters.Numeric.MAX_DATAGRAM_FRAME_SIZE, 100));
+        assertThat(datagrams.offer(Bytes.wrap(new byte[98]))).isFalse();
+        assertThat(datagrams.offer(Bytes.wrap(new byte[97]))).isTrue();
+        WireWriter out = new WireWriter(1200);
+        datagrams.write(out, network.client.connection.recovery.draft(Space.APPLICATION));
+        assertThat(out.position()).isEqualTo(100);
+    }
+
+    @Test
+    void a_peer_with_the_default_limit_is_issued_two_connection_ids() {
+        QuicConnection server = network.server.connection;
+        int routes = server.endpoint.routes.size();
+        LocalIds ids = new LocalIds(server, network.random);
+        ids.onParameters(new TransportParameters());
+        ids.write(new WireWriter(1200), server.recovery.draft(Space.APPLICATION), network.env());
+        assertThat(server.endpoint.routes.size()).isEqualTo(routes + 2);
+    }
+
+    @Test
+    void credit_is_returned_without_a_blocked_frame() {
+        toServer("08 00" + "aa".repeat(32));
+        QuicConnection server = network.server.connection;
+        QuicStream stream = server.pollStream();
+        assertThat(stream.in.read().remaining()).isEqualTo(32);
+        stream.in.raiseLimit(64);
+        WireWriter out = new WireWriter(100);
+        server.streams.write(out, server.recovery.draft(Space.APPLICATION));
+        assertThat(out.toBytes()).isEqualTo(Forger.frame(FrameType.MAX_DATA, 80, FrameType.MAX_STREAM_DATA, 0, 64));
     }
 }

@@ -328,4 +328,11 @@ final class QuicHandshakeTest {
         assertThat(network.runUntil(() -> network.server.endpoint.connectionCount() == 0))
                 .isBetween(3 * SECOND, 4 * SECOND);
     }
+
+    @Test
+    void the_client_hello_has_no_session_id() {
+        Bytes frames = Forger.framesOfClientInitial(Forger.header(interceptFirstInitial()));
+        // The headers of the frame and the message, the version and the random precede the ID's length.
+        assertThat(frames.hex()).matches("0600.{4}01.{6}0303.{64}00.*");
+    }
 }

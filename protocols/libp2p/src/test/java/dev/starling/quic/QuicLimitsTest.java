@@ -116,4 +116,16 @@ final class QuicLimitsTest {
         fat.runUntil(() -> download.completed == 1 || fat.server.endpoint.sendPool.usedBytes() > 700_000);
         assertThat(download.completed).isOne();
     }
+
+    @Test
+    void crypto_data_is_reassembled_from_reverse_order() {
+        // A ticket of 4,995 bytes precedes a KeyUpdate, whose rejection shows that both have been read.
+        Bytes data = Forger.hex("0400137f 0000000000000000 00 1372" + "aa".repeat(4978) + "0000 18000001 00");
+        for (int offset = 4500; offset >= 0; offset -= 500) {
+            assertThat(network.client.connection.closure()).isNull();
+            Bytes header = Forger.frame(FrameType.CRYPTO, offset, 500);
+            Forger.inject(server, network.client, Bytes.concat(header, data.slice(offset, offset + 500)));
+        }
+        network.client.assertClosed(Closure.Cause.LOCAL_ERROR, 0x10a);
+    }
 }

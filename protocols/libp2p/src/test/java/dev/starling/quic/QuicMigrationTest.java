@@ -36,6 +36,9 @@ final class QuicMigrationTest {
                         () -> server.remoteAddress().equals(network.client.address) && server.paths.active.validated))
                 .isLessThan(1100 * MS);
         assertThat(server.statistics().datagramBytes()).isEqualTo(datagramBytes);
+        boolean reset = network.client.address.equals(ELSEWHERE);
+        assertThat(server.statistics().rttNs() == 333 * MS).isEqualTo(reset);
+        assertThat(server.statistics().windowBytes() == 12_000).isEqualTo(reset);
         assertThat(network.runUntil(() -> download.completed == 1)).isLessThan(SECOND);
     }
 
