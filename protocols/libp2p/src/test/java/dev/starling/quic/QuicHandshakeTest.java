@@ -242,7 +242,7 @@ final class QuicHandshakeTest {
         PacketHeader first = Forger.header(interceptFirstInitial());
         network.run(late ? 2 * SECOND : 0);
         WireWriter out = new WireWriter(100);
-        PacketHeader.writeLong(out, 0, 0, first.sourceId, first.destinationId());
+        PacketHeader.writeLong(out, 0, 0, /* destinationId= */ first.sourceId, /* sourceId= */ first.destinationId());
         network.client.receive(
                 network.server.address,
                 out.bytes(Forger.hex(versions)).toBytes().toArray());
