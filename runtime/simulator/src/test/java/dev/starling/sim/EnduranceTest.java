@@ -183,6 +183,7 @@ class EnduranceTest {
                                 || path.contains(".hostAddresses.")
                                 || path.contains(".securityCache.")
                                 || path.contains(".links.contacted.")
+                                || path.contains(".routes.dialed{}.")
                                 || path.contains(".book."));
                 // AutoNAT has one entry for each of the two listen addresses, which it may create and confirm late.
                 after.remove("server.streamHost.protocols.started[].states", 2);
