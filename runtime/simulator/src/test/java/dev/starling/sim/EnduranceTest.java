@@ -188,6 +188,7 @@ class EnduranceTest {
                 // AutoNAT has one entry for each of the two listen addresses, which it may create and confirm late.
                 after.remove("server.streamHost.protocols.started[].states", 2);
                 after.remove("server.streamHost.protocols.started[].reached", 1);
+                after.remove("server.streamHost.protocols.started[].proven", 1);
                 assertThat(after).as("seed %d", seed).isEmpty();
             }
         }
