@@ -33,7 +33,6 @@ select_profile() { # select_profile ARGUMENT…
     ' '* | 'help '* | 'inspect '* | 'key '* | 'id '* | 'contacts '* | 'config '* | 'completion '* | *' --help '*) use texts standard short instant ;;
     'ping '* | 'identify '*)
       case $arguments in
-        *'/quic'*) use short host short instant dial jdk-sockets ping quic ;;
         # The cache `short` does not contain TLS over TCP or the WebSocket transport.
         *' --security tls '* | *'/ws'*) use streams standard short dial native-curves ;;
         *) use short host short instant dial jdk-sockets ping ;;
@@ -90,7 +89,7 @@ select_profile() { # select_profile ARGUMENT…
 select_training() { # select_training CACHE
   case $1 in
     texts) use texts standard no-profiles ;;
-    short) use short host no-profiles dial jdk-sockets quic bulk transfer ;;
+    short) use short host no-profiles dial jdk-sockets bulk transfer ;;
     streams) use streams standard late-optimization ciphers dial bulk ;;
     files) use files host late-optimization ciphers dial bulk ;;
     general) use general standard ;;

@@ -244,14 +244,15 @@ def cpu() -> None:
     for daemon in daemons:
         daemon.stop()
     with perf_host() as host:
-        before = host.cpu_seconds() + children_cpu_seconds()
-        run('b', *perf(address(LOOPBACK, 'QUIC'), LOCAL_BYTES), timeout=600)
-        ours = show('Starling, QUIC, new processes', (host.cpu_seconds() + children_cpu_seconds() - before) * per_gib, unit)
-    for variant, name in (('starling', 'Starling, QUIC, warm'), ('1200', 'Netty and quiche alone, warm'),
-                          ('1452', '… with packets of 1,452 bytes'), ('bare-machine', 'the state machine alone, warm'),
-                          ('machine', '… in a host, on its datagram sockets')):
-        show(name, float(run('b', *java('WarmQuic.java', variant, LOCAL_BYTES), timeout=600)) * per_gib, unit)
-    target('Starling over Kubo', ours / go, at_most=0.6)
+        def transfer(name: str) -> float:
+            began = host.cpu_seconds() + children_cpu_seconds()
+            run('b', *perf(address(LOOPBACK, 'QUIC'), LOCAL_BYTES), timeout=600)
+            return show(name, (host.cpu_seconds() + children_cpu_seconds() - began) * per_gib, unit)
+        transfer('Starling, QUIC, new processes')
+        new_client = transfer('Starling, QUIC, a new client')
+    warm = show('Starling, QUIC, warm', float(run('b', *java('WarmQuic.java', LOCAL_BYTES), timeout=600)) * per_gib, unit)
+    target('Starling over Kubo, warm', warm / go, at_most=0.6)
+    target('Starling over Kubo, with a new client', new_client / go, at_most=0.9)
 
 
 def floor() -> None:

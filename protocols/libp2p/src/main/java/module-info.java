@@ -32,7 +32,9 @@ module dev.starling.libp2p {
     exports dev.starling.peerstore;
     exports dev.starling.ping;
     exports dev.starling.quic to
-            dev.starling.host;
+            dev.starling.host,
+            dev.starling.simulator,
+            dev.starling.sockets;
     exports dev.starling.quic.stream to
             dev.starling.host;
     exports dev.starling.relay;

@@ -10,11 +10,11 @@ module dev.starling.sockets {
     requires io.netty.transport.classes.epoll;
     requires io.netty.transport.unix.common;
     requires io.netty.codec;
-    requires io.netty.codec.classes.quic;
     requires io.netty.codec.dns;
     requires io.netty.codec.http;
     requires io.netty.resolver.dns;
     requires java.naming;
+    requires jdk.net;
 
     exports dev.starling.net;
     exports dev.starling.net.disk to

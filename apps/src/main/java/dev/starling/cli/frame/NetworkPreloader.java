@@ -14,14 +14,13 @@ final class NetworkPreloader {
 
     private NetworkPreloader() {}
 
-    /** @param loadQuic loads the native QUIC library */
-    static NetworkPreloader begin(Supplier<World> worlds, Runnable loadQuic) {
+    static NetworkPreloader begin(Supplier<World> worlds) {
         NetworkPreloader start = new NetworkPreloader();
-        Thread.ofPlatform().daemon().name("head start").start(() -> start.run(worlds, loadQuic));
+        Thread.ofPlatform().daemon().name("head start").start(() -> start.run(worlds));
         return start;
     }
 
-    private void run(Supplier<World> worlds, Runnable loadQuic) {
+    private void run(Supplier<World> worlds) {
         try (World world = worlds.get()) {
             world.newLinkDriver();
         } catch (PeerException sameForTheCommand) {
@@ -29,11 +28,7 @@ final class NetworkPreloader {
         } finally {
             sockets.complete(true);
         }
-        if (Boolean.getBoolean("starling.quic")) {
-            // The dial reports it if the library is missing.
-            loadQuic.run();
-            return;
-        }
+
         Identity.generate(new SecureRandom());
         byte[] sealed = new byte[ChaCha20Poly1305.TAG_BYTES];
         new ChaCha20Poly1305(new byte[ChaCha20Poly1305.KEY_BYTES]).seal(0, new byte[0], sealed, 0, 0, sealed, 0);

@@ -60,7 +60,7 @@ public final class RealEnvironment implements CommandEnvironment {
 
     /** Starts preloading the network stack, for a command that opens a host at once. */
     public static RealEnvironment withPreloading() {
-        return new RealEnvironment(NetworkPreloader.begin(RealWorld::open, RealWorld::supportsQuic)::await);
+        return new RealEnvironment(NetworkPreloader.begin(RealWorld::open)::await);
     }
 
     @Override

@@ -59,4 +59,10 @@ final class Batch {
             length = 0;
         }
     }
+
+    /** Drops what an interrupted turn has left behind. */
+    void clear() {
+        length = 0;
+        builders.forEach(builder -> builder.pending = null);
+    }
 }

@@ -61,6 +61,7 @@ final class Handshake implements FrameOwner {
                 .set(Numeric.INITIAL_MAX_STREAMS_BIDI, config.streams.inboundStreams())
                 .set(Numeric.ACTIVE_CONNECTION_ID_LIMIT, RemoteIds.ACTIVE_MAX)
                 .set(Numeric.MAX_DATAGRAM_FRAME_SIZE, Datagrams.ANY_FRAME_BYTES)
+                .set(Numeric.STARLING, 1)
                 .set(Opaque.INITIAL_SOURCE_CONNECTION_ID, connection.localIds.first);
         if (!connection.client) {
             connection.ids.addServerParameters(local);
@@ -79,8 +80,8 @@ final class Handshake implements FrameOwner {
     }
 
     CryptoStream stream(Space space) {
-        // The receive pool is reserved for memory that an eviction can free.
-        return streams.computeIfAbsent(space, absent -> new CryptoStream(connection.endpoint.sendPool));
+
+        return streams.computeIfAbsent(space, absent -> new CryptoStream(connection.sendMemory));
     }
 
     /** Passes the data from the CRYPTO frames of a packet to TLS. */
@@ -160,6 +161,11 @@ final class Handshake implements FrameOwner {
         if (stream != null) {
             stream.discard();
         }
+    }
+
+    void discardData() {
+        streams.values().forEach(CryptoStream::discard);
+        streams.clear();
     }
 
     void write(Space space, WireWriter out, SentPacket packet) {

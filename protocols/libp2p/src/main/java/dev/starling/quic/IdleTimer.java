@@ -44,7 +44,7 @@ final class IdleTimer {
         sentSinceReceiving = false;
         if (keepAlive) {
             // The server waits longer, so that usually only the client pings.
-            long silenceNs = (client ? 1 : 2) * timeoutNs / 3;
+            long silenceNs = client ? timeoutNs / 2 : 2 * timeoutNs / 3;
             keepAliveNs =
                     nowNs + (client && busyPackets >= BUSY_PACKETS ? Math.min(silenceNs, BUSY_SILENCE_NS) : silenceNs);
         }

@@ -52,6 +52,9 @@ final class PacketSender {
             int bytesMax = isRestricted(path) ? PacketHeader.BASE_DATAGRAM_BYTES : recovery.datagramBytes();
             boolean allowed = recovery.maySend(bytesMax, env.nowNs());
             if (path.isBlocked() || !sendDatagram(path, bytesMax, allowed, env)) {
+                if (i > 0 && path.isBlocked()) {
+                    connection.endpoint.driver.count(QuicCounter.SENDS_WITHHELD);
+                }
                 if (allowed) {
                     recovery.onApplicationLimited();
                 }

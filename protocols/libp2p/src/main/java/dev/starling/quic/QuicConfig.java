@@ -26,7 +26,6 @@ public final class QuicConfig {
     long idleTimeoutNs = 30 * SECOND;
     boolean keepAlive = true;
     int datagramBytesMax = SEND_BYTES_MAX;
-    long bufferBytesMax = 128 << 20;
     int connectionsMax = 65_536;
 
     public QuicConfig streams(StreamLimits value) {
@@ -60,18 +59,9 @@ public final class QuicConfig {
         return this;
     }
 
-    /** Sets the limit for MTU discovery. A socket that may fragment datagrams needs 1,200. */
+    /** Sets the limit for MTU discovery. */
     public QuicConfig datagramBytesMax(int value) {
         datagramBytesMax = Math.clamp(value, SEND_BYTES_MIN, SEND_BYTES_MAX);
-        return this;
-    }
-
-    /**
-     * Sets the budget for the stream buffers of all connections, in each direction. Beyond it, senders slow down, and the connection with
-     * the most unread data is closed.
-     */
-    public QuicConfig bufferBytesMax(long value) {
-        bufferBytesMax = value;
         return this;
     }
 

@@ -9,9 +9,11 @@ import dev.starling.identity.PublicKey;
 import dev.starling.quic.crypto.ConnectionKeys;
 import dev.starling.quic.recovery.ReceivedPackets;
 import dev.starling.quic.recovery.Recovery;
+import dev.starling.quic.stream.ChunkPool;
 import dev.starling.quic.stream.QuicStream;
 import dev.starling.quic.stream.Streams;
 import dev.starling.quic.wire.Space;
+import dev.starling.quic.wire.TransportError;
 import dev.starling.quic.wire.TransportException;
 import dev.starling.quic.wire.TransportParameters;
 import dev.starling.quic.wire.WireWriter;
@@ -32,6 +34,7 @@ public final class QuicConnection {
     public record Statistics(
             long rttNs, long windowBytes, long bytesInFlight, int datagramBytes, long lostPackets, long keyUpdates) {}
 
+    private static final long NOT_HELD = Long.MIN_VALUE;
     private static final long TRIM_AFTER_NS = SECOND;
     private static final long UNVALIDATED_PROBE_TIMEOUT_NS_MIN = SECOND;
 
@@ -52,14 +55,18 @@ public final class QuicConnection {
     final IdleTimer idle;
     final PacketSender sender;
     final Handshake handshake;
+    final ChunkPool.Account sendMemory;
 
+    private final ChunkPool.Account receiveMemory;
     private final PacketReceiver receiver;
     private final ReceivedPackets[] received = {new ReceivedPackets(), new ReceivedPackets(), new ReceivedPackets()};
     private final Endpoint firstAddress;
     private State state = State.HANDSHAKING;
     private @Nullable PublicKey remoteKey;
     private @Nullable Closure closure;
+    private boolean remoteStarling;
     private boolean changed;
+    private long holdUntilNs = NOT_HELD;
     private long lastTurnNs;
     private long receivedDatagrams;
 
@@ -80,7 +87,9 @@ public final class QuicConnection {
         keys = new ConnectionKeys(config.aead);
         keys.installInitial(ids.initialId(), client);
         recovery = new Recovery(client, env.nowNs());
-        streams = new Streams(client, config.streams, endpoint.sendPool, endpoint.receivePool, this::wake);
+        sendMemory = endpoint.budget.sendPool.openAccount();
+        receiveMemory = endpoint.budget.receivePool.openAccount();
+        streams = new Streams(client, config.streams, sendMemory, receiveMemory, this::wake);
         localIds = new LocalIds(this, env.random());
         remoteIds = new RemoteIds(this, ids.destinationId());
         paths = new Paths(this, new Path(remote, remoteIds.first, client || ids.isRetried()));
@@ -104,6 +113,26 @@ public final class QuicConnection {
     /** Returns why the connection has ended, or null. Received data stays readable until the state is {@code CLOSED}. */
     public @Nullable Closure closure() {
         return closure;
+    }
+
+    /** Returns whether the remote peer's transport parameters are those of Starling. */
+    public boolean isRemoteStarling() {
+        return remoteStarling;
+    }
+
+    /** Returns whether senders should keep their buffers small. */
+    public boolean isMemoryScarce() {
+        return sendMemory.isScarce();
+    }
+
+    /** Sends nothing but CONNECTION_CLOSE until a time, or until {@link #resume}. */
+    public void holdUntil(long timeNs) {
+        holdUntilNs = timeNs;
+    }
+
+    public void resume() {
+        holdUntilNs = NOT_HELD;
+        wake();
     }
 
     public Endpoint remoteAddress() {
@@ -158,6 +187,12 @@ public final class QuicConnection {
         return datagrams.poll();
     }
 
+    /** Makes the endpoint report this connection to the driver again. */
+    public void reportAgain() {
+        changed = true;
+        wake();
+    }
+
     /** Sends a PING frame. */
     public void ping() {
         sender.pingPending = true;
@@ -206,7 +241,10 @@ public final class QuicConnection {
 
     void onParameters(TransportParameters remote) throws TransportException {
         ids.authenticate(remote, client);
-        recovery.onParameters(remote, endpoint.config.datagramBytesMax);
+        remoteStarling = remote.isStarling();
+        recovery.onParameters(
+                remote,
+                endpoint.driver.forbidsFragmentation() ? endpoint.config.datagramBytesMax : QuicConfig.SEND_BYTES_MIN);
         streams.onParameters(remote);
         datagrams.onParameters(remote);
         localIds.onParameters(remote);
@@ -269,11 +307,34 @@ public final class QuicConnection {
         } catch (TransportException error) {
             fail(error);
             return true;
+        } catch (RuntimeException bug) {
+            onBug(bug);
+            return true;
         }
     }
 
     /** Runs the timers, reports to the driver and sends. Returns whether more work remains. */
     boolean takeTurn(Env<?> env) {
+        try {
+            return advance(env);
+        } catch (RuntimeException bug) {
+            onBug(bug);
+            return true;
+        }
+    }
+
+    private void onBug(RuntimeException bug) {
+        endpoint.batch.clear();
+        if (closure == null) {
+            fail(TransportError.INTERNAL_ERROR.exception("an internal error occurred: " + bug));
+        } else {
+            closePending = false;
+            changed = false;
+        }
+        endpoint.driver.threw(bug);
+    }
+
+    private boolean advance(Env<?> env) {
         runTimers(env.nowNs());
         if (changed) {
             changed = false;
@@ -282,13 +343,15 @@ public final class QuicConnection {
             }
         }
         boolean more = false;
-        if (closure == null) {
+        if (closure != null) {
+            stateEndNs = Math.min(stateEndNs, env.nowNs() + Math.min(3 * expiryProbeTimeoutNs(), CLOSING_NS_MAX));
+            closePending = closePending && !sender.sendClose(env);
+        } else if (env.nowNs() >= holdUntilNs) {
+            holdUntilNs = NOT_HELD;
             long queued = streams.unsentBytes() + datagrams.unsent();
             more = sender.sendBurst(env);
             changed |= streams.unsentBytes() + datagrams.unsent() < queued;
-        } else {
-            stateEndNs = Math.min(stateEndNs, env.nowNs() + Math.min(3 * expiryProbeTimeoutNs(), CLOSING_NS_MAX));
-            closePending = closePending && !sender.sendClose(env);
+            sendMemory.setOverhead(recovery.memoryBytes() + streams.overheadBytes());
         }
         endpoint.batch.flush();
         return more || changed;
@@ -304,7 +367,7 @@ public final class QuicConnection {
             end(new Closure(Closure.Cause.HANDSHAKE_TIMEOUT, 0, "the handshake timed out"));
         } else if (nowNs >= idle.timeoutAtNs(expiryProbeTimeoutNs())) {
             end(new Closure(Closure.Cause.IDLE_TIMEOUT, 0, "no packet arrived within the idle timeout"));
-        } else {
+        } else if (holdUntilNs == NOT_HELD) {
             if (nowNs - lastTurnNs > TRIM_AFTER_NS) {
                 recovery.trim();
             }
@@ -337,16 +400,38 @@ public final class QuicConnection {
         if (closure != null) {
             return stateEndNs;
         }
+        if (holdUntilNs != NOT_HELD) {
+            return holdUntilNs;
+        }
         boolean blocked = paths.active.isBlocked();
         long nextNs = Math.min(stateEndNs, idle.deadlineNs(expiryProbeTimeoutNs()));
         nextNs = Math.min(nextNs, Math.min(paths.deadlineNs(), recovery.deadlineNs(blocked)));
         return blocked ? nextNs : Math.min(nextNs, received(Space.APPLICATION).deadlineNs());
     }
 
+    long memoryBytes() {
+        return sendMemory.bytes() + receiveMemory.bytes();
+    }
+
+    void evict() {
+        endpoint.driver.count(QuicCounter.EVICTIONS);
+        fail(TransportError.INTERNAL_ERROR.exception(
+                "QUIC's memory budget is used up, and this connection held the most"));
+        releaseMemory();
+    }
+
+    private void releaseMemory() {
+        streams.discard();
+        handshake.discardData();
+        Space.ALL.forEach(recovery::discard);
+        sendMemory.setOverhead(0);
+        endpoint.budget.holders.remove(this);
+    }
+
     /** Returns everything that the connection holds of its endpoint. */
     void release() {
-        streams.discard();
-        Space.ALL.forEach(handshake::discard);
+        releaseMemory();
+        Space.ALL.forEach(keys::discard);
         localIds.release();
         remoteIds.release();
         if (!client) {

@@ -4,10 +4,8 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.quic.crypto.Tokens;
-import dev.starling.quic.stream.ChunkPool;
 import dev.starling.quic.wire.AckFrame;
 import dev.starling.quic.wire.PacketHeader;
-import dev.starling.quic.wire.TransportError;
 import dev.starling.quic.wire.WireReader;
 import dev.starling.secure.handshake.HandshakeSetup;
 import java.util.LinkedHashSet;
@@ -37,6 +35,19 @@ public final class QuicEndpoint {
         void changed(QuicConnection connection);
 
         void count(QuicCounter counter);
+
+        /** Reports that a poll has become due. This call must not use the endpoint. */
+        default void woken() {}
+
+        /** Returns whether the socket drops what exceeds the path's MTU. If it does not, datagrams keep the base size. */
+        default boolean forbidsFragmentation() {
+            return true;
+        }
+
+        /** Reports an exception from a connection or from {@link #changed}. That connection closes, and the others continue. */
+        default void threw(RuntimeException bug) {
+            throw bug;
+        }
     }
 
     final QuicConfig config;
@@ -44,9 +55,8 @@ public final class QuicEndpoint {
     final Tokens tokens;
     final Routes routes;
     final Acceptor acceptor;
-    final Scheduler scheduler = new Scheduler();
-    final ChunkPool sendPool;
-    final ChunkPool receivePool;
+    final Scheduler scheduler;
+    final MemoryBudget budget;
 
     // The connections take turns, and so share this working memory.
     final Batch batch;
@@ -63,13 +73,13 @@ public final class QuicEndpoint {
      *
      * @param resetKey the secret behind stateless resets. It should survive a restart, and no other running endpoint may have it (RFC 9000 §21.11)
      */
-    public QuicEndpoint(QuicConfig config, Bytes resetKey, Driver driver, RandomGenerator random) {
+    public QuicEndpoint(QuicConfig config, MemoryBudget budget, Bytes resetKey, Driver driver, RandomGenerator random) {
         this.config = config;
         this.driver = driver;
         tokens = new Tokens(resetKey, random);
         routes = new Routes(tokens);
-        sendPool = new ChunkPool(config.bufferBytesMax);
-        receivePool = new ChunkPool(config.bufferBytesMax);
+        this.budget = budget;
+        scheduler = new Scheduler(driver::woken);
         batch = new Batch(driver);
         responder = new StatelessResponder(batch, tokens, driver);
         acceptor = new Acceptor(this, responder);
@@ -87,6 +97,7 @@ public final class QuicEndpoint {
     QuicConnection add(Endpoint remote, HandshakeSetup setup, HandshakeIds ids, Env<?> env) {
         QuicConnection connection = new QuicConnection(this, remote, setup, ids, env);
         connections.add(connection);
+        budget.holders.add(connection);
         connection.wake();
         return connection;
     }
@@ -107,13 +118,16 @@ public final class QuicEndpoint {
                 length <= QuicConfig.RECEIVE_BYTES_MAX && from.port() != 0 && header.parse(datagram, offset, end);
         QuicConnection connection = valid ? routes.find(header, from) : null;
         if (connection != null && connection.receive(from, end, env)) {
-            evictIfOverBudget();
+            budget.enforce();
             return;
         }
         QuicConnection reset =
                 length < StatelessResponder.RESET_BYTES_MIN ? null : routes.findByResetToken(datagram, end);
         if (reset != null && reset.paths.find(from) != null) {
-            reset.end(new Closure(Closure.Cause.STATELESS_RESET, 0, "the remote peer has lost the connection's state"));
+            reset.end(new Closure(
+                    Closure.Cause.STATELESS_RESET,
+                    0,
+                    "the remote peer has restarted or has closed the connection (stateless reset)"));
         } else if (!valid) {
             driver.count(QuicCounter.DROPPED_MALFORMED);
         } else if (connection == null) {
@@ -135,23 +149,6 @@ public final class QuicEndpoint {
         }
     }
 
-    private void evictIfOverBudget() {
-        while (receivePool.isOverBudget()) {
-            QuicConnection largest = connections.iterator().next();
-            long largestBytes = 0;
-            for (QuicConnection connection : connections) {
-                long bytes = connection.streams.receiveMemoryBytes();
-                if (bytes > largestBytes) {
-                    largest = connection;
-                    largestBytes = bytes;
-                }
-            }
-            driver.count(QuicCounter.EVICTIONS);
-            largest.fail(TransportError.INTERNAL_ERROR.exception("the endpoint's receive buffers are full"));
-            largest.streams.discard();
-        }
-    }
-
     /** Returns the time of the next {@link #poll}, which any use of the endpoint, its connections or their streams can advance. */
     public long deadlineNs() {
         return scheduler.deadlineNs();
@@ -163,12 +160,24 @@ public final class QuicEndpoint {
             QuicConnection connection = scheduler.beginTurn();
             boolean again = connection.takeTurn(env);
             if (connection.state() == QuicConnection.State.CLOSED) {
-                connection.release();
-                connections.remove(connection);
-                scheduler.remove(connection.entry);
+                remove(connection);
             } else {
                 scheduler.endTurn(connection.entry, again, connection.deadlineNs());
             }
+            budget.enforce();
         }
+    }
+
+    private void remove(QuicConnection connection) {
+        connection.release();
+        connections.remove(connection);
+        scheduler.remove(connection.entry);
+    }
+
+    /** Sends CONNECTION_CLOSE on all connections, and releases their memory. The endpoint must not be used afterwards. */
+    public void close(Env<?> env) {
+        connections.forEach(connection -> connection.close(0));
+        poll(env);
+        connections().forEach(this::remove);
     }
 }

@@ -25,7 +25,12 @@ final class Scheduler {
     private final ArrayDeque<Entry> ready = new ArrayDeque<>();
     private final TreeSet<Entry> timers = new TreeSet<>(
             Comparator.comparingLong((Entry entry) -> entry.timerNs).thenComparingLong(entry -> entry.order));
+    private final Runnable woken;
     private long entries;
+
+    Scheduler(Runnable woken) {
+        this.woken = woken;
+    }
 
     Entry register(QuicConnection connection) {
         return new Entry(connection, entries++);
@@ -35,6 +40,7 @@ final class Scheduler {
         if (!entry.awake) {
             entry.awake = true;
             ready.addLast(entry);
+            woken.run();
         }
     }
 

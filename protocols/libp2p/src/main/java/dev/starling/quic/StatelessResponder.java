@@ -55,7 +55,7 @@ final class StatelessResponder {
             new Closure(Closure.Cause.LOCAL_ERROR, error.code(), "").write(out, Space.INITIAL);
             packet.end();
             packet.protect(keys);
-            send(to, QuicCounter.REFUSALS_SENT);
+            send(to, QuicCounter.HANDSHAKES_REFUSED);
         }
     }
 
@@ -80,7 +80,7 @@ final class StatelessResponder {
             env.random().nextBytes(unpredictable);
             unpredictable[0] = (byte) ((unpredictable[0] & ~PacketHeader.LONG_BIT) | PacketHeader.FIXED_BIT);
             begin().bytes(Bytes.wrap(unpredictable)).bytes(tokens.resetToken(packet.localId()));
-            send(to, QuicCounter.STATELESS_RESETS_SENT);
+            send(to, QuicCounter.RESETS_SENT);
         }
     }
 

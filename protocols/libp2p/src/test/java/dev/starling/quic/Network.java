@@ -61,6 +61,11 @@ final class Network {
         server = new Node(this, false, serverConfig);
     }
 
+    Network serverBudget(long bytes) {
+        server.restart(bytes);
+        return this;
+    }
+
     Env<?> env() {
         return new TestEnv<>(nowNs, none -> {}, random);
     }

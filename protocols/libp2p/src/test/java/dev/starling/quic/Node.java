@@ -63,7 +63,12 @@ final class Node implements QuicEndpoint.Driver {
     }
 
     void restart() {
-        endpoint = new QuicEndpoint(config, Bytes.utf8("reset key " + client), this, network.random);
+        restart(128 << 20);
+    }
+
+    void restart(long budgetBytes) {
+        endpoint = new QuicEndpoint(
+                config, new MemoryBudget(budgetBytes), Bytes.utf8("reset key " + client), this, network.random);
         endpoint.listen(client ? null : setup(false, Optional.empty()));
     }
 
@@ -83,8 +88,8 @@ final class Node implements QuicEndpoint.Driver {
     void assertEmpty() {
         assertThat(endpoint.connections()).isEmpty();
         assertThat(endpoint.routes.size()).isZero();
-        assertThat(endpoint.sendPool.usedBytes()).isZero();
-        assertThat(endpoint.receivePool.usedBytes()).isZero();
+        assertThat(endpoint.budget.sendPool.usedBytes()).isZero();
+        assertThat(endpoint.budget.receivePool.usedBytes()).isZero();
         assertThat(endpoint.deadlineNs()).isEqualTo(Env.NEVER);
     }
 

@@ -26,7 +26,7 @@ final class QuicFaultsTest {
             assertThat(node.connection.closure()).isNull();
             assertThat(node.connection.unsentBytes()).isZero();
             assertThat(node.connection.unacknowledgedBytes()).isZero();
-            assertThat(node.endpoint.receivePool.usedBytes()).isZero();
+            assertThat(node.endpoint.budget.receivePool.usedBytes()).isZero();
         }
         network.client.connection.close(3);
         network.run(11 * MINUTE);

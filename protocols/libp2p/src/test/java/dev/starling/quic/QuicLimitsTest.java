@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** An authenticated peer tries to exhaust the memory of the server (RFC 9000 §21.6 to §21.9). */
 final class QuicLimitsTest {
-    private final Network network = new Network(new QuicConfig().bufferBytesMax(1 << 20)).connect();
+    private final Network network = new Network().serverBudget(1 << 20).connect();
     private final Node server = network.server;
 
     private void toServer(Bytes... frames) {
@@ -28,7 +28,7 @@ final class QuicLimitsTest {
             toServer(Forger.frame(0x0c, 0, offset, 0));
         }
         server.assertClosed(Closure.Cause.LOCAL_ERROR, 0x01);
-        assertThat(server.endpoint.receivePool.usedBytes()).isLessThan(32 << 10);
+        assertThat(server.endpoint.budget.receivePool.usedBytes()).isLessThan(32 << 10);
     }
 
     @Test
@@ -48,7 +48,7 @@ final class QuicLimitsTest {
         network.connect();
         for (int stream = 0; stream < 200; stream++) {
             toServer(Forger.frame(0x0c, 4 * stream, 50_000, 0));
-            assertThat(server.endpoint.receivePool.usedBytes()).isLessThanOrEqualTo(1 << 20);
+            assertThat(server.endpoint.budget.receivePool.usedBytes()).isLessThanOrEqualTo(1 << 20);
         }
         server.assertClosed(Closure.Cause.LOCAL_ERROR, 0x01);
         assertThat(modest.pollStream().in.read().get()).isEqualTo((byte) 9);
@@ -108,12 +108,13 @@ final class QuicLimitsTest {
     @Test
     void a_sender_retains_little_more_than_its_budget() {
         Network fat = new Network(
-                new SplittableRandom(1),
-                new QuicConfig().streams(new StreamLimits(1, 1 << 30, 1 << 30, 1)),
-                new QuicConfig().bufferBytesMax(400_000));
+                        new SplittableRandom(1),
+                        new QuicConfig().streams(new StreamLimits(1, 1 << 30, 1 << 30, 1)),
+                        new QuicConfig())
+                .serverBudget(800_000);
         fat.delayNs = 100 * MS;
         Workload download = Workload.download(fat.connect(), 3 << 20);
-        fat.runUntil(() -> download.completed == 1 || fat.server.endpoint.sendPool.usedBytes() > 700_000);
+        fat.runUntil(() -> download.completed == 1 || fat.server.endpoint.budget.sendPool.usedBytes() > 700_000);
         assertThat(download.completed).isOne();
     }
 

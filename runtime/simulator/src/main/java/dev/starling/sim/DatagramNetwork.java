@@ -120,7 +120,7 @@ final class DatagramNetwork {
             case PacketRouter.Route.SameHost(SimHost host, Endpoint from) -> locally(node, host, from, to, data);
             case PacketRouter.Route.Local(AddressOwner target, Endpoint from, Endpoint at) ->
                 inwards(node, target, from, at, data, true);
-            case PacketRouter.Route.Remote(NetworkSite place, Endpoint from) -> onPath(node, place, from, to, data);
+            case PacketRouter.Route.Remote(NetworkSite place, Endpoint from) -> onPath(socket, place, from, to, data);
         }
     }
 
@@ -135,7 +135,8 @@ final class DatagramNetwork {
     }
 
     /** Sends a datagram from the sender's outermost site to the destination's site. */
-    private void onPath(SimNode<?, ?> node, NetworkSite place, Endpoint from, Endpoint to, byte[] data) {
+    private void onPath(SimSocket socket, NetworkSite place, Endpoint from, Endpoint to, byte[] data) {
+        SimNode<?, ?> node = socket.node;
         long nowNs = simulator.nowNs();
         AddressOwner target = routes.internet(to);
         if (target == null) {
@@ -163,7 +164,7 @@ final class DatagramNetwork {
             lose(node, to, data, lost);
             return;
         }
-        applyRules(node, place, there, from, to, data, leavesNs + pathNs(link, place, there, lossRandom));
+        applyRules(socket, place, there, from, to, data, leavesNs + pathNs(link, place, there, lossRandom));
     }
 
     private @Nullable Drop lost(NetworkSite home, LinkModel link) {
@@ -180,18 +181,26 @@ final class DatagramNetwork {
     }
 
     private void applyRules(
-            SimNode<?, ?> node,
+            SimSocket socket,
             NetworkSite here,
             NetworkSite there,
             Endpoint from,
             Endpoint to,
             byte[] data,
             long arrivesNs) {
+        SimNode<?, ?> node = socket.node;
         if (faults.isEmpty()) {
             scheduleArrival(node, from, to, data, arrivesNs);
         } else {
             FaultInjector.Outcome outcome = faults.apply(new Rule.Passing(
-                    simulator.nowNs(), here.number, there.number, from, to, data, false, faults.random()));
+                    simulator.nowNs(),
+                    here.number,
+                    there.number,
+                    from,
+                    to,
+                    data,
+                    socket.quic != null,
+                    faults.random()));
             if (outcome.dropped() || outcome.reset()) {
                 lose(node, to, data, Drop.RULE);
                 return;
@@ -284,7 +293,7 @@ final class DatagramNetwork {
             lose(sender, to, data, Drop.PORT_CLOSED);
             return;
         }
-        if (host.strict && data.length > socket.node.datagramBytesMax) {
+        if (host.strict && socket.quic == null && data.length > socket.node.datagramBytesMax) {
             lose(sender, to, data, Drop.MTU);
             return;
         }
@@ -294,7 +303,11 @@ final class DatagramNetwork {
                 .trace()
                 .on(host)
                 .event(simulator.nowNs(), Simulator.ARRIVAL, socket.node.number, data, ip.low(), from.port());
-        socket.node.receive(socket.number, from, data);
+        if (socket.quic == null) {
+            socket.node.receive(socket.number, from, data);
+        } else {
+            socket.quic.receive(from, data);
+        }
         host.report(Step.RECEIVE);
     }
 }

@@ -7,7 +7,9 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Resolving;
 import dev.starling.peer.names.TxtRecords;
+import dev.starling.peer.quic.UdpPort;
 import dev.starling.sim.link.LinkEnvironment;
+import dev.starling.sim.link.SimLinkLoop;
 import dev.starling.sim.link.SimTextServers;
 import dev.starling.sim.tcp.TcpStack;
 import dev.starling.sim.time.SimProcess;
@@ -42,6 +44,16 @@ record NodeLinkEnvironment(Simulator simulator, SimNode<?, ?> node) implements L
     @Override
     public @Nullable TcpStack quic() {
         return simulator.hasQuic() ? node.host.quic(simulator.wire()) : null;
+    }
+
+    @Override
+    public UdpPort bindQuic(Endpoint local, SimLinkLoop loop, UdpPort.Receiver receiver) {
+        return new SimUdpPort(simulator, node, loop, local, receiver);
+    }
+
+    @Override
+    public void releaseQuicPorts(boolean crashed) {
+        node.host.quicPorts(node).forEach(port -> port.release(crashed));
     }
 
     @Override

@@ -39,7 +39,7 @@ final class OpenPeers {
         Peer[] opened = new Peer[1];
         SimulatedPeerDriver driver = new SimulatedPeerDriver(simulator, place, handlers, () -> peers.remove(opened[0]));
         if (simulator.strict) {
-            driver.modelQuic(identity, set);
+            driver.enableQuic(identity, set);
         }
         PeerHost host = new PeerHost(identity, set, driver);
         opened[0] = host.peer();

@@ -105,9 +105,7 @@ final class SegmentNetwork implements TcpNetwork {
     public long send(TcpSegment segment) {
         long nowNs = simulator.nowNs();
         segment.sentNs = nowNs;
-        if (segment.owner != null) {
-            segment.remote = segment.owner.path();
-        }
+
         if (segment.firstSentNs < 0) {
             segment.firstSentNs = nowNs;
         }
@@ -182,10 +180,7 @@ final class SegmentNetwork implements TcpNetwork {
                         true,
                         network.faults().random()));
         TcpConnection owner = segment.owner;
-        if (segment.quicId != null && (outcome.reset() || !Arrays.equals(outcome.data(), data))) {
-            // QUIC authenticates every packet, so the network can only drop it.
-            lose(segment, Drop.RULE, arrivesNs);
-        } else if (outcome.reset() && owner != null && segment.kind != TcpSegment.Kind.RST) {
+        if (outcome.reset() && owner != null && segment.kind != TcpSegment.Kind.RST) {
             owner.tornDown();
         } else if (outcome.dropped()) {
             lose(segment, Drop.RULE, arrivesNs);
@@ -322,7 +317,6 @@ final class SegmentNetwork implements TcpNetwork {
             case ACK -> PacketType.SEGMENT;
             case DATA -> segment.fin ? PacketType.FIN : PacketType.SEGMENT;
             case RST -> PacketType.RESET;
-            case DATAGRAM -> PacketType.DATAGRAM;
         };
     }
 
@@ -332,11 +326,6 @@ final class SegmentNetwork implements TcpNetwork {
             case LOSS, BURST, QUEUE, RULE -> true;
             case NO_SOCKET, NAT_OUT, NAT_IN, HAIRPIN, UNREACHABLE, PORT_CLOSED, MTU, PARTITION -> false;
         };
-    }
-
-    @Override
-    public void loseAtPort(TcpSegment segment) {
-        lose(segment, Drop.PORT_CLOSED, simulator.nowNs());
     }
 
     @Override

@@ -7,7 +7,9 @@ import dev.starling.sim.tcp.TcpNode;
 import dev.starling.sim.tcp.TcpStack;
 import dev.starling.sim.time.HostClock;
 import dev.starling.sim.time.SimProcess;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,12 +36,6 @@ final class SimHost implements AddressOwner, TcpNode {
         @Override
         public IpAddress ip() {
             return host.ip;
-        }
-
-        @Override
-        public boolean hasOtherSocket(int port) {
-            return host.strict
-                    && Arrays.stream(host.sockets).anyMatch(socket -> socket != null && socket.local.port() == port);
         }
 
         @Override
@@ -193,7 +189,7 @@ final class SimHost implements AddressOwner, TcpNode {
     }
 
     private boolean isTaken(IpAddress at, int port) {
-        return find(at, port) >= 0 || (strict && quic != null && quic.listensOn(port));
+        return find(at, port) >= 0;
     }
 
     private int ephemeral(IpAddress at) {
@@ -204,6 +200,16 @@ final class SimHost implements AddressOwner, TcpNode {
             }
         }
         return -1;
+    }
+
+    List<SimUdpPort> quicPorts(SimNode<?, ?> node) {
+        List<SimUdpPort> ports = new ArrayList<>();
+        for (SimSocket socket : sockets) {
+            if (socket != null && socket.node == node && socket.quic != null) {
+                ports.add(socket.quic);
+            }
+        }
+        return ports;
     }
 
     void unbind(SimSocket socket) {

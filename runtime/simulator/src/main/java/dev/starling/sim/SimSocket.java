@@ -13,6 +13,10 @@ final class SimSocket {
     /** Whether the socket also receives on loopback. */
     boolean wildcard;
 
+    /** The port that receives instead of the node's machine, or null. */
+    @Nullable
+    SimUdpPort quic;
+
     SimSocket(SimNode<?, ?> node, int number, Endpoint local, @Nullable Endpoint group) {
         this.node = node;
         this.number = number;

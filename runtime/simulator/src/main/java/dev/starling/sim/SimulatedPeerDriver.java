@@ -11,11 +11,11 @@ import dev.starling.peer.link.LinkDriver;
 import dev.starling.sim.handler.HandlerScheduler;
 import dev.starling.sim.handler.SimHandler;
 import dev.starling.sim.link.SimLinkDriver;
-import dev.starling.sim.tcp.QuicHello;
 import dev.starling.sim.time.SimProcess;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +29,7 @@ final class SimulatedPeerDriver implements WorldDriver {
     final SimHost simHost;
     final SimProcess process;
     private @Nullable PeerHost host;
-    private @Nullable QuicHello hello;
+    private Consumer<SimLinkDriver> setup = links -> {};
     private boolean closed;
     private long warnings;
 
@@ -43,9 +43,9 @@ final class SimulatedPeerDriver implements WorldDriver {
         datagrams = new SimDatagramDriver(simulator, simHost);
     }
 
-    /** Gives the peer of a strict world the QUIC model and the real world's default listeners. */
-    void modelQuic(Identity identity, PeerOptions options) {
-        hello = new QuicHello(identity.publicKey(), options.yamux().streams().inboundMax());
+    /** Gives the peer of a strict world the real world's QUIC and default listeners. */
+    void enableQuic(Identity identity, PeerOptions options) {
+        setup = links -> links.enableQuic(identity, options.yamux().streams().inboundMax());
     }
 
     void attach(PeerHost peer) {
@@ -79,9 +79,7 @@ final class SimulatedPeerDriver implements WorldDriver {
     @Override
     public LinkDriver links() {
         SimLinkDriver links = (SimLinkDriver) node().links();
-        if (hello != null) {
-            links.identify(hello);
-        }
+        setup.accept(links);
         return links;
     }
 

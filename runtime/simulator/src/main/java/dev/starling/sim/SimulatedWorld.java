@@ -128,7 +128,7 @@ public final class SimulatedWorld implements World {
     /**
      * Enables {@code /udp/…/quic-v1} addresses for peers that are opened from now on. QUIC is only modelled: NATs and
      * paths see datagrams, but the connection is established, secured and multiplexed as over TCP. This takes two more
-     * round trips than real QUIC. {@link #strict} has a closer model.
+     * round trips than real QUIC. {@link #strict} runs the real protocol.
      */
     public SimulatedWorld quic() {
         simulator.quic(true);

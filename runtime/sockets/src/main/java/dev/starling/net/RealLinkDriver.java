@@ -7,7 +7,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.net.http.ProxySettings;
-import dev.starling.net.quic.QuicTransport;
+import dev.starling.net.quic.SocketEnvironment;
 import dev.starling.net.socket.InterfaceAddresses;
 import dev.starling.net.tcp.SocketLinkDriver;
 import dev.starling.net.websocket.WebSocketTextLink;
@@ -23,30 +23,30 @@ import dev.starling.peer.link.Resolving;
 import dev.starling.peer.link.TextLink;
 import dev.starling.peer.link.Transport;
 import dev.starling.peer.link.WebQuestion;
-import dev.starling.peer.listen.OnDemandListener;
+import dev.starling.peer.listen.ListenerEnvironment;
 import dev.starling.peer.names.TxtRecords;
 import dev.starling.peer.names.TxtResolver;
 import dev.starling.peer.proxy.ProxyDialer;
+import dev.starling.peer.quic.QuicAddress;
+import dev.starling.peer.quic.QuicTransport;
+import dev.starling.util.CloseCode;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All transports of a peer in the real world: TCP, WebSocket and QUIC. QUIC is loaded only for its first use. If it
- * is not available on this machine, that is logged once and the peer continues without it.
+ * All transports of a peer in the real world: TCP, WebSocket and QUIC. QUIC is created on first use.
  */
-final class RealLinkDriver implements LinkDriver, TxtResolver, ProxyDialer, OnDemandListener, HeapBudgets.Source {
+final class RealLinkDriver implements LinkDriver, TxtResolver, ProxyDialer, ListenerEnvironment, HeapBudgets.Source {
     private final SocketLinkDriver sockets;
     private final Identity identity;
     private final int inboundStreams;
-    private final AtomicBoolean quicReported = new AtomicBoolean();
     private @Nullable QuicTransport quic;
-    private @Nullable PeerException quicFailure;
+    private Runnable closeQuic = () -> {};
     private boolean closed;
 
     RealLinkDriver(SocketLinkDriver sockets, Identity identity, int inboundStreams) {
@@ -58,32 +58,30 @@ final class RealLinkDriver implements LinkDriver, TxtResolver, ProxyDialer, OnDe
     /**
      * Returns the QUIC transport, and opens it on first use.
      *
-     * @throws PeerException with {@code UNSUPPORTED} and the missing requirement, or with {@code CLOSED}
+     * @throws PeerException with {@code CLOSED}
      */
     private synchronized QuicTransport quic() {
         if (closed) {
             throw new PeerException(
                     PeerException.Code.CLOSED, "the local peer is closed; open another with World.peer");
         }
-        if (quicFailure != null) {
-            throw quicFailure;
+        if (quic == null) {
+            SocketEnvironment environment = new SocketEnvironment(sockets);
+            QuicTransport created =
+                    new QuicTransport(environment, identity, QuicTransport.config(inboundStreams), budgets());
+            closeQuic = () -> environment.close(created);
+            quic = created;
         }
-        QuicTransport made = quic;
-        if (made == null) {
-            try {
-                made = QuicTransport.open(sockets, identity, inboundStreams);
-            } catch (PeerException missing) {
-                quicFailure = missing;
-                throw missing;
-            }
-            quic = made;
-        }
-        return made;
+        return quic;
     }
 
-    private synchronized @Nullable QuicTransport lastQuic() {
+    private Transport transportFor(Multiaddr address) {
+        return QuicAddress.of(address).isPresent() ? quic() : sockets;
+    }
+
+    private synchronized Runnable markClosed() {
         closed = true;
-        return quic;
+        return closeQuic;
     }
 
     private synchronized @Nullable QuicTransport madeQuic() {
@@ -103,39 +101,17 @@ final class RealLinkDriver implements LinkDriver, TxtResolver, ProxyDialer, OnDe
 
     @Override
     public boolean dials(Multiaddr address) {
-        if (!QuicTransport.isQuic(address)) {
-            return sockets.dials(address);
-        }
-        try {
-            return quic().dials(address);
-        } catch (PeerException missing) {
-            if (missing.code() == PeerException.Code.UNSUPPORTED && !quicReported.getAndSet(true)) {
-                inform("QUIC addresses are left out: " + missing.getMessage());
-            }
-            return false;
-        }
+        return QuicAddress.of(address).map(QuicAddress::canBeDialed).orElseGet(() -> sockets.dials(address));
     }
 
     @Override
     public void prepare(Multiaddr address) {
-        if (QuicTransport.isQuic(address)) {
-            quic().prepare(address);
-        }
+        transportFor(address).prepare(address);
     }
 
     @Override
     public Listening listen(Multiaddr address, LinkAcceptor acceptor) {
-        return QuicTransport.isQuic(address) ? quic().listen(address, acceptor) : sockets.listen(address, acceptor);
-    }
-
-    @Override
-    public Listening listenOnDemand(Multiaddr address, LinkAcceptor acceptor) {
-        if (!QuicTransport.isQuic(address)) {
-            return sockets.listen(address, acceptor);
-        }
-        // The caller reports it if there is no QUIC.
-        quicReported.set(true);
-        return quic().listenOnDemand(address, acceptor);
+        return transportFor(address).listen(address, acceptor);
     }
 
     @Override
@@ -155,11 +131,11 @@ final class RealLinkDriver implements LinkDriver, TxtResolver, ProxyDialer, OnDe
 
     private Dialing begin(DialMethod method, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         try {
-            return method.begin(QuicTransport.isQuic(address) ? quic() : sockets, address, connected, failure);
-        } catch (PeerException missing) {
+            return method.begin(transportFor(address), address, connected, failure);
+        } catch (PeerException peerClosed) {
             hostLoop()
                     .execute(() -> failure.failed(
-                            "unsupported", "cannot connect to " + address + ": " + missing.getMessage()));
+                            CloseCode.CLOSED.code, "cannot connect to " + address + ": " + peerClosed.getMessage()));
             return () -> {};
         }
     }
@@ -244,17 +220,14 @@ final class RealLinkDriver implements LinkDriver, TxtResolver, ProxyDialer, OnDe
         SortedMap<String, Long> all = sockets.counters();
         QuicTransport made = madeQuic();
         if (made != null) {
-            all.putAll(made.counters());
+            made.addCountersTo(all);
         }
         return all;
     }
 
     @Override
     public void close() {
-        QuicTransport made = lastQuic();
-        if (made != null) {
-            made.close();
-        }
+        markClosed().run();
         sockets.close();
     }
 

@@ -161,8 +161,8 @@ public final class QuicScript extends ScriptEnv<Void> {
         for (Side side : List.of(client, server)) {
             assertThat(side.endpoint.connections()).isEmpty();
             assertThat(side.endpoint.routes.size()).isZero();
-            assertThat(side.endpoint.sendPool.usedBytes()).isZero();
-            assertThat(side.endpoint.receivePool.usedBytes()).isZero();
+            assertThat(side.endpoint.budget.sendPool.usedBytes()).isZero();
+            assertThat(side.endpoint.budget.receivePool.usedBytes()).isZero();
         }
     }
 
@@ -181,7 +181,7 @@ public final class QuicScript extends ScriptEnv<Void> {
 
         Side(String address, QuicConfig config) {
             this.address = Endpoint.parse(address);
-            endpoint = new QuicEndpoint(config, Bytes.utf8(address), this, random());
+            endpoint = new QuicEndpoint(config, new MemoryBudget(128 << 20), Bytes.utf8(address), this, random());
         }
 
         @Override

@@ -301,6 +301,11 @@ public final class Recovery {
         return rtt.probeTimeoutNs() + maxAckDelayNs;
     }
 
+    /** Estimates the memory of the packet records. */
+    public long memoryBytes() {
+        return spaces[0].memoryBytes() + spaces[1].memoryBytes() + spaces[2].memoryBytes();
+    }
+
     public long smoothedRttNs() {
         return rtt.smoothedNs;
     }

@@ -5,6 +5,9 @@ import java.util.Arrays;
 
 /** The record of a packet that awaits acknowledgment (RFC 9002 appendix A.1.1). Instances are reused. */
 public final class SentPacket {
+    /** A record that has had more frames does not keep their space. */
+    private static final int REUSED_FRAMES_MAX = 8;
+
     long number;
     long sentNs;
     int bytes;
@@ -23,7 +26,7 @@ public final class SentPacket {
     /** Two entries for each frame: its value, and its length above its type. */
     private long[] fields = new long[4];
 
-    private int frames;
+    int frames;
 
     SentPacket() {}
 
@@ -72,6 +75,10 @@ public final class SentPacket {
 
     void clear() {
         Arrays.fill(owners, 0, frames, null);
+        if (frames > REUSED_FRAMES_MAX) {
+            owners = new FrameOwner[REUSED_FRAMES_MAX];
+            fields = new long[2 * REUSED_FRAMES_MAX];
+        }
         frames = 0;
         ackEliciting = false;
         mtuProbe = false;

@@ -12,6 +12,8 @@ final class SentPackets {
     private static final int REMEMBERED_RANGES = 16;
     private static final int SKIP_PERIOD_MIN = 64;
     private static final int SKIP_PERIOD_MAX = 8192;
+    private static final int RECORD_BYTES = 192;
+    private static final int FRAME_BYTES = 40;
 
     /** Numbers that were never used. An acknowledgment of one exposes an optimistic ACK attack (RFC 9000 §21.4). */
     final RangeSet skipped = new RangeSet();
@@ -31,6 +33,7 @@ final class SentPackets {
     private SentPacket[] ring = NONE;
     private int head;
     private int size;
+    private long frames;
     private long nextSkipped = PacketNumbers.NONE;
 
     int size() {
@@ -55,7 +58,12 @@ final class SentPackets {
         return packet;
     }
 
+    long memoryBytes() {
+        return (long) ring.length * RECORD_BYTES + frames * FRAME_BYTES;
+    }
+
     void keepDraft() {
+        frames += get(size).frames;
         size++;
     }
 
@@ -92,6 +100,7 @@ final class SentPackets {
     }
 
     void removeFirst() {
+        frames -= get(0).frames;
         get(0).clear();
         head = (head + 1) & (ring.length - 1);
         size--;
@@ -113,6 +122,7 @@ final class SentPackets {
     void clear() {
         ring = NONE;
         head = 0;
+        frames = 0;
         size = 0;
         bytesInFlight = 0;
         probes = 0;

@@ -2,38 +2,66 @@ package dev.starling.quic.stream;
 
 import java.util.ArrayDeque;
 
-/** Recycles the buffer memory of an endpoint's streams, and counts how much of it is in use. */
+/** Recycles the buffer memory of streams, and counts how much of it each connection uses. */
 public final class ChunkPool {
     static final int CHUNK_BYTES = 8 << 10;
 
-    private static final int FREE_CHUNKS_MAX = 128;
+    private static final int FREE_CHUNKS_MAX = 256;
 
     private final ArrayDeque<byte[]> free = new ArrayDeque<>();
-    private final long budgetBytes;
+    private final long scarceBytes;
     private long usedBytes;
 
-    /** Creates a pool. Its users enforce the budget. */
-    public ChunkPool(long budgetBytes) {
-        this.budgetBytes = budgetBytes;
+    /** Creates a pool that counts as scarce above a size. It never refuses memory. */
+    public ChunkPool(long scarceBytes) {
+        this.scarceBytes = scarceBytes;
     }
 
     public long usedBytes() {
         return usedBytes;
     }
 
-    public boolean isOverBudget() {
-        return usedBytes > budgetBytes;
+    public Account openAccount() {
+        return new Account();
     }
 
-    byte[] take() {
-        usedBytes += CHUNK_BYTES;
-        return free.isEmpty() ? new byte[CHUNK_BYTES] : free.removeLast();
-    }
+    /** The share of one connection. */
+    public final class Account {
+        private long bytes;
+        private long overheadBytes;
 
-    void recycle(byte[] chunk) {
-        usedBytes -= CHUNK_BYTES;
-        if (free.size() < FREE_CHUNKS_MAX) {
-            free.addLast(chunk);
+        private Account() {}
+
+        public long bytes() {
+            return bytes;
+        }
+
+        /** Sets the estimate for the memory outside chunks. It is rounded down to whole chunks, so an idle connection has none. */
+        public void setOverhead(long estimate) {
+            long rounded = estimate - estimate % CHUNK_BYTES;
+            add(rounded - overheadBytes);
+            overheadBytes = rounded;
+        }
+
+        public boolean isScarce() {
+            return usedBytes > scarceBytes;
+        }
+
+        byte[] take() {
+            add(CHUNK_BYTES);
+            return free.isEmpty() ? new byte[CHUNK_BYTES] : free.removeLast();
+        }
+
+        void recycle(byte[] chunk) {
+            add(-CHUNK_BYTES);
+            if (free.size() < FREE_CHUNKS_MAX) {
+                free.addLast(chunk);
+            }
+        }
+
+        private void add(long change) {
+            bytes += change;
+            usedBytes += change;
         }
     }
 }

@@ -10,17 +10,13 @@ import java.nio.ByteBuffer;
  * number of frames, so tiny or overlapping frames cannot inflate it. Only bytes that have been stored may be read.
  */
 final class ChunkedBuffer {
-    private final ChunkPool pool;
+    private final ChunkPool.Account pool;
     private byte[][] ring = new byte[1][];
     private long firstChunk;
     private int chunks;
 
-    ChunkedBuffer(ChunkPool pool) {
+    ChunkedBuffer(ChunkPool.Account pool) {
         this.pool = pool;
-    }
-
-    long memoryBytes() {
-        return (long) chunks * CHUNK_BYTES;
     }
 
     void put(long offset, ByteBuffer data) {

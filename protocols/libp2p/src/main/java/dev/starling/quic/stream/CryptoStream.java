@@ -21,7 +21,7 @@ public final class CryptoStream implements FrameOwner {
     private final SendBuffer outgoing;
     private final ReceiveBuffer incoming;
 
-    public CryptoStream(ChunkPool pool) {
+    public CryptoStream(ChunkPool.Account pool) {
         outgoing = new SendBuffer(pool);
         incoming = new ReceiveBuffer(pool);
     }

@@ -14,8 +14,8 @@ final class FlowControl {
     /** The sent data that a connection may retain while its endpoint is short of memory. */
     private static final int SCARCE_RETAINED_BYTES = 64 << 10;
 
-    final ChunkPool sendPool;
-    final ChunkPool receivePool;
+    final ChunkPool.Account sendPool;
+    final ChunkPool.Account receivePool;
     long unsentBytes;
     long sentBytes;
     long retainedBytes;
@@ -28,7 +28,7 @@ final class FlowControl {
     private long receivedBytes;
     private long readBytes;
 
-    FlowControl(int windowBytes, ChunkPool sendPool, ChunkPool receivePool) {
+    FlowControl(int windowBytes, ChunkPool.Account sendPool, ChunkPool.Account receivePool) {
         this.windowBytes = windowBytes;
         this.sendPool = sendPool;
         this.receivePool = receivePool;
@@ -41,7 +41,7 @@ final class FlowControl {
 
     /** Returns how much new data may be sent. Without the local limit, a receiver could pin any amount by never acknowledging one byte. */
     long sendCredit() {
-        long retainedMax = sendPool.isOverBudget() ? Math.min(windowBytes, SCARCE_RETAINED_BYTES) : windowBytes;
+        long retainedMax = sendPool.isScarce() ? Math.min(windowBytes, SCARCE_RETAINED_BYTES) : windowBytes;
         return Math.max(0, Math.min(sendLimit - sentBytes, retainedMax - retainedBytes));
     }
 

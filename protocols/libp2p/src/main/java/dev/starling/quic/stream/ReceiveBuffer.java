@@ -12,7 +12,7 @@ final class ReceiveBuffer {
     private final ChunkedBuffer bytes;
     private final RangeSet received = new RangeSet();
 
-    ReceiveBuffer(ChunkPool pool) {
+    ReceiveBuffer(ChunkPool.Account pool) {
         bytes = new ChunkedBuffer(pool);
     }
 
@@ -34,10 +34,6 @@ final class ReceiveBuffer {
 
     int gaps() {
         return received.size() - (contiguousEnd() > 0 ? 1 : 0);
-    }
-
-    long memoryBytes() {
-        return bytes.memoryBytes();
     }
 
     /** Returns the next bytes, or null if they are missing. The result is valid until a buffer of the same pool stores data. */

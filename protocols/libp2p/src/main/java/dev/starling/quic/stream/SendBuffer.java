@@ -13,7 +13,7 @@ final class SendBuffer {
     private final RangeSet acked = new RangeSet();
     private final RangeSet lost = new RangeSet();
 
-    SendBuffer(ChunkPool pool) {
+    SendBuffer(ChunkPool.Account pool) {
         bytes = new ChunkedBuffer(pool);
     }
 

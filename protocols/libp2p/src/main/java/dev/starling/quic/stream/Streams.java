@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 public final class Streams {
     private static final int SERVER_BIT = 1;
     private static final int UNIDIRECTIONAL_BIT = 2;
+    private static final int STREAM_BYTES = 768;
+    private static final int GAP_BYTES = 32;
 
     /** The space that suffices for any control frame of a stream, and for a STREAM frame with some data. */
     private static final int FRAME_BYTES = 1 + 3 * WireWriter.VARINT_BYTES_MAX;
@@ -43,7 +45,12 @@ public final class Streams {
     private long inboundSendLimit;
 
     /** Creates the table, which calls {@code wake} when it may have something to send. */
-    public Streams(boolean client, StreamLimits limits, ChunkPool sendPool, ChunkPool receivePool, Runnable wake) {
+    public Streams(
+            boolean client,
+            StreamLimits limits,
+            ChunkPool.Account sendPool,
+            ChunkPool.Account receivePool,
+            Runnable wake) {
         this.limits = limits;
         this.wake = wake;
         localBit = client ? 0 : SERVER_BIT;
@@ -215,11 +222,9 @@ public final class Streams {
         open.clear();
     }
 
-    /** Returns the memory that holds received data. This visits every stream. */
-    public long receiveMemoryBytes() {
-        return open.values().stream()
-                .mapToLong(stream -> stream.in.buffer.memoryBytes())
-                .sum();
+    /** Estimates the memory of the streams beside their data. */
+    public long overheadBytes() {
+        return (long) open.size() * STREAM_BYTES + (long) flow.gaps * GAP_BYTES;
     }
 
     /** Returns whether the data and the FIN of every finished stream have been acknowledged. This visits every stream. */

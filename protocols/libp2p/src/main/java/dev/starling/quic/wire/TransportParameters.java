@@ -28,7 +28,10 @@ public final class TransportParameters {
         ACK_DELAY_EXPONENT(0x0a, 3, 0, 20),
         MAX_ACK_DELAY(0x0b, 25, 0, (1 << 14) - 1),
         ACTIVE_CONNECTION_ID_LIMIT(0x0e, 2, 2, WireWriter.VARINT_MAX),
-        MAX_DATAGRAM_FRAME_SIZE(0x20);
+        MAX_DATAGRAM_FRAME_SIZE(0x20),
+
+        /** An unregistered parameter that identifies Starling. */
+        STARLING(0x2f57_a41e);
 
         public final long defaultValue;
         private final int id;
@@ -89,6 +92,11 @@ public final class TransportParameters {
 
     public @Nullable Bytes get(Opaque parameter) {
         return strings.get(parameter);
+    }
+
+    /** Earlier releases allow exactly one unidirectional stream, whereas rust-libp2p allows none and go-libp2p five. */
+    public boolean isStarling() {
+        return get(Numeric.STARLING) > 0 || get(Numeric.INITIAL_MAX_STREAMS_UNI) == 1;
     }
 
     public TransportParameters set(Numeric parameter, long value) {

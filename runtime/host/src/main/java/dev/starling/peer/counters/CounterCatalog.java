@@ -181,6 +181,31 @@ public final class CounterCatalog {
                             "packets",
                             "Stateless resets that were sent for packets of unknown QUIC connections"),
                     counter(
+                            "links.quic-retries-sent",
+                            "links.quic.retries",
+                            "packets",
+                            "Retry packets, with which a busy QUIC listener validates addresses"),
+                    counter(
+                            "links.quic-version-negotiations-sent",
+                            "links.quic.version.negotiations",
+                            "packets",
+                            "Responses to clients of another QUIC version"),
+                    counter(
+                            "links.quic-dropped-REASON",
+                            "links.quic.dropped",
+                            "packets",
+                            "Received QUIC packets and DATAGRAM frames that were discarded"),
+                    counter(
+                            "links.quic-connection-errors",
+                            "links.quic.failures",
+                            "connections",
+                            "QUIC connections and handshakes that this side closed with an error"),
+                    counter(
+                            "links.quic-evictions",
+                            "links.quic.evictions",
+                            "connections",
+                            "QUIC connections that were closed because the memory budget was used up"),
+                    counter(
                             "links.quic-migrations",
                             "links.quic.migrations",
                             "events",
@@ -189,7 +214,7 @@ public final class CounterCatalog {
                             "links.quic-streams-stalled",
                             "links.quic.stalled",
                             "streams",
-                            "QUIC streams that were reset because their unread data blocked the connection"),
+                            "Always 0, because unread data cannot block a QUIC connection"),
                     counter(
                             "links.quic-sends-failed",
                             "links.quic.failed.sends",

@@ -29,6 +29,7 @@ public final class HeapBudgets {
         /** The queues and the incomplete datagrams of datagram sockets. */
         DATAGRAMS(1),
         // Each of the following belongs to one feature, which does its own accounting.
+        QUIC(4),
         ROOM_QUEUES(3),
         MAILBOX_QUEUES(1),
         BITSWAP_OUTBOUND(2),

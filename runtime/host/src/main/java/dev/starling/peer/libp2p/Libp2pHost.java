@@ -27,8 +27,8 @@ import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Listening;
 import dev.starling.peer.link.LocalDiscovery;
+import dev.starling.peer.listen.ListenerEnvironment;
 import dev.starling.peer.listen.ListenerSetup;
-import dev.starling.peer.listen.OnDemandListener;
 import dev.starling.peer.listen.OptionalListeners;
 import dev.starling.peer.observe.PeerObservers;
 import dev.starling.peer.observe.driver.ObservedDriver;
@@ -176,7 +176,7 @@ public final class Libp2pHost implements AutoCloseable {
         for (Multiaddr address : options.peerOptions().libp2pListenAddresses()) {
             hostAddresses.add(links.listen(address, swarm::incoming));
         }
-        if (driver.links() instanceof OnDemandListener world && world.opensOptionalListeners()) {
+        if (driver.links() instanceof ListenerEnvironment world && world.opensOptionalListeners()) {
             ListenerSetup.of(options.peerOptions(), world).forEach(optional -> listenIfPossible(optional, world));
         } else {
             options.peerOptions().defaultLibp2pListenAddresses().forEach(this::listenIfPossible);
@@ -194,15 +194,8 @@ public final class Libp2pHost implements AutoCloseable {
         }
     }
 
-    private void listenIfPossible(OptionalListeners optional, OnDemandListener world) {
-        // A path delay wraps the links of the registry's listeners only.
-        boolean onDemand = options.peerOptions().pathDelay() == null;
-        int failed = optional.open(
-                world,
-                address -> hostAddresses.add(
-                        onDemand
-                                ? world.listenOnDemand(address, swarm::incoming)
-                                : links.listen(address, swarm::incoming)));
+    private void listenIfPossible(OptionalListeners optional, ListenerEnvironment world) {
+        int failed = optional.open(world, address -> hostAddresses.add(links.listen(address, swarm::incoming)));
         for (int i = 0; i < failed; i++) {
             count("default-listener-failed");
         }

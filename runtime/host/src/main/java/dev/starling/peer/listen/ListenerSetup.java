@@ -12,7 +12,7 @@ public final class ListenerSetup {
     private ListenerSetup() {}
 
     /** Returns the default listeners, extended by IPv6 and QUIC, and those of the application. TCP precedes QUIC. */
-    public static List<OptionalListeners> of(PeerOptions options, OnDemandListener world) {
+    public static List<OptionalListeners> of(PeerOptions options, ListenerEnvironment world) {
         List<OptionalListeners> all = new ArrayList<>();
         List<Multiaddr> defaults = new ArrayList<>(options.defaultLibp2pListenAddresses());
         for (Multiaddr address : List.copyOf(defaults)) {

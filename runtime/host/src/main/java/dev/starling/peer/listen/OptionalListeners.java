@@ -61,25 +61,19 @@ public record OptionalListeners(List<Multiaddr> addresses, Consumer<String> fail
      *
      * @param listen binds one address
      */
-    public int open(OnDemandListener world, Consumer<Multiaddr> listen) {
+    public int open(ListenerEnvironment world, Consumer<Multiaddr> listen) {
         boolean ipv6 = world.hasIpv6();
-        boolean quic = true;
+
         int failed = 0;
         for (Multiaddr address : addresses) {
-            boolean isQuic = address.has(MultiaddrProtocol.QUIC_V1);
-            if ((isQuic && !quic) || (address.has(MultiaddrProtocol.IP6) && !ipv6)) {
+            if (address.has(MultiaddrProtocol.IP6) && !ipv6) {
                 continue;
             }
             try {
                 listen.accept(address);
             } catch (PeerException e) {
                 failed++;
-                if (isQuic && e.code() == PeerException.Code.UNSUPPORTED) {
-                    quic = false;
-                    failures.accept("listening on TCP only: " + e.getMessage());
-                } else {
-                    failures.accept("continuing without the listener " + address + ": " + e.getMessage());
-                }
+                failures.accept("continuing without the listener " + address + ": " + e.getMessage());
             }
         }
         return failed;

@@ -6,13 +6,16 @@ import dev.starling.util.CloseCode;
 
 /** Translates the end of a QUIC connection into the host's codes and messages. A remote peer's reason phrase is never shown. */
 final class Closures {
+    static final String FAILED = "failed";
+
     private Closures() {}
 
     static String code(Closure closure) {
         return switch (closure.cause()) {
-            case LOCAL_APPLICATION, REMOTE_APPLICATION -> CloseCode.CLOSED.code;
-            case LOCAL_ERROR -> closure.tlsCode().orElse("protocol-error");
-            case REMOTE_ERROR -> closure.isRefusal() ? CloseCode.REFUSED.code : "remote-error";
+            case LOCAL_APPLICATION -> "aborted";
+            case REMOTE_APPLICATION -> CloseCode.RESET.code;
+            case LOCAL_ERROR -> closure.tlsCode().orElse(FAILED);
+            case REMOTE_ERROR -> closure.isRefusal() ? CloseCode.REFUSED.code : CloseCode.RESET.code;
             case IDLE_TIMEOUT, HANDSHAKE_TIMEOUT -> CloseCode.TIMEOUT.code;
             case STATELESS_RESET -> CloseCode.RESET.code;
             case NO_COMMON_VERSION -> CloseCode.REFUSED.code;
@@ -23,6 +26,9 @@ final class Closures {
         if (closure.cause() == Closure.Cause.REMOTE_APPLICATION) {
             return "closed by the remote peer"
                     + (closure.code() == 0 ? "" : " with " + ErrorCodes.ofConnection(closure.code()));
+        }
+        if (closure.isRefusal()) {
+            return "the remote peer has refused the connection";
         }
         return closure.cause() == Closure.Cause.REMOTE_ERROR
                 ? "closed by the remote peer with QUIC error 0x" + Long.toHexString(closure.code())

@@ -2,7 +2,6 @@ package dev.starling.peer.quic;
 
 import dev.starling.core.Env;
 import dev.starling.mux.MuxOutput;
-import dev.starling.peer.flow.QuicSettings;
 import dev.starling.peer.flow.ReceiveWindow;
 import dev.starling.quic.QuicConnection;
 import dev.starling.quic.stream.QuicStream;
@@ -10,10 +9,14 @@ import java.nio.ByteBuffer;
 
 /** Gives a QUIC stream the semantics of libp2p, in which a reset ends both directions. */
 final class MuxStream {
+    /** The data that is discarded after the application has stopped reading. Beyond this, the stream is reset. */
+    private static final int UNWANTED_BYTES_MAX = 1 << 20;
+
     final QuicStream quic;
     final ReceiveWindow window;
 
     private final QuicConnection connection;
+    private final int bufferBytes;
     private long writtenBytes;
     private long creditedBytes;
     private int unreadBytes;
@@ -23,7 +26,8 @@ final class MuxStream {
     /** The bytes that had been sent when the remote peer's FIN was emitted, or -1 before that. */
     private long sentBeforeRemoteFin = -1;
 
-    MuxStream(QuicConnection connection, QuicStream quic, ReceiveWindow window) {
+    MuxStream(QuicConnection connection, QuicStream quic, ReceiveWindow window, int bufferBytes) {
+        this.bufferBytes = bufferBytes;
         this.connection = connection;
         this.quic = quic;
         this.window = window;
@@ -52,7 +56,7 @@ final class MuxStream {
 
     /** Emits the data, the credit and the FIN that are new. */
     void emit(Env<? super MuxOutput> env) {
-        long credit = quic.out.sentBytes() + QuicSettings.UNSENT_BYTES - creditedBytes;
+        long credit = quic.out.sentBytes() + bufferBytes - creditedBytes;
         if (credit > 0 && !quic.out.isFinished()) {
             creditedBytes += credit;
             env.out(new MuxOutput.Writable(quic.id(), (int) credit));
@@ -72,15 +76,17 @@ final class MuxStream {
         }
     }
 
-    /** Returns the code with which the stream has failed, or {@link QuicStream#NO_CODE}. STOP_SENDING matters only if it cuts data off. */
+    /** Returns the code with which the stream has failed, or {@link QuicStream#NO_CODE}. */
     long failure() {
         if (quic.in.resetCode() != QuicStream.NO_CODE) {
             return quic.in.resetCode();
         }
-        if (unwantedBytes > QuicSettings.UNWANTED_BYTES_MAX) {
+        if (unwantedBytes > UNWANTED_BYTES_MAX) {
             return 0;
         }
-        return unsentBytes() > 0 ? quic.out.stopCode() : QuicStream.NO_CODE;
+        // Starling sends STOP_SENDING only for a reset. Others also send it when they have read all that they need.
+        boolean cutOff = unsentBytes() > 0 || (connection.isRemoteStarling() && !quic.out.isFinished());
+        return cutOff ? quic.out.stopCode() : QuicStream.NO_CODE;
     }
 
     long unsentBytes() {

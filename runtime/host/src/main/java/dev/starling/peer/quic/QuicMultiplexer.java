@@ -8,7 +8,6 @@ import dev.starling.mux.MuxInput;
 import dev.starling.mux.MuxOutput;
 import dev.starling.mux.YamuxConfig;
 import dev.starling.mux.YamuxMachine;
-import dev.starling.peer.flow.ReadGrace;
 import dev.starling.peer.flow.ReceiveWindow;
 import dev.starling.quic.Closure;
 import dev.starling.quic.QuicConnection;
@@ -96,7 +95,14 @@ final class QuicMultiplexer implements Multiplexer {
     }
 
     private MuxStream add(QuicStream quic) {
-        MuxStream stream = new MuxStream(connection, quic, new ReceiveWindow(quic.id(), config.windows(), growth));
+        YamuxConfig.Sending sending = config.sending();
+        boolean small =
+                connection.isMemoryScarce() || (long) streams.size() * sending.bufferBytes() >= sending.totalBytesMax();
+        MuxStream stream = new MuxStream(
+                connection,
+                quic,
+                new ReceiveWindow(quic.id(), config.windows(), growth),
+                small ? sending.lowBufferBytes() : sending.bufferBytes());
         streams.put(quic.id(), stream);
         return stream;
     }
@@ -117,7 +123,10 @@ final class QuicMultiplexer implements Multiplexer {
             env.out(new MuxOutput.WasReset(stream.quic.id()));
             reset(stream, env);
         } else if (stream.hasSentAll()) {
-            grace.update(stream.quic.id(), stream.unansweredBytes(), env.nowNs());
+            // Starling still reads what it has received after the connection has closed.
+            if (!connection.isRemoteStarling()) {
+                grace.update(stream.quic.id(), stream.unansweredBytes(), env.nowNs());
+            }
             if (stream.isComplete()) {
                 remove(stream, env);
             } else if (stream.isAbandoned()) {
@@ -145,6 +154,8 @@ final class QuicMultiplexer implements Multiplexer {
         } else if (waitingTokens.size() >= config.streams().waitingMax()) {
             env.out(new MuxOutput.Refused(token, MuxOutput.Refusal.TOO_MANY_WAITING));
         } else {
+            // The host opens a stream, for identify, on every connection that it keeps.
+            connection.resume();
             waitingTokens.add(token);
         }
     }

@@ -1,4 +1,7 @@
-/** Runs the state machine of {@code dev.starling.quic} as a libp2p transport. Only tests install it. This package is not public API. */
+/**
+ * The {@code /quic-v1} transport, which runs {@link dev.starling.quic.QuicEndpoint} on the UDP ports of either world. This package is not
+ * public API.
+ */
 @NullMarked
 package dev.starling.peer.quic;
 

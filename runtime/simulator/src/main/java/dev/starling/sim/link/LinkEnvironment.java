@@ -8,6 +8,7 @@ import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Resolving;
 import dev.starling.peer.names.TxtRecords;
+import dev.starling.peer.quic.UdpPort;
 import dev.starling.sim.tcp.TcpStack;
 import dev.starling.sim.time.SimProcess;
 import dev.starling.sim.time.VirtualTime;
@@ -34,6 +35,12 @@ public interface LinkEnvironment {
     /** Returns the host's simulated QUIC stack, or null if QUIC is disabled. */
     @Nullable
     TcpStack quic();
+
+    /** Binds a port for the real QUIC, whose receiver runs on the loop. */
+    UdpPort bindQuic(Endpoint local, SimLinkLoop loop, UdpPort.Receiver receiver);
+
+    /** Frees the peer's QUIC ports. Unless it has crashed, they still send until they are closed. */
+    void releaseQuicPorts(boolean crashed);
 
     /** Sends a dummy datagram that opens a NAT mapping. */
     void sendDummy(int port, Endpoint to);

@@ -4,7 +4,6 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkAcceptor;
-import dev.starling.sim.tcp.QuicHello;
 import dev.starling.sim.tcp.TcpConnection;
 import dev.starling.sim.tcp.TcpStack;
 import dev.starling.util.CloseCode;
@@ -23,9 +22,6 @@ public final class SimDial implements Dialing, TcpConnection.DialListener {
     private final ToIntFunction<TransportAddress> port;
     private @Nullable TcpConnection connection;
     private @Nullable SimLink link;
-    /** The identity that a QUIC dial presents. */
-    @Nullable
-    QuicHello hello;
 
     private boolean webSocket;
     private boolean done;
@@ -38,7 +34,7 @@ public final class SimDial implements Dialing, TcpConnection.DialListener {
             Failure failure,
             ToIntFunction<TransportAddress> port) {
         this.port = port;
-        hello = driver.hello();
+
         this.driver = driver;
         this.address = address;
         this.acceptor = acceptor;
@@ -60,10 +56,10 @@ public final class SimDial implements Dialing, TcpConnection.DialListener {
             webSocket = to.webSocket();
             int from = port.applyAsInt(to);
             TcpStack host = driver.host(to.kind());
-            QuicHello presented = to.kind() == TransportAddress.Kind.QUIC ? hello : null;
-            connection = host.connect(from, to.endpoint(), presented, this);
+
+            connection = host.connect(from, to.endpoint(), this);
             if (connection == null && from != 0) {
-                connection = host.connect(0, to.endpoint(), presented, this);
+                connection = host.connect(0, to.endpoint(), this);
             }
             if (connection == null) {
                 failed(CloseCode.NO_PORT.code);

@@ -13,7 +13,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A simulated link. Its methods never call the handler directly; the event in which the call takes effect does. */
-public sealed class SimLink implements Link, TcpConnectionListener permits SimQuicLink {
+public final class SimLink implements Link, TcpConnectionListener {
     private final SimLinkDriver driver;
     private final TcpConnection connection;
     private final SimLinkLoop loop;
@@ -31,12 +31,12 @@ public sealed class SimLink implements Link, TcpConnectionListener permits SimQu
 
     /** Creates a link. The caller must set its handler before the next event. */
     static SimLink of(SimLinkDriver driver, TcpConnection connection) {
-        SimLink link = connection.isQuic() ? new SimQuicLink(driver, connection) : new SimLink(driver, connection);
+        SimLink link = new SimLink(driver, connection);
         connection.serve(link);
         return link;
     }
 
-    SimLink(SimLinkDriver driver, TcpConnection connection) {
+    private SimLink(SimLinkDriver driver, TcpConnection connection) {
         this.driver = driver;
         this.connection = connection;
         loop = driver.loopOfLink();

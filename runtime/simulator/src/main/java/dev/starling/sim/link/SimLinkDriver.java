@@ -19,14 +19,14 @@ import dev.starling.peer.link.LocalDiscovery;
 import dev.starling.peer.link.Resolving;
 import dev.starling.peer.link.TextLink;
 import dev.starling.peer.link.TextServer;
-import dev.starling.peer.listen.OnDemandListener;
+import dev.starling.peer.link.Transport;
+import dev.starling.peer.listen.ListenerEnvironment;
 import dev.starling.peer.listen.VirtualHost;
 import dev.starling.peer.mdns.MdnsDiscovery;
 import dev.starling.peer.names.TxtRecords;
 import dev.starling.peer.names.TxtResolver;
-import dev.starling.sim.tcp.QuicHello;
+import dev.starling.peer.quic.QuicAddress;
 import dev.starling.sim.tcp.TcpStack;
-import dev.starling.sim.time.SimEvent;
 import dev.starling.sim.time.VirtualTime;
 import java.net.URI;
 import java.util.ArrayList;
@@ -43,14 +43,17 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The link driver of one simulated node. */
-public final class SimLinkDriver implements LinkDriver, TxtResolver, OnDemandListener, VirtualHost {
+public final class SimLinkDriver implements LinkDriver, TxtResolver, ListenerEnvironment, VirtualHost {
     private static final int LOOPS = 3;
     private static final int MDNS_PORT = 5353;
 
     private final LinkEnvironment environment;
     private final VirtualTime time;
     private final TcpStack tcp;
+
+    /** The stack that stands in for QUIC in a world that is not strict. */
     private final @Nullable TcpStack quic;
+
     private final SimLinkLoop loop;
     /** The event loops that links use in rotation, or an empty list if they share the host's loop. */
     private final List<SimLinkLoop> loops = new ArrayList<>(0);
@@ -61,7 +64,7 @@ public final class SimLinkDriver implements LinkDriver, TxtResolver, OnDemandLis
     private final Set<SimListener> listening = new LinkedHashSet<>(2);
     private final Set<SimDial> dialing = new LinkedHashSet<>(2);
     private LinkEnvironment.@Nullable Datagrams discovery;
-    private @Nullable QuicHello hello;
+    private @Nullable SimQuic realQuic;
     private boolean closed;
 
     public SimLinkDriver(LinkEnvironment environment) {
@@ -99,14 +102,18 @@ public final class SimLinkDriver implements LinkDriver, TxtResolver, OnDemandLis
         return loops.isEmpty() ? loop : loops.get(links++ % LOOPS);
     }
 
-    /** Sets the peer's side of QUIC handshakes. Without it, QUIC is either absent or secured like TCP. */
-    public void identify(QuicHello value) {
-        hello = value;
+    /** Makes this driver run the real QUIC. Without this call, QUIC is either absent or secured like TCP. */
+    public void enableQuic(Identity identity, int inboundStreams) {
+        if (realQuic == null) {
+            SimLinkLoop own = loops.isEmpty() ? loop : loops.get(environment.number() % LOOPS);
+            realQuic = new SimQuic(environment, loop, own, identity, inboundStreams);
+        }
     }
 
-    @Nullable
-    QuicHello hello() {
-        return hello;
+    private Optional<Transport> quicFor(Multiaddr address) {
+        return realQuic == null || QuicAddress.of(address).isEmpty()
+                ? Optional.empty()
+                : Optional.of(realQuic.transport);
     }
 
     /** Returns the stack that handles the given transport. */
@@ -187,12 +194,7 @@ public final class SimLinkDriver implements LinkDriver, TxtResolver, OnDemandLis
 
     @Override
     public boolean opensOptionalListeners() {
-        return hello != null;
-    }
-
-    @Override
-    public Listening listenOnDemand(Multiaddr address, LinkAcceptor acceptor) {
-        return listen(address, acceptor);
+        return realQuic != null;
     }
 
     @Override
@@ -215,6 +217,12 @@ public final class SimLinkDriver implements LinkDriver, TxtResolver, OnDemandLis
         if (closed) {
             throw new PeerException(PeerException.Code.CLOSED, "the local peer is closed; cannot listen on " + address);
         }
+        return quicFor(address)
+                .map(real -> real.listen(address, acceptor))
+                .orElseGet(() -> listenOnStack(address, acceptor));
+    }
+
+    private Listening listenOnStack(Multiaddr address, LinkAcceptor acceptor) {
         TransportAddress wanted = parseSupported(address)
                 .orElseThrow(() -> new PeerException(
                         PeerException.Code.BAD_ADDRESS,
@@ -248,17 +256,23 @@ public final class SimLinkDriver implements LinkDriver, TxtResolver, OnDemandLis
 
     @Override
     public Dialing dial(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return dial(address, connected, failure, this::portTowards);
+        return quicFor(address)
+                .map(real -> real.dial(address, connected, failure))
+                .orElseGet(() -> dial(address, connected, failure, this::portTowards));
     }
 
     @Override
     public Dialing dialFromOwnPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return dial(address, connected, failure, to -> to.webSocket() ? 0 : ownPort(to));
+        return quicFor(address)
+                .map(real -> real.dial(address, connected, failure))
+                .orElseGet(() -> dial(address, connected, failure, to -> to.webSocket() ? 0 : ownPort(to)));
     }
 
     @Override
     public Dialing dialFromPort(int port, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return dial(address, connected, failure, to -> port);
+        return quicFor(address)
+                .map(real -> real.dialFromPort(port, address, connected, failure))
+                .orElseGet(() -> dial(address, connected, failure, to -> port));
     }
 
     /**
@@ -266,6 +280,10 @@ public final class SimLinkDriver implements LinkDriver, TxtResolver, OnDemandLis
      */
     @Override
     public Dialing meet(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        Optional<Transport> real = quicFor(address);
+        if (real.isPresent()) {
+            return real.get().meet(address, connected, failure);
+        }
         Optional<TransportAddress> from = parseSupported(address).filter(to -> to.kind() == TransportAddress.Kind.QUIC);
         return from.isEmpty()
                 ? dialFromOwnPort(address, connected, failure)
@@ -277,16 +295,16 @@ public final class SimLinkDriver implements LinkDriver, TxtResolver, OnDemandLis
 
     @Override
     public Dialing dialFromAnyPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return dial(address, connected, failure, to -> 0);
+        return quicFor(address)
+                .map(real -> real.dialFromAnyPort(address, connected, failure))
+                .orElseGet(() -> dial(address, connected, failure, to -> 0));
     }
 
     @Override
     public Dialing dialUnnamed(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        SimDial attempt = dial(address, connected, failure, to -> 0);
-        if (hello != null && address.has(MultiaddrProtocol.QUIC_V1)) {
-            attempt.hello = new QuicHello(Identity.generate(loop.random()).publicKey(), hello.inboundStreams());
-        }
-        return attempt;
+        return quicFor(address)
+                .map(real -> real.dialUnnamed(address, connected, failure))
+                .orElseGet(() -> dialFromAnyPort(address, connected, failure));
     }
 
     private SimDial dial(
@@ -344,7 +362,11 @@ public final class SimLinkDriver implements LinkDriver, TxtResolver, OnDemandLis
 
     @Override
     public SortedMap<String, Long> counters() {
-        return counts.counters(listening.size(), dialing.size());
+        SortedMap<String, Long> all = counts.counters(listening.size(), dialing.size());
+        if (realQuic != null) {
+            realQuic.transport.addCountersTo(all);
+        }
+        return all;
     }
 
     @Override
@@ -353,12 +375,7 @@ public final class SimLinkDriver implements LinkDriver, TxtResolver, OnDemandLis
         if (begun != null) {
             time.now(begun::close);
         }
-        end(() -> {
-            tcp.close(this, true);
-            if (quic != null) {
-                quic.close(this, true);
-            }
-        });
+        end(false);
     }
 
     /** Stops without notifying remote peers. */
@@ -367,20 +384,21 @@ public final class SimLinkDriver implements LinkDriver, TxtResolver, OnDemandLis
         if (begun != null) {
             begun.kill();
         }
-        end(() -> {
-            tcp.close(this, false);
-            if (quic != null) {
-                quic.close(this, false);
-            }
-        });
+        end(true);
     }
 
-    private void end(SimEvent ending) {
+    private void end(boolean crashed) {
         if (closed) {
             return;
         }
         closed = true;
-        ending.fire();
+        tcp.close(this, !crashed);
+        if (quic != null) {
+            quic.close(this, !crashed);
+        }
+        if (realQuic != null) {
+            realQuic.close(crashed);
+        }
         listening.clear();
         time.now(() -> {
             List.copyOf(dialing).forEach(attempt -> attempt.failed("closed"));

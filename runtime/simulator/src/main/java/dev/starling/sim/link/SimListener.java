@@ -4,7 +4,6 @@ import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.Listening;
-import dev.starling.sim.tcp.QuicHello;
 import dev.starling.sim.tcp.TcpConnection;
 import dev.starling.sim.tcp.TcpStack;
 import java.util.List;
@@ -38,11 +37,6 @@ public final class SimListener implements Listening, TcpStack.Listener {
         } else {
             serve(link);
         }
-    }
-
-    @Override
-    public @Nullable QuicHello hello() {
-        return over == TransportAddress.Kind.QUIC ? driver.hello() : null;
     }
 
     @Override

@@ -3,12 +3,8 @@ package dev.starling.sim.tcp;
 import static dev.starling.util.Nanos.SECOND;
 
 import dev.starling.core.Endpoint;
-import dev.starling.peer.flow.QuicSettings;
-import dev.starling.sim.time.SimEvent;
 import dev.starling.sim.time.VirtualTime;
 import dev.starling.util.CloseCode;
-import java.nio.ByteBuffer;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,12 +43,6 @@ public final class TcpConnection {
     public final long begunNs;
     public final TcpSender sending;
     public final TcpReceiver receiving;
-    /** The end that has dialed. With QUIC, it stands for the connection id. */
-    TcpConnection dialer = this;
-    /** The destination of segments, which follows a QUIC client's address. */
-    private Endpoint path;
-
-    private final @Nullable QuicHello hello;
 
     private State state = State.SYN_SENT;
     private @Nullable DialListener dialListener;
@@ -63,14 +53,8 @@ public final class TcpConnection {
     private @Nullable TcpConnection otherEnd;
     private boolean allDelivered;
 
-    public TcpConnection(
-            TcpStack host,
-            Endpoint local,
-            Endpoint remote,
-            @Nullable QuicHello hello,
-            @Nullable DialListener dialListener) {
-        this.hello = hello;
-        path = remote;
+    public TcpConnection(TcpStack host, Endpoint local, Endpoint remote, @Nullable DialListener dialListener) {
+
         this.host = host;
         this.local = local;
         this.remote = remote;
@@ -80,45 +64,8 @@ public final class TcpConnection {
         receiving = new TcpReceiver(this);
     }
 
-    /** Returns whether this connection carries the QUIC model of a strict world. */
-    public boolean isQuic() {
-        return hello != null;
-    }
-
-    public boolean isDialer() {
-        return dialer == this;
-    }
-
-    /** Returns the remote side's part of a completed QUIC handshake. */
-    public QuicHello remoteHello() {
-        return Objects.requireNonNull(Objects.requireNonNull(otherEnd).hello);
-    }
-
-    public Endpoint path() {
-        return path;
-    }
-
     TcpParameters parameters() {
-        return isQuic() ? TcpParameters.QUIC : wire().model();
-    }
-
-    /** Starts the timeout of a QUIC handshake. */
-    void limitHandshake() {
-        if (isQuic()) {
-            time().schedule(begunNs + QuicSettings.HANDSHAKE_TIMEOUT.toNanos(), (SimEvent) () -> {
-                if (state != State.ESTABLISHED) {
-                    fail(CloseCode.TIMEOUT.code, "the handshake did not complete in time");
-                }
-            });
-        }
-    }
-
-    /** Follows a QUIC client to a new address (RFC 9000 §9). Returns false for a packet from any other unknown address. */
-    boolean acceptsFrom(Endpoint from) {
-        if (!isDialer() && state == State.ESTABLISHED) {
-            path = from;
-        }
-        return path.equals(from);
+        return wire().model();
     }
 
     public TcpNetwork wire() {
@@ -150,7 +97,7 @@ public final class TcpConnection {
     }
 
     public void dial() {
-        limitHandshake();
+
         wire().send(TcpSegment.control(TcpSegment.Kind.SYN, this));
     }
 
@@ -171,12 +118,7 @@ public final class TcpConnection {
                     receiving.arrives(segment);
                 }
             }
-            case DATAGRAM -> {
-                // A link with a very small MTU delivers parts.
-                if (link != null && segment.length == segment.data.length) {
-                    link.datagram(ByteBuffer.wrap(segment.data));
-                }
-            }
+
             case RST ->
                 fail(
                         dialListener != null ? CloseCode.REFUSED.code : CloseCode.RESET.code,
@@ -207,11 +149,7 @@ public final class TcpConnection {
         if (state == State.SYN_SENT) {
             state = State.ESTABLISHED;
             otherEnd = segment.owner;
-            // A QUIC client completes the handshake only with its first data, so the listener never sees a cancelled
-            // dial.
-            if (!isQuic()) {
-                sendControl(TcpSegment.Kind.ACK);
-            }
+            sendControl(TcpSegment.Kind.ACK);
             connected();
         } else {
             answered();
@@ -246,7 +184,7 @@ public final class TcpConnection {
                                 Math.max(time().nowNs(), segment.sentNs + (SECOND << segment.attempts)),
                                 segment.lossDetected());
             case DATA -> sending.lost(segment, atNs);
-            case RST, DATAGRAM -> {}
+            case RST -> {}
         }
     }
 
@@ -265,7 +203,7 @@ public final class TcpConnection {
                 }
             }
             case DATA -> sending.onLossDetected(segment);
-            case RST, DATAGRAM -> {}
+            case RST -> {}
         }
     }
 
@@ -274,7 +212,7 @@ public final class TcpConnection {
         return switch (kind) {
             case SYN -> State.SYN_SENT;
             case SYN_ACK -> State.SYN_RECEIVED;
-            case ACK, DATA, RST, DATAGRAM -> State.ESTABLISHED;
+            case ACK, DATA, RST -> State.ESTABLISHED;
         };
     }
 

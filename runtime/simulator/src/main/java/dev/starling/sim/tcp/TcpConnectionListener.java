@@ -10,9 +10,6 @@ public interface TcpConnectionListener {
     /** Called with received bytes. The buffer is valid only during this call. */
     void received(ByteBuffer data);
 
-    /** Called with a DATAGRAM frame of the QUIC model. */
-    default void datagram(ByteBuffer frame) {}
-
     /** Called when no more bytes are available for now. */
     void pause();
 

@@ -36,9 +36,6 @@ public interface TcpNetwork {
     /** Delivers a segment to its host. */
     void deliver(TcpSegment segment, TcpNode host, Endpoint from, Endpoint to);
 
-    /** Drops a QUIC packet that its destination ignores. */
-    void loseAtPort(TcpSegment segment);
-
     /** Drops a SYN because the listener's backlog is full. */
     void loseInQueue(TcpSegment segment);
 }

@@ -11,9 +11,4 @@ public interface TcpNode {
     default boolean datagrams() {
         return false;
     }
-
-    /** Returns whether a socket outside this stack has the port, as a datagram socket may have a port that QUIC wants. */
-    default boolean hasOtherSocket(int port) {
-        return false;
-    }
 }

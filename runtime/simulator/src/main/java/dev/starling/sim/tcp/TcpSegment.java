@@ -16,9 +16,7 @@ public final class TcpSegment implements SimEvent {
         SYN_ACK,
         ACK,
         DATA,
-        RST,
-        /** A DATAGRAM frame of the QUIC model, which is neither ordered nor retransmitted. */
-        DATAGRAM
+        RST
     }
 
     /** The next event for a segment. */
@@ -42,9 +40,7 @@ public final class TcpSegment implements SimEvent {
     public final @Nullable TcpConnection owner;
 
     public final Endpoint local;
-    public Endpoint remote;
-    /** The connection id in the QUIC model, and otherwise null. */
-    public @Nullable TcpConnection quicId;
+    public final Endpoint remote;
     /** The sequence number of the first byte, counted from 0. */
     public final long seq;
 
@@ -85,7 +81,7 @@ public final class TcpSegment implements SimEvent {
         this.wire = wire;
         this.host = host;
         this.owner = owner;
-        quicId = owner != null && owner.isQuic() ? owner.dialer : null;
+
         this.local = local;
         this.remote = remote;
         this.seq = seq;
@@ -112,12 +108,6 @@ public final class TcpSegment implements SimEvent {
         TcpStack at = owner.host;
         return new TcpSegment(
                 Kind.DATA, at.wire, at.host, owner, owner.local, owner.remote, seq, data, offset, length, fin);
-    }
-
-    public static TcpSegment datagram(TcpConnection owner, byte[] data) {
-        TcpStack at = owner.host;
-        return new TcpSegment(
-                Kind.DATAGRAM, at.wire, at.host, owner, owner.local, owner.remote, 0, data, 0, data.length, false);
     }
 
     /** Returns a range of this flight, for a part that has a different outcome from the rest. */

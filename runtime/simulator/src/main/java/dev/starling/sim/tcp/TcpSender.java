@@ -40,7 +40,6 @@ public final class TcpSender implements SimEvent {
 
     private long writtenBytes;
     private long ackedBytes;
-    private long lastAckNs;
     /** The sequence number up to which data has been flushed and may be sent. */
     private long flushed;
 
@@ -125,16 +124,6 @@ public final class TcpSender implements SimEvent {
     /** Returns whether the FIN has been sent. */
     public boolean ended() {
         return ended;
-    }
-
-    public long unacknowledgedBytes() {
-        takeAcks();
-        return writtenBytes - ackedBytes;
-    }
-
-    public long sinceLastAckNs() {
-        takeAcks();
-        return nowNs() - lastAckNs;
     }
 
     /** Discards all unsent data. */
@@ -305,7 +294,7 @@ public final class TcpSender implements SimEvent {
             }
             inFlight -= first.bytes();
             ackedBytes += first.bytes();
-            lastAckNs = first.atNs();
+
             first = known.peek();
         }
         if (first == null) {
@@ -349,11 +338,11 @@ public final class TcpSender implements SimEvent {
     }
 
     /**
-     * Lets an acknowledgement reveal earlier losses, whatever their backoff (RFC 8985, and RFC 9002 §6.1). For TCP, only that of a
+     * Lets an acknowledgement reveal earlier losses, whatever their backoff (RFC 8985). Only that of a
      * retransmission counts, because a kernel sends no new data after a timeout.
      */
     void revealLossesBefore(TcpSegment acknowledged, long acknowledgedNs) {
-        if (!undetected.isEmpty() && (connection.isQuic() || acknowledged.attempts > 0)) {
+        if (!undetected.isEmpty() && acknowledged.attempts > 0) {
             long sentNs = acknowledged.sentNs;
             connection.time().schedule(acknowledgedNs, (SimEvent) () -> undetected.stream()
                     .filter(loss -> loss.sentNs() < sentNs)

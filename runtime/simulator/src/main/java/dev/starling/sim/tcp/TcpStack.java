@@ -5,7 +5,6 @@ import dev.starling.core.IpAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -20,12 +19,8 @@ public final class TcpStack {
     /** The time for which Linux retransmits a SYN-ACK. */
     private static final long HALF_OPEN_NS = 63_000_000_000L;
 
-    /**
-     * The key of a connection. It includes the local address because of loopback.
-     *
-     * @param remote the remote endpoint, or the connection id in the QUIC model
-     */
-    private record Key(Endpoint local, Object remote) {}
+    /** The key of a connection. It includes the local address because of loopback. */
+    private record Key(Endpoint local, Endpoint remote) {}
 
     /** The callback for accepted connections. */
     public interface Listener {
@@ -33,10 +28,6 @@ public final class TcpStack {
 
         /** Returns the owner of the port and of the connections that it accepts. */
         Object owner();
-
-        /** Returns the listener's side of a handshake in the QUIC model, and otherwise null. */
-        @Nullable
-        QuicHello hello();
     }
 
     /** A listening port, bound to one address or to all. */
@@ -77,12 +68,8 @@ public final class TcpStack {
         return port;
     }
 
-    public boolean listensOn(int port) {
-        return listeners.containsKey(port);
-    }
-
     private boolean isTaken(int port) {
-        return listensOn(port) || host.hasOtherSocket(port);
+        return listeners.containsKey(port);
     }
 
     private int freeToListen() {
@@ -106,14 +93,13 @@ public final class TcpStack {
      * @return the connection, or null if no local port is free for this destination
      */
     @Nullable
-    public TcpConnection connect(
-            int port, Endpoint remote, @Nullable QuicHello hello, TcpConnection.DialListener opening) {
+    public TcpConnection connect(int port, Endpoint remote, TcpConnection.DialListener opening) {
         IpAddress ip = remote.ip().isLoopback() ? remote.ip() : host.ip();
         Endpoint local = port == 0 ? freeToConnect(ip, remote) : new Endpoint(ip, port);
         if (local == null || connections.containsKey(new Key(local, remote))) {
             return null;
         }
-        TcpConnection connection = new TcpConnection(this, local, remote, hello, opening);
+        TcpConnection connection = new TcpConnection(this, local, remote, opening);
         connections.put(key(connection), connection);
         connection.dial();
         return connection;
@@ -133,10 +119,7 @@ public final class TcpStack {
 
     /** Handles an arriving segment. */
     public void receive(TcpSegment segment, Endpoint from, Endpoint to) {
-        if (segment.quicId != null) {
-            receiveQuic(segment, segment.quicId, from, to);
-            return;
-        }
+
         TcpConnection connection = connections.get(new Key(to, from));
         if (connection != null) {
             connection.receive(segment);
@@ -144,30 +127,6 @@ public final class TcpStack {
             begin(segment, from, to);
         } else if (segment.kind != TcpSegment.Kind.RST) {
             wire.send(TcpSegment.resetForUnknown(this, to, from));
-        }
-    }
-
-    private void receiveQuic(TcpSegment segment, TcpConnection id, Endpoint from, Endpoint to) {
-        TcpConnection connection = connections.get(new Key(to, id));
-        ListeningPort open = listeners.get(to.port());
-        QuicHello hello = connection == null && open != null && open.at(to.ip())
-                ? open.listener().hello()
-                : null;
-        if (connection != null && connection.acceptsFrom(from)) {
-            connection.receive(segment);
-        } else if (hello != null && segment.kind == TcpSegment.Kind.SYN) {
-            begin(segment, from, to);
-        } else {
-            wire.loseAtPort(segment);
-            // The token of a stateless reset derives from the listener's key and address.
-            if (hello != null
-                    && segment.kind == TcpSegment.Kind.DATA
-                    && segment.owner != null
-                    && segment.owner.remoteHello().key().equals(hello.key())) {
-                TcpSegment reset = TcpSegment.resetForUnknown(this, to, from);
-                reset.quicId = id;
-                wire.send(reset);
-            }
         }
     }
 
@@ -181,10 +140,8 @@ public final class TcpStack {
             wire.loseInQueue(syn);
             return;
         }
-        TcpConnection connection = new TcpConnection(
-                this, to, from, syn.quicId == null ? null : open.listener().hello(), null);
-        connection.dialer = Objects.requireNonNull(syn.owner);
-        connection.limitHandshake();
+        TcpConnection connection = new TcpConnection(this, to, from, null);
+
         Key key = key(connection);
         connections.put(key, connection);
         halfOpen.put(key, connection);
@@ -213,7 +170,7 @@ public final class TcpStack {
     }
 
     private static Key key(TcpConnection connection) {
-        return new Key(connection.local, connection.isQuic() ? connection.dialer : connection.remote);
+        return new Key(connection.local, connection.remote);
     }
 
     public void remove(TcpConnection connection) {

@@ -6,6 +6,7 @@ import dev.starling.net.udp.BufferedSecureRandom;
 import dev.starling.peer.PeerException;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.EventLoop;
+import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,7 +55,7 @@ public final class EventLoops implements AutoCloseable {
 
     private EventLoop start(int number) {
         try {
-            return new SocketEventLoop(threads(number), transport.handlers());
+            return new SingleThreadIoEventLoop(null, threads(number), transport.handlers());
         } catch (RuntimeException e) {
             throw new PeerException(
                     PeerException.Code.CANNOT_BIND,

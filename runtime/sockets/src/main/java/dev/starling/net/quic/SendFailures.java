@@ -1,5 +1,6 @@
 package dev.starling.net.quic;
 
+import dev.starling.quic.QuicConfig;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -13,7 +14,7 @@ import java.util.Set;
 
 /**
  * Counts the sends that the kernel refuses, and stops using segmentation offload once it has refused that. Linux does so
- * on IPsec routes and on some devices, where only single packets would pass. quiche retransmits what was lost.
+ * on IPsec routes and on some devices, where only single packets would pass. QUIC retransmits what was lost.
  */
 final class SendFailures extends ChannelOutboundHandlerAdapter {
     /** Linux's EIO, EINVAL and EMSGSIZE, which Netty reports as negative numbers. */
@@ -23,7 +24,8 @@ final class SendFailures extends ChannelOutboundHandlerAdapter {
     private final ChannelFutureListener afterSegments;
     private boolean offloadRefused;
 
-    SendFailures(Runnable count) {
+    SendFailures(boolean offload, Runnable count) {
+        offloadRefused = !offload;
         afterPacket = sent -> {
             if (!sent.isSuccess() && !(sent.cause() instanceof ClosedChannelException)) {
                 count.run();
@@ -41,7 +43,9 @@ final class SendFailures extends ChannelOutboundHandlerAdapter {
         if (!(message instanceof SegmentedDatagramPacket several)) {
             context.write(message, promise.unvoid().addListener(afterPacket));
         } else if (!offloadRefused) {
-            context.write(message, promise.unvoid().addListener(afterSegments));
+            // Larger segments also fail if the MTU has shrunk. The sender then returns to the base size.
+            boolean baseSize = several.segmentSize() <= QuicConfig.SEND_BYTES_MIN;
+            context.write(message, promise.unvoid().addListener(baseSize ? afterSegments : afterPacket));
         } else {
             ByteBuf rest = several.content();
             while (rest.readableBytes() > several.segmentSize()) {

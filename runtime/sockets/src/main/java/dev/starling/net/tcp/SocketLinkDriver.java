@@ -566,7 +566,7 @@ public final class SocketLinkDriver
     }
 
     /** Waits for a latch, or until all loops have terminated and dropped their tasks. */
-    static void await(CountDownLatch done, List<DriverLoop> of) {
+    public static void await(CountDownLatch done, List<DriverLoop> of) {
         boolean interrupted = false;
         while (true) {
             try {
@@ -583,7 +583,7 @@ public final class SocketLinkDriver
         }
     }
 
-    static void requireOffLoop(DriverLoop loop) {
+    public static void requireOffLoop(DriverLoop loop) {
         if (loop.inLoop()) {
             throw new IllegalStateException("an event loop cannot wait for itself; close from another thread");
         }

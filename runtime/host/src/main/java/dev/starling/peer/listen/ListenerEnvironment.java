@@ -1,0 +1,15 @@
+package dev.starling.peer.listen;
+
+/** Tells {@link OptionalListeners} about their world. A world's link driver implements it. */
+public interface ListenerEnvironment {
+    /** Returns whether this world opens optional listeners. A simulation does so only if it is strict. */
+    default boolean opensOptionalListeners() {
+        return true;
+    }
+
+    /** Tests whether this machine has an IPv6 address. */
+    boolean hasIpv6();
+
+    /** Writes a message that is not an error to the world's log. */
+    void inform(String message);
+}

@@ -1,0 +1,30 @@
+package dev.starling.peer.quic;
+
+import dev.starling.peer.PeerException;
+import dev.starling.peer.link.LinkLoop;
+import java.util.function.Supplier;
+
+/** The services that the QUIC transport of one peer needs from its world. */
+public interface QuicEnvironment {
+    /** Returns the event loop of all of the peer's QUIC sockets and connections. */
+    LinkLoop loop();
+
+    LinkLoop hostLoop();
+
+    /**
+     * Runs a task with the loop's state, and waits until the ports that it has closed are free.
+     *
+     * @throws PeerException with {@code CLOSED} if the loop has ended, or if the task throws it
+     */
+    <T> T call(Supplier<T> task);
+
+    /**
+     * Binds a port. Call this on the loop.
+     *
+     * @throws PeerException with {@code CANNOT_BIND} or {@code BAD_ADDRESS}
+     */
+    UdpPort bind(QuicAddress local, UdpPort.Receiver receiver);
+
+    /** Reports a bug in Starling or in the application. */
+    void failed(String text, Throwable cause);
+}

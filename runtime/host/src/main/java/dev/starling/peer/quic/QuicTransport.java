@@ -1,0 +1,210 @@
+package dev.starling.peer.quic;
+
+import dev.starling.core.Endpoint;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.identity.Identity;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.flow.HeapBudgets;
+import dev.starling.peer.flow.ReceiveWindow;
+import dev.starling.peer.link.Dialing;
+import dev.starling.peer.link.LinkAcceptor;
+import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.link.Listening;
+import dev.starling.peer.link.Transport;
+import dev.starling.quic.MemoryBudget;
+import dev.starling.quic.QuicConfig;
+import dev.starling.quic.stream.StreamLimits;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The QUIC transport of one peer. It has a socket for each listen address, and dials from such a port if it can, so that remote peers
+ * observe an address at which they can connect. All of its state belongs to one event loop.
+ */
+public final class QuicTransport implements Transport {
+    private static final long BUDGET_BYTES_MIN = 16 << 20;
+
+    final QuicEnvironment environment;
+    final LinkLoop loop;
+    final QuicConfig config;
+    final MemoryBudget budget;
+    final Credentials credentials;
+    final TransportCounters counters = new TransportCounters();
+
+    private final List<QuicSocket> sockets = new ArrayList<>();
+    private boolean closed;
+
+    /** Creates a transport, whose configuration should derive from {@link #config(int)}. */
+    public QuicTransport(QuicEnvironment environment, Identity identity, QuicConfig config, HeapBudgets budgets) {
+        this.environment = environment;
+        this.config = config;
+        loop = environment.loop();
+        budget = new MemoryBudget(Math.max(BUDGET_BYTES_MIN, budgets.limitBytes(HeapBudgets.Use.QUIC)));
+        credentials = new Credentials(identity, loop);
+    }
+
+    /**
+     * Returns the configuration for a host, whose multiplexer decides on the size of each send buffer.
+     *
+     * @param inboundStreams the peer's limit for the streams of one connection, which applies if it is above the default
+     */
+    public static QuicConfig config(int inboundStreams) {
+        StreamLimits usual = StreamLimits.DEFAULT;
+        return new QuicConfig()
+                .streams(new StreamLimits(
+                        Math.max(usual.inboundStreams(), inboundStreams),
+                        ReceiveWindow.INITIAL_BYTES,
+                        usual.connectionBytes(),
+                        Integer.MAX_VALUE));
+    }
+
+    @Override
+    public boolean dials(Multiaddr address) {
+        return QuicAddress.of(address).filter(QuicAddress::canBeDialed).isPresent();
+    }
+
+    /** Creates the certificates ahead of time, because that takes longer than a handshake. */
+    @Override
+    public void prepare(Multiaddr address) {
+        environment.call(credentials::client);
+    }
+
+    @Override
+    public Listening listen(Multiaddr address, LinkAcceptor acceptor) {
+        QuicAddress local = QuicAddress.of(address)
+                .orElseThrow(() -> new PeerException(
+                        PeerException.Code.BAD_ADDRESS,
+                        "cannot use QUIC at " + address
+                                + ": expected /ip4/ADDRESS/udp/PORT/quic-v1, or the same with /ip6"));
+        Listener listener = new Listener(environment.call(() -> bind(local, acceptor)));
+        if (listener.addresses().isEmpty()) {
+            listener.close();
+            throw new PeerException(
+                    PeerException.Code.CANNOT_BIND,
+                    "cannot listen on " + address + ": no interface of this machine has an address of that family");
+        }
+        return listener;
+    }
+
+    private QuicSocket bind(QuicAddress local, @Nullable LinkAcceptor acceptor) {
+        if (closed) {
+            throw new PeerException(
+                    PeerException.Code.CLOSED, "the local peer is closed; open another with World.peer");
+        }
+        QuicSocket socket = new QuicSocket(this, local, acceptor);
+        sockets.add(socket);
+        return socket;
+    }
+
+    void forget(QuicSocket socket) {
+        sockets.remove(socket);
+    }
+
+    @Override
+    public Dialing dial(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        Attempt attempt = new Attempt(this, address, failure);
+        return attempt.start(to -> find(to, true)
+                .orElseGet(() -> dialOnly(to))
+                .dial(to.endpoint(), credentials.client(), attempt, connected));
+    }
+
+    @Override
+    public Dialing dialFromAnyPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        Attempt attempt = new Attempt(this, address, failure);
+        return attempt.start(to -> dialOnly(to).dial(to.endpoint(), credentials.client(), attempt, connected));
+    }
+
+    @Override
+    public Dialing dialUnnamed(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        Attempt attempt = new Attempt(this, address, failure);
+        return attempt.start(to -> dialOnly(to).dial(to.endpoint(), credentials.anonymousClient(), attempt, connected));
+    }
+
+    /** Dials from a new socket, which closes with the connection. */
+    @Override
+    public Dialing dialFromPort(int port, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        Attempt attempt = new Attempt(this, address, failure);
+        return attempt.start(to -> {
+            QuicSocket socket = bindFor(to, port);
+            socket.dial(to.endpoint(), credentials.client(), attempt, connected);
+            socket.retire();
+        });
+    }
+
+    @Override
+    public Dialing meet(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        Attempt attempt = new Attempt(this, address, failure);
+        return attempt.start(to -> {
+            QuicSocket listener = find(to, true)
+                    .orElseThrow(() -> new PeerException(
+                            PeerException.Code.UNREACHABLE,
+                            "this peer has no QUIC listener that can punch a hole for it"));
+            new HolePunch(listener, to.endpoint(), attempt).send();
+        });
+    }
+
+    private Optional<QuicSocket> find(QuicAddress to, boolean listening) {
+        return sockets.stream()
+                .filter(socket -> socket.isListening() == listening && !socket.isRetiring() && socket.port.routeTo(to))
+                .findFirst();
+    }
+
+    private QuicSocket dialOnly(QuicAddress to) {
+        return find(to, false).orElseGet(() -> bindFor(to, 0));
+    }
+
+    private QuicSocket bindFor(QuicAddress to, int port) {
+        QuicSocket socket = bind(to.wildcard(port), null);
+        try {
+            if (socket.port.routeTo(to)) {
+                return socket;
+            }
+            throw new PeerException(PeerException.Code.UNREACHABLE, "this machine has no route to it");
+        } catch (PeerException unusable) {
+            socket.retire();
+            throw unusable;
+        }
+    }
+
+    /** Adds this transport's counters to those of its link driver. */
+    public void addCountersTo(Map<String, Long> totals) {
+        counters.addTo(totals);
+    }
+
+    /** Closes all connections and sockets, and passes the code to the links' handlers. Call this on the loop. */
+    public void close(String code, String reason) {
+        closed = true;
+        List.copyOf(sockets).forEach(socket -> socket.close(code, reason));
+    }
+
+    private record Listener(QuicSocket socket) implements Listening {
+        @Override
+        public List<Multiaddr> addresses() {
+            int port = socket.port.local().port();
+            return socket.isClosed()
+                    ? List.of()
+                    : socket.port.addresses().stream()
+                            .map(ip -> QuicAddress.multiaddr(new Endpoint(ip, port)))
+                            .toList();
+        }
+
+        @Override
+        public boolean changes() {
+            return socket.port.local().ip().isWildcard();
+        }
+
+        /** Stops accepting. Connections keep using the port, so it is released when the last one closes. */
+        @Override
+        public void close() {
+            if (!socket.isClosed()) {
+                socket.transport.environment.call(() -> {
+                    socket.retire();
+                    return socket;
+                });
+            }
+        }
+    }
+}

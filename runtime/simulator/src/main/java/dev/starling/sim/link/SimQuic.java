@@ -1,0 +1,70 @@
+package dev.starling.sim.link;
+
+import dev.starling.identity.Identity;
+import dev.starling.peer.flow.HeapBudgets;
+import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.quic.QuicAddress;
+import dev.starling.peer.quic.QuicEnvironment;
+import dev.starling.peer.quic.QuicTransport;
+import dev.starling.peer.quic.UdpPort;
+import java.util.function.Supplier;
+
+/** Runs the real QUIC transport for a peer of a strict world. */
+final class SimQuic implements QuicEnvironment {
+    final QuicTransport transport;
+
+    private final LinkEnvironment environment;
+    private final SimLinkLoop hostLoop;
+    private final SimLinkLoop loop;
+
+    SimQuic(
+            LinkEnvironment environment,
+            SimLinkLoop hostLoop,
+            SimLinkLoop loop,
+            Identity identity,
+            int inboundStreams) {
+        this.environment = environment;
+        this.hostLoop = hostLoop;
+        this.loop = loop;
+        transport = new QuicTransport(
+                this,
+                identity,
+                QuicTransport.config(inboundStreams),
+                new HeapBudgets(HeapBudgets.SIMULATED_HEAP_BYTES));
+    }
+
+    @Override
+    public LinkLoop loop() {
+        return loop;
+    }
+
+    @Override
+    public LinkLoop hostLoop() {
+        return hostLoop;
+    }
+
+    /** The simulation runs one thread at a time, so the caller may use the loop's state. */
+    @Override
+    public <T> T call(Supplier<T> task) {
+        return task.get();
+    }
+
+    @Override
+    public UdpPort bind(QuicAddress local, UdpPort.Receiver receiver) {
+        return environment.bindQuic(local.endpoint(), loop, receiver);
+    }
+
+    /** A bug fails the simulation. */
+    @Override
+    public void failed(String text, Throwable cause) {
+        throw cause instanceof RuntimeException bug ? bug : new IllegalStateException(text, cause);
+    }
+
+    void close(boolean crashed) {
+        environment.releaseQuicPorts(crashed);
+        environment
+                .time()
+                .now(() -> loop.run(() -> transport.close(
+                        crashed ? "crashed" : "aborted", crashed ? "the host is down" : "the peer is closed")));
+    }
+}

@@ -1,0 +1,101 @@
+package dev.starling.net.quic;
+
+import dev.starling.net.loop.DriverLoop;
+import dev.starling.net.socket.BindErrors;
+import dev.starling.net.tcp.LinkFault;
+import dev.starling.net.tcp.SocketLinkDriver;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.quic.QuicAddress;
+import dev.starling.peer.quic.QuicEnvironment;
+import dev.starling.peer.quic.QuicTransport;
+import dev.starling.peer.quic.UdpPort;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.socket.DatagramChannel;
+import io.netty.channel.socket.SocketProtocolFamily;
+import io.netty.util.concurrent.Promise;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Supplier;
+
+/** Gives the QUIC transport of a real peer its sockets, and one of the world's event loops. */
+public final class SocketEnvironment implements QuicEnvironment {
+    private final SocketLinkDriver links;
+    private final DriverLoop loop;
+
+    public SocketEnvironment(SocketLinkDriver links) {
+        this.links = links;
+        loop = links.next();
+    }
+
+    @Override
+    public LinkLoop loop() {
+        return loop;
+    }
+
+    @Override
+    public LinkLoop hostLoop() {
+        return links.hostLoop();
+    }
+
+    @Override
+    public <T> T call(Supplier<T> task) {
+        if (loop.inLoop()) {
+            return task.get();
+        }
+        Promise<T> result = loop.io().newPromise();
+        runAndWait(() -> {
+            try {
+                result.setSuccess(task.get());
+            } catch (RuntimeException | Error e) {
+                result.setFailure(e);
+            }
+        });
+        if (!result.isDone()) {
+            throw new PeerException(PeerException.Code.CLOSED, "the world is closed; open another");
+        }
+        return result.syncUninterruptibly().getNow();
+    }
+
+    /** Closes a transport that uses this environment. Call this before the link driver closes, and not on an event loop. */
+    public void close(QuicTransport transport) {
+        SocketLinkDriver.requireOffLoop(loop);
+        runAndWait(() -> transport.close(LinkFault.ABORTED.code, "aborted by this side"));
+    }
+
+    private void runAndWait(Runnable task) {
+        CountDownLatch done = new CountDownLatch(1);
+        loop.execute(task);
+        loop.afterNextPoll(done);
+        SocketLinkDriver.await(done, List.of(loop));
+    }
+
+    @Override
+    public UdpPort bind(QuicAddress local, UdpPort.Receiver receiver) {
+        InetSocketAddress address = ZonedAddresses.resolve(local);
+        DatagramChannel channel;
+        try {
+            channel = links.datagrams(local.ip().v4() ? SocketProtocolFamily.INET : SocketProtocolFamily.INET6);
+        } catch (RuntimeException e) {
+            throw cannotBind(local, e);
+        }
+        // On the loop, both operations complete before they return.
+        ChannelFuture registered = loop.io().register(channel);
+        Throwable problem = registered.isSuccess() ? channel.bind(address).cause() : registered.cause();
+        if (problem != null) {
+            channel.close();
+            throw cannotBind(local, problem);
+        }
+        return new ChannelPort(channel, receiver, this);
+    }
+
+    private static PeerException cannotBind(QuicAddress local, Throwable cause) {
+        return BindErrors.quic(QuicAddress.multiaddr(local.endpoint()), local.endpoint(), LinkFault.text(cause), cause);
+    }
+
+    @Override
+    public void failed(String text, Throwable cause) {
+        links.failed(text, cause);
+    }
+}
