@@ -107,8 +107,8 @@ final class QuicHandshakeTest {
         "no transport parameters, 32700039, 32700a0a, 0x16d",
         "TLS 1.2, 0003020304, 0003020303, 0x146",
         "unknown cipher suites, 13011303, 13041305, 0x128",
-        "no initial_source_connection_id, ffff0f08, ffff1b08, 0x08",
-        "a parameter of servers, ffff0f08, ffff0008, 0x08",
+        "no initial_source_connection_id, 01010f08, 01011b08, 0x08",
+        "a parameter of servers, 01010f08, 01010008, 0x08",
         "a STREAM frame, ^06, 0a, 0x0a",
         "an application's close, ^06, 1d, 0x0a",
         "data after the hello, 0000000000$, 0650000100, 0x0a"

@@ -38,7 +38,7 @@ final class QuicTerminationTest {
         List<Network.Datagram> sent = new ArrayList<>();
         network.filter = sent::add;
         network.run(105 * SECOND);
-        assertThat(sent).hasSize(20);
+        assertThat(sent).hasSize(12);
         network.intercept();
         network.run(30 * SECOND);
         network.client.assertClosed(Closure.Cause.IDLE_TIMEOUT, 0);

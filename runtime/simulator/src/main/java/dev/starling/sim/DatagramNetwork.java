@@ -306,7 +306,7 @@ final class DatagramNetwork {
         if (socket.quic == null) {
             socket.node.receive(socket.number, from, data);
         } else {
-            socket.quic.receive(from, data);
+            socket.quic.accept(from, data);
         }
         host.report(Step.RECEIVE);
     }

@@ -1,5 +1,6 @@
 package dev.starling.sim;
 
+import java.util.function.BiConsumer;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.discovery.DnsaddrOutput;
@@ -7,9 +8,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Resolving;
 import dev.starling.peer.names.TxtRecords;
-import dev.starling.peer.quic.UdpPort;
 import dev.starling.sim.link.LinkEnvironment;
-import dev.starling.sim.link.SimLinkLoop;
 import dev.starling.sim.link.SimTextServers;
 import dev.starling.sim.tcp.TcpStack;
 import dev.starling.sim.time.SimProcess;
@@ -46,15 +45,24 @@ record NodeLinkEnvironment(Simulator simulator, SimNode<?, ?> node) implements L
         return simulator.hasQuic() ? node.host.quic(simulator.wire()) : null;
     }
 
-    @Override
-    public UdpPort bindQuic(Endpoint local, SimLinkLoop loop, UdpPort.Receiver receiver) {
-        return new SimUdpPort(simulator, node, loop, local, receiver);
-    }
+@Override
+public @Nullable Socket bind(Endpoint local, BiConsumer<Endpoint, byte[]> receiver) {
+SimSocket socket = node.host.bind(node, 0, local.ip(), local.port());
+if (socket == null) { return null; }
+socket.quic = receiver;
+return new BoundSocket(simulator.network(), socket);
+}
 
-    @Override
-    public void releaseQuicPorts(boolean crashed) {
-        node.host.quicPorts(node).forEach(port -> port.release(crashed));
-    }
+private record BoundSocket(DatagramNetwork network, SimSocket socket) implements Socket {
+@Override
+public Endpoint local() { return socket.local; }
+
+@Override
+public void send(Endpoint to, byte[] datagram) { network.send(socket.node, socket, to, datagram); }
+
+@Override
+public void unbind() { socket.node.host.unbind(socket); }
+}
 
     @Override
     public void sendDummy(int port, Endpoint to) {

@@ -7,9 +7,7 @@ import dev.starling.sim.tcp.TcpNode;
 import dev.starling.sim.tcp.TcpStack;
 import dev.starling.sim.time.HostClock;
 import dev.starling.sim.time.SimProcess;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -202,15 +200,6 @@ final class SimHost implements AddressOwner, TcpNode {
         return -1;
     }
 
-    List<SimUdpPort> quicPorts(SimNode<?, ?> node) {
-        List<SimUdpPort> ports = new ArrayList<>();
-        for (SimSocket socket : sockets) {
-            if (socket != null && socket.node == node && socket.quic != null) {
-                ports.add(socket.quic);
-            }
-        }
-        return ports;
-    }
 
     void unbind(SimSocket socket) {
         int index = find(socket.local.ip(), socket.local.port());

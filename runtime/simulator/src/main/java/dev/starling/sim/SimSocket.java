@@ -1,5 +1,6 @@
 package dev.starling.sim;
 
+import java.util.function.BiConsumer;
 import dev.starling.core.Endpoint;
 import org.jspecify.annotations.Nullable;
 
@@ -13,9 +14,9 @@ final class SimSocket {
     /** Whether the socket also receives on loopback. */
     boolean wildcard;
 
-    /** The port that receives instead of the node's machine, or null. */
+    /** The QUIC transport that receives instead of the node's machine, or null. */
     @Nullable
-    SimUdpPort quic;
+    BiConsumer<Endpoint, byte[]> quic;
 
     SimSocket(SimNode<?, ?> node, int number, Endpoint local, @Nullable Endpoint group) {
         this.node = node;

@@ -273,11 +273,11 @@ class LinkConnectTest {
                 throw new AssertionError(code);
             }
         }
-        one.connect(4001, new dev.starling.core.Endpoint(to.local(0).ip(), 4001), null, new Opens(0));
+        one.connect(4001, new dev.starling.core.Endpoint(to.local(0).ip(), 4001), new Opens(0));
         simulator.at(
                 20 * MS,
                 () -> other.connect(
-                        4001, new dev.starling.core.Endpoint(from.local(0).ip(), 4001), null, new Opens(1)));
+                        4001, new dev.starling.core.Endpoint(from.local(0).ip(), 4001), new Opens(1)));
         run(2000);
         // s + 2d for both, s = 20 ms and d = 50 ms; the first has the other's SYN-ACK already at 2d.
         assertThat(opened).containsExactly(100 * MS, 120 * MS);

@@ -295,7 +295,7 @@ class LinkEndTest {
         from.node()
                 .host
                 .tcp(simulator.wire())
-                .connect(port, at.endpoint().orElseThrow(), null, new TcpConnection.DialListener() {
+                .connect(port, at.endpoint().orElseThrow(), new TcpConnection.DialListener() {
                     @Override
                     public void connected(TcpConnection connection) {
                         connected[0] = true;

@@ -202,7 +202,7 @@ class LinkNatTest {
         party.node()
                 .host
                 .tcp(simulator.wire())
-                .connect(4001, external(other, 4001), null, new TcpConnection.DialListener() {
+                .connect(4001, external(other, 4001), new TcpConnection.DialListener() {
                     @Override
                     public void connected(TcpConnection connection) {
                         opened[number] = simulator.nowNs();

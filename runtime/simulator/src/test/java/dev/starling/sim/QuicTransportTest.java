@@ -71,7 +71,7 @@ final class QuicTransportTest {
             pair.assertEcho(1);
             pair.world.at(pair.world.elapsed().plusMillis(150), pair.world.host(pair.client)::changePublicAddress);
             pair.assertEcho(400_000);
-            assertThat(pair.server.status().counters()).containsKey("host.quic-migrations");
+            assertThat(pair.server.status().counters()).containsKey("links.quic-migrations");
             return pair.world.traceHash();
         }
     }
@@ -142,7 +142,7 @@ final class QuicTransportTest {
             pair.assertEcho(1);
             pair.listener.close();
             assertThatThrownBy(() -> pair.client.dialNewConnection(List.of(pair.address), TIMEOUT))
-                    .hasMessageContaining("QUIC error 0x2");
+                    .hasMessageContaining("has refused the connection");
             pair.assertEcho(1);
             pair.connection.close();
             pair.world.run(Duration.ofSeconds(3));

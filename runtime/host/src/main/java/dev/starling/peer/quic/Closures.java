@@ -24,14 +24,14 @@ final class Closures {
 
     static String reason(Closure closure) {
         if (closure.cause() == Closure.Cause.REMOTE_APPLICATION) {
-            return "closed by the remote peer"
+            return "the other side has closed the connection"
                     + (closure.code() == 0 ? "" : " with " + ErrorCodes.ofConnection(closure.code()));
         }
         if (closure.isRefusal()) {
             return "the remote peer has refused the connection";
         }
         return closure.cause() == Closure.Cause.REMOTE_ERROR
-                ? "closed by the remote peer with QUIC error 0x" + Long.toHexString(closure.code())
+                ? "the other side has closed the connection with QUIC error 0x" + Long.toHexString(closure.code())
                 : closure.reason();
     }
 }

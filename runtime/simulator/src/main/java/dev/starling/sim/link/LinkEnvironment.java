@@ -1,5 +1,6 @@
 package dev.starling.sim.link;
 
+import java.util.function.BiConsumer;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.discovery.DnsaddrOutput;
@@ -8,7 +9,6 @@ import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Resolving;
 import dev.starling.peer.names.TxtRecords;
-import dev.starling.peer.quic.UdpPort;
 import dev.starling.sim.tcp.TcpStack;
 import dev.starling.sim.time.SimProcess;
 import dev.starling.sim.time.VirtualTime;
@@ -36,11 +36,17 @@ public interface LinkEnvironment {
     @Nullable
     TcpStack quic();
 
-    /** Binds a port for the real QUIC, whose receiver runs on the loop. */
-    UdpPort bindQuic(Endpoint local, SimLinkLoop loop, UdpPort.Receiver receiver);
+/** Binds a UDP socket for the real QUIC, or returns null if the port is taken. */
+@Nullable Socket bind(Endpoint local, BiConsumer<Endpoint, byte[]> receiver);
 
-    /** Frees the peer's QUIC ports. Unless it has crashed, they still send until they are closed. */
-    void releaseQuicPorts(boolean crashed);
+/** A UDP socket, which can send even after its port has been freed. */
+interface Socket {
+Endpoint local();
+
+void send(Endpoint to, byte[] datagram);
+
+void unbind();
+}
 
     /** Sends a dummy datagram that opens a NAT mapping. */
     void sendDummy(int port, Endpoint to);

@@ -1,5 +1,7 @@
 package dev.starling.sim.link;
 
+import java.util.ArrayList;
+import java.util.List;
 import dev.starling.identity.Identity;
 import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.link.LinkLoop;
@@ -16,6 +18,7 @@ final class SimQuic implements QuicEnvironment {
     private final LinkEnvironment environment;
     private final SimLinkLoop hostLoop;
     private final SimLinkLoop loop;
+private final List<SimUdpPort> ports = new ArrayList<>();
 
     SimQuic(
             LinkEnvironment environment,
@@ -51,7 +54,9 @@ final class SimQuic implements QuicEnvironment {
 
     @Override
     public UdpPort bind(QuicAddress local, UdpPort.Receiver receiver) {
-        return environment.bindQuic(local.endpoint(), loop, receiver);
+        ports.removeIf(port -> !port.isBound());
+ports.add(new SimUdpPort(environment, loop, local.endpoint(), receiver));
+return ports.getLast();
     }
 
     /** A bug fails the simulation. */
@@ -61,7 +66,7 @@ final class SimQuic implements QuicEnvironment {
     }
 
     void close(boolean crashed) {
-        environment.releaseQuicPorts(crashed);
+        ports.forEach(port -> port.release(crashed));
         environment
                 .time()
                 .now(() -> loop.run(() -> transport.close(
