@@ -1,6 +1,6 @@
 package dev.starling.identity;
 
-import java.util.List;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -12,11 +12,21 @@ import org.jspecify.annotations.Nullable;
  * <p>A host creates one instance and shares it among its connections. Instances are immutable and thread-safe.
  */
 public final class HostCertificates {
-    private final List<HostCertificate> all;
+    private final Supplier<HostCertificate> newP256;
+private final HostCertificate ed25519;
 
-    private HostCertificates(List<HostCertificate> all) {
-        this.all = all;
-    }
+/** This is created on first use, because it takes longer than a handshake and Starling peers never ask for it. */
+private @Nullable HostCertificate p256;
+
+private HostCertificates(Identity identity, RandomGenerator random, HostCertificate.Validity period) {
+newP256 = HostCertificate.deferredP256(identity, random, period);
+ed25519 = HostCertificate.ed25519(identity, random, period);
+}
+
+private synchronized HostCertificate p256() {
+if (p256 == null) { p256 = newP256.get(); }
+return p256;
+}
 
     /**
      * Creates new certificates that are valid from one hour ago for 100 years.
@@ -25,8 +35,7 @@ public final class HostCertificates {
      * @param epochMs the current time, in milliseconds since 1970-01-01T00:00Z
      */
     public static HostCertificates make(Identity identity, RandomGenerator random, long epochMs) {
-        return new HostCertificates(List.of(
-                HostCertificate.p256(identity, random, epochMs), HostCertificate.ed25519(identity, random, epochMs)));
+        return new HostCertificates(identity, random, HostCertificate.Validity.from(epochMs));
     }
 
     /**
@@ -35,9 +44,7 @@ public final class HostCertificates {
      * @param random the source of the keys, which must be cryptographically strong outside simulations
      */
     public static HostCertificates make(Identity identity, RandomGenerator random) {
-        return new HostCertificates(List.of(
-                HostCertificate.p256(identity, random),
-                HostCertificate.ed25519(identity, random, HostCertificate.Validity.ALWAYS)));
+        return new HostCertificates(identity, random, HostCertificate.Validity.ALWAYS);
     }
 
     /**
@@ -48,11 +55,8 @@ public final class HostCertificates {
      */
     public @Nullable HostCertificate preferred(int... schemes) {
         for (int scheme : schemes) {
-            for (HostCertificate one : all) {
-                if (one.scheme().number() == scheme) {
-                    return one;
-                }
-            }
+            if (scheme == SignatureScheme.ECDSA_SECP256R1_SHA256.number()) { return p256(); }
+if (scheme == ed25519.scheme().number()) { return ed25519; }
         }
         return null;
     }

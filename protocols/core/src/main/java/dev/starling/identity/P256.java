@@ -48,16 +48,25 @@ public final class P256 {
      * @param random the source of the key, which must be cryptographically strong outside simulations
      */
     public static P256 generate(RandomGenerator random) {
-        byte[] drawn = new byte[SECRET_BYTES];
-        while (true) {
-            random.nextBytes(drawn);
-            BigInteger d = new BigInteger(1, drawn);
-            // Rejection sampling avoids the bias of a modular reduction.
-            if (d.signum() > 0 && d.compareTo(DOMAIN.getN()) < 0) {
-                return new P256(d);
-            }
-        }
-    }
+        return new P256(Scalars.draw(random));
+}
+
+/** Draws secret keys without initializing the curve. */
+static final class Scalars {
+static final BigInteger ORDER = new BigInteger("ffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551", 16);
+
+private Scalars() {}
+
+static BigInteger draw(RandomGenerator random) {
+byte[] drawn = new byte[SECRET_BYTES];
+while (true) {
+random.nextBytes(drawn);
+BigInteger d = new BigInteger(1, drawn);
+// Rejection sampling avoids the bias of a modular reduction.
+if (d.signum() > 0 && d.compareTo(ORDER) < 0) { return d; }
+}
+}
+}
 
     /** Returns the public key as an uncompressed point. */
     public Bytes point() {

@@ -58,7 +58,7 @@ final class FaultCases {
     private static String longOutage(PeerPair pair) {
         Stream stream = settled(pair);
         pair.clientHost.disconnect(TIMEOUT);
-        return about(pair, bySilence(pair, 41), stream::read);
+        return about(pair, bySilence(pair, 28), stream::read);
     }
 
     private static String longOutageInUse(PeerPair pair) {

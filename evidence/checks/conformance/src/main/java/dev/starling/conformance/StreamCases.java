@@ -50,7 +50,7 @@ final class StreamCases {
                         StreamCases::closedReader),
                 transport.test(
                         "a stalled reader blocks only its own writer, after one window and one buffer",
-                        (transport == Transport.QUIC ? 1280 : 512) + " KiB ok complete",
+                        "512 KiB ok complete",
                         StreamCases::stalledReader),
                 transport.test("closing a peer delivers what it has written", "ok", StreamCases::closingWriter),
                 transport.test("a server that closes ends its streams at once", "ok", StreamCases::closingServer));

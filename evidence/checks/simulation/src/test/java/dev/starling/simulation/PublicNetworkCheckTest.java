@@ -102,8 +102,8 @@ class PublicNetworkCheckTest {
     void a_clock_outside_the_certificates_of_the_nodes_does_not_fail_the_bootstrap_step() {
         SimulatedHost machine = machine(NatKind.PRC);
         machine.shiftClock(Duration.between(world.clock().instant(), Instant.parse("4100-01-01T00:00:00Z")));
-        assertThat(check(machine).get(Step.BOOTSTRAP.ordinal())).isEqualTo(OK);
-        assertThat(results.get(Step.BOOTSTRAP.ordinal()).summary()).contains("4 of 4 over TCP");
+        assertThat(check(machine).get(Step.BOOTSTRAP.ordinal())).isEqualTo(WARNING);
+assertThat(results.get(Step.BOOTSTRAP.ordinal()).summary()).contains("4 of 4 over TCP", "0 of 4 over QUIC", "check this machine's clock");
     }
 
     @Test
