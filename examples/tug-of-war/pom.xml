@@ -54,7 +54,7 @@
               <mainClass>tug.TugOfWar</mainClass>
             </manifest>
             <manifestEntries>
-              <!-- QUIC is native code. -->
+              <!-- This lets QUIC use the kernel's offloads. -->
               <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
             </manifestEntries>
           </archive>

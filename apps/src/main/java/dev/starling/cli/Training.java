@@ -235,7 +235,7 @@ final class Training {
         // The default listeners include QUIC.
         for (String address : awaitOutput(background(threads, "host", "--perf", "--json"), MULTIADDR)) {
             if (address.contains("/quic")) {
-                command("", "perf", address, "--upload", LITTLE, "--download", LITTLE);
+                command("", "perf", address, "--upload", bulk, "--download", bulk);
             }
         }
         end(threads);

@@ -85,28 +85,30 @@ public final class HostCertificate {
 
     private static HostCertificate p256(Identity identity, RandomGenerator random, Validity period) {
         return deferredP256(identity, random, period).get();
-}
+    }
 
-/** Draws the random values now, and leaves the slow arithmetic to the result. */
-static Supplier<HostCertificate> deferredP256(Identity identity, RandomGenerator random, Validity period) {
-BigInteger secret = P256.Scalars.draw(random);
-byte[] serial = drawSerial(random);
-return () -> p256(new P256(secret), identity, serial, period);
-}
+    /** Draws the random values now, and leaves the slow arithmetic to the result. */
+    static Supplier<HostCertificate> deferredP256(Identity identity, RandomGenerator random, Validity period) {
+        BigInteger secret = P256.Scalars.draw(random);
+        byte[] serial = drawSerial(random);
+        return () -> p256(new P256(secret), identity, serial, period);
+    }
 
-private static byte[] drawSerial(RandomGenerator random) {
-byte[] serial = new byte[SERIAL_BYTES];
-random.nextBytes(serial);
-serial[0] = (byte) ((serial[0] & 0x3f) | 0x40); // Positive, with a fixed length.
-return serial;
-}
+    private static byte[] drawSerial(RandomGenerator random) {
+        byte[] serial = new byte[SERIAL_BYTES];
+        random.nextBytes(serial);
+        serial[0] = (byte) ((serial[0] & 0x3f) | 0x40); // Positive, with a fixed length.
+        return serial;
+    }
 
-private static HostCertificate p256(P256 key, Identity identity, byte[] serial, Validity period) {
+    private static HostCertificate p256(P256 key, Identity identity, byte[] serial, Validity period) {
         return make(
                 SignatureScheme.ECDSA_SECP256R1_SHA256,
                 key::sign,
                 key::pkcs8,
-                Bytes.concat(P256_SPKI_PREFIX, key.point()), identity, serial,
+                Bytes.concat(P256_SPKI_PREFIX, key.point()),
+                identity,
+                serial,
                 period);
     }
 
@@ -121,7 +123,9 @@ private static HostCertificate p256(P256 key, Identity identity, byte[] serial, 
                 SignatureScheme.ED25519,
                 key::sign,
                 () -> Pkcs8.encode(key),
-                Bytes.concat(ED25519_SPKI_PREFIX, key.publicKey()), identity, drawSerial(random),
+                Bytes.concat(ED25519_SPKI_PREFIX, key.publicKey()),
+                identity,
+                drawSerial(random),
                 period);
     }
 
@@ -131,8 +135,9 @@ private static HostCertificate p256(P256 key, Identity identity, byte[] serial, 
             Supplier<Bytes> pkcs8,
             Bytes publicKey,
             Identity identity,
-            byte[] serial, Validity period) {
-byte[] spki = publicKey.toArray();
+            byte[] serial,
+            Validity period) {
+        byte[] spki = publicKey.toArray();
 
         byte[] name = name(serial);
         byte[] tbs = new DerWriter()

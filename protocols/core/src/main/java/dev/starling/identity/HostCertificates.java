@@ -13,20 +13,22 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HostCertificates {
     private final Supplier<HostCertificate> newP256;
-private final HostCertificate ed25519;
+    private final HostCertificate ed25519;
 
-/** This is created on first use, because it takes longer than a handshake and Starling peers never ask for it. */
-private @Nullable HostCertificate p256;
+    /** This is created on first use, because it takes longer than a handshake and Starling peers never ask for it. */
+    private @Nullable HostCertificate p256;
 
-private HostCertificates(Identity identity, RandomGenerator random, HostCertificate.Validity period) {
-newP256 = HostCertificate.deferredP256(identity, random, period);
-ed25519 = HostCertificate.ed25519(identity, random, period);
-}
+    private HostCertificates(Identity identity, RandomGenerator random, HostCertificate.Validity period) {
+        newP256 = HostCertificate.deferredP256(identity, random, period);
+        ed25519 = HostCertificate.ed25519(identity, random, period);
+    }
 
-private synchronized HostCertificate p256() {
-if (p256 == null) { p256 = newP256.get(); }
-return p256;
-}
+    private synchronized HostCertificate p256() {
+        if (p256 == null) {
+            p256 = newP256.get();
+        }
+        return p256;
+    }
 
     /**
      * Creates new certificates that are valid from one hour ago for 100 years.
@@ -55,8 +57,12 @@ return p256;
      */
     public @Nullable HostCertificate preferred(int... schemes) {
         for (int scheme : schemes) {
-            if (scheme == SignatureScheme.ECDSA_SECP256R1_SHA256.number()) { return p256(); }
-if (scheme == ed25519.scheme().number()) { return ed25519; }
+            if (scheme == SignatureScheme.ECDSA_SECP256R1_SHA256.number()) {
+                return p256();
+            }
+            if (scheme == ed25519.scheme().number()) {
+                return ed25519;
+            }
         }
         return null;
     }

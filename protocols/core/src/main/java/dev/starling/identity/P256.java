@@ -49,24 +49,27 @@ public final class P256 {
      */
     public static P256 generate(RandomGenerator random) {
         return new P256(Scalars.draw(random));
-}
+    }
 
-/** Draws secret keys without initializing the curve. */
-static final class Scalars {
-static final BigInteger ORDER = new BigInteger("ffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551", 16);
+    /** Draws secret keys without initializing the curve. */
+    static final class Scalars {
+        static final BigInteger ORDER =
+                new BigInteger("ffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551", 16);
 
-private Scalars() {}
+        private Scalars() {}
 
-static BigInteger draw(RandomGenerator random) {
-byte[] drawn = new byte[SECRET_BYTES];
-while (true) {
-random.nextBytes(drawn);
-BigInteger d = new BigInteger(1, drawn);
-// Rejection sampling avoids the bias of a modular reduction.
-if (d.signum() > 0 && d.compareTo(ORDER) < 0) { return d; }
-}
-}
-}
+        static BigInteger draw(RandomGenerator random) {
+            byte[] drawn = new byte[SECRET_BYTES];
+            while (true) {
+                random.nextBytes(drawn);
+                BigInteger d = new BigInteger(1, drawn);
+                // Rejection sampling avoids the bias of a modular reduction.
+                if (d.signum() > 0 && d.compareTo(ORDER) < 0) {
+                    return d;
+                }
+            }
+        }
+    }
 
     /** Returns the public key as an uncompressed point. */
     public Bytes point() {

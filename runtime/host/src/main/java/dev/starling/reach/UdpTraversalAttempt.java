@@ -159,7 +159,7 @@ final class UdpTraversalAttempt implements StreamUse.Result<Boolean> {
             return;
         }
         opened.begin();
-        // Load QUIC now, because loading it for the first connection would take longer than waiting for the peer.
+        // Prepare QUIC now, because doing so for the first connection would take longer than waiting for the peer.
         if (!host().preloadTransport(ANY_QUIC)) {
             end("way-no-quic");
         }

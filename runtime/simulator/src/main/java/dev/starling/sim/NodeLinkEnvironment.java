@@ -1,6 +1,5 @@
 package dev.starling.sim;
 
-import java.util.function.BiConsumer;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.discovery.DnsaddrOutput;
@@ -15,6 +14,7 @@ import dev.starling.sim.time.SimProcess;
 import dev.starling.sim.time.VirtualTime;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -45,24 +45,32 @@ record NodeLinkEnvironment(Simulator simulator, SimNode<?, ?> node) implements L
         return simulator.hasQuic() ? node.host.quic(simulator.wire()) : null;
     }
 
-@Override
-public @Nullable Socket bind(Endpoint local, BiConsumer<Endpoint, byte[]> receiver) {
-SimSocket socket = node.host.bind(node, 0, local.ip(), local.port());
-if (socket == null) { return null; }
-socket.quic = receiver;
-return new BoundSocket(simulator.network(), socket);
-}
+    @Override
+    public @Nullable Socket bind(Endpoint local, BiConsumer<Endpoint, byte[]> receiver) {
+        SimSocket socket = node.host.bind(node, 0, local.ip(), local.port());
+        if (socket == null) {
+            return null;
+        }
+        socket.quic = receiver;
+        return new BoundSocket(simulator.network(), socket);
+    }
 
-private record BoundSocket(DatagramNetwork network, SimSocket socket) implements Socket {
-@Override
-public Endpoint local() { return socket.local; }
+    private record BoundSocket(DatagramNetwork network, SimSocket socket) implements Socket {
+        @Override
+        public Endpoint local() {
+            return socket.local;
+        }
 
-@Override
-public void send(Endpoint to, byte[] datagram) { network.send(socket.node, socket, to, datagram); }
+        @Override
+        public void send(Endpoint to, byte[] datagram) {
+            network.send(socket.node, socket, to, datagram);
+        }
 
-@Override
-public void unbind() { socket.node.host.unbind(socket); }
-}
+        @Override
+        public void unbind() {
+            socket.node.host.unbind(socket);
+        }
+    }
 
     @Override
     public void sendDummy(int port, Endpoint to) {

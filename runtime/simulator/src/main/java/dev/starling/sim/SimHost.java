@@ -200,7 +200,6 @@ final class SimHost implements AddressOwner, TcpNode {
         return -1;
     }
 
-
     void unbind(SimSocket socket) {
         int index = find(socket.local.ip(), socket.local.port());
         if (index >= 0) {

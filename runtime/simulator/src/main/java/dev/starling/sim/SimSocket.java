@@ -1,7 +1,7 @@
 package dev.starling.sim;
 
-import java.util.function.BiConsumer;
 import dev.starling.core.Endpoint;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** An open port of a node. */

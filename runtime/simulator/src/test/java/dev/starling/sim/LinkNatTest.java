@@ -199,19 +199,16 @@ class LinkNatTest {
     }
 
     private void connectFrom(Party party, Party other, long[] opened, int number) {
-        party.node()
-                .host
-                .tcp(simulator.wire())
-                .connect(4001, external(other, 4001), new TcpConnection.DialListener() {
-                    @Override
-                    public void connected(TcpConnection connection) {
-                        opened[number] = simulator.nowNs();
-                    }
+        party.node().host.tcp(simulator.wire()).connect(4001, external(other, 4001), new TcpConnection.DialListener() {
+            @Override
+            public void connected(TcpConnection connection) {
+                opened[number] = simulator.nowNs();
+            }
 
-                    @Override
-                    public void failed(String code) {
-                        throw new AssertionError(code);
-                    }
-                });
+            @Override
+            public void failed(String code) {
+                throw new AssertionError(code);
+            }
+        });
     }
 }

@@ -7,6 +7,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.net.http.ProxySettings;
+import dev.starling.net.quic.QuicSwitch;
 import dev.starling.net.quic.SocketEnvironment;
 import dev.starling.net.socket.InterfaceAddresses;
 import dev.starling.net.tcp.SocketLinkDriver;
@@ -29,11 +30,11 @@ import dev.starling.peer.names.TxtResolver;
 import dev.starling.peer.proxy.ProxyDialer;
 import dev.starling.peer.quic.QuicAddress;
 import dev.starling.peer.quic.QuicTransport;
-import dev.starling.util.CloseCode;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,7 @@ final class RealLinkDriver implements LinkDriver, TxtResolver, ProxyDialer, List
     private final SocketLinkDriver sockets;
     private final Identity identity;
     private final int inboundStreams;
+    private final AtomicBoolean quicReported = new AtomicBoolean();
     private @Nullable QuicTransport quic;
     private Runnable closeQuic = () -> {};
     private boolean closed;
@@ -58,7 +60,7 @@ final class RealLinkDriver implements LinkDriver, TxtResolver, ProxyDialer, List
     /**
      * Returns the QUIC transport, and opens it on first use.
      *
-     * @throws PeerException with {@code CLOSED}
+     * @throws PeerException with {@code CLOSED}, or with {@code UNSUPPORTED} if QUIC is turned off
      */
     private synchronized QuicTransport quic() {
         if (closed) {
@@ -66,6 +68,7 @@ final class RealLinkDriver implements LinkDriver, TxtResolver, ProxyDialer, List
                     PeerException.Code.CLOSED, "the local peer is closed; open another with World.peer");
         }
         if (quic == null) {
+            QuicSwitch.require();
             SocketEnvironment environment = new SocketEnvironment(sockets);
             QuicTransport created =
                     new QuicTransport(environment, identity, QuicTransport.config(inboundStreams), budgets());
@@ -101,7 +104,14 @@ final class RealLinkDriver implements LinkDriver, TxtResolver, ProxyDialer, List
 
     @Override
     public boolean dials(Multiaddr address) {
-        return QuicAddress.of(address).map(QuicAddress::canBeDialed).orElseGet(() -> sockets.dials(address));
+        Optional<QuicAddress> overQuic = QuicAddress.of(address);
+        if (overQuic.isEmpty()) {
+            return sockets.dials(address);
+        }
+        if (!QuicSwitch.isOn() && !quicReported.getAndSet(true)) {
+            inform("QUIC addresses are left out: " + QuicSwitch.reason());
+        }
+        return QuicSwitch.isOn() && overQuic.get().canBeDialed();
     }
 
     @Override
@@ -111,6 +121,10 @@ final class RealLinkDriver implements LinkDriver, TxtResolver, ProxyDialer, List
 
     @Override
     public Listening listen(Multiaddr address, LinkAcceptor acceptor) {
+        if (QuicAddress.of(address).isPresent()) {
+            // The caller reports it if QUIC is turned off.
+            quicReported.set(true);
+        }
         return transportFor(address).listen(address, acceptor);
     }
 
@@ -132,10 +146,10 @@ final class RealLinkDriver implements LinkDriver, TxtResolver, ProxyDialer, List
     private Dialing begin(DialMethod method, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         try {
             return method.begin(transportFor(address), address, connected, failure);
-        } catch (PeerException peerClosed) {
+        } catch (PeerException missing) {
             hostLoop()
                     .execute(() -> failure.failed(
-                            CloseCode.CLOSED.code, "cannot connect to " + address + ": " + peerClosed.getMessage()));
+                            "unsupported", "cannot connect to " + address + ": " + missing.getMessage()));
             return () -> {};
         }
     }

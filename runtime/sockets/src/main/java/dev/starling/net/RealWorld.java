@@ -7,6 +7,7 @@ import dev.starling.net.discovery.DnsSettings;
 import dev.starling.net.discovery.MdnsOptions;
 import dev.starling.net.errno.Errno;
 import dev.starling.net.loop.NettyCheck;
+import dev.starling.net.quic.QuicSwitch;
 import dev.starling.net.socket.Uninterruptibly;
 import dev.starling.net.tcp.IoLoops;
 import dev.starling.net.tcp.LinkOptions;
@@ -171,9 +172,9 @@ public final class RealWorld implements World {
         return this;
     }
 
-    /** Returns true, because QUIC works on every platform and needs no native code. */
+    /** Returns whether peers can use QUIC. They can on every platform, unless the JVM runs with {@code -Dstarling.quic=false}. */
     public static boolean supportsQuic() {
-        return true;
+        return QuicSwitch.isOn();
     }
 
     @Override

@@ -103,7 +103,8 @@ class PublicNetworkCheckTest {
         SimulatedHost machine = machine(NatKind.PRC);
         machine.shiftClock(Duration.between(world.clock().instant(), Instant.parse("4100-01-01T00:00:00Z")));
         assertThat(check(machine).get(Step.BOOTSTRAP.ordinal())).isEqualTo(WARNING);
-assertThat(results.get(Step.BOOTSTRAP.ordinal()).summary()).contains("4 of 4 over TCP", "0 of 4 over QUIC", "check this machine's clock");
+        assertThat(results.get(Step.BOOTSTRAP.ordinal()).summary())
+                .contains("4 of 4 over TCP", "0 of 4 over QUIC", "check this machine's clock");
     }
 
     @Test

@@ -59,7 +59,18 @@ final class IdentifyService implements HostProtocol {
 
     private StreamUse<?> respond(HostConnection connection) {
         hosted(connection).pushState().version = self.version();
-        return StreamUse.of(new IdentifySender(self.message(connection.remoteAddress())));
+        return new StreamUse<>(new IdentifySender(self.message(connection.remoteAddress())), new ResponseResult());
+    }
+
+    /** A response stays open for a round trip, in which it must not keep a host at its limit from replacing the connection. */
+    private static final class ResponseResult implements StreamUse.Result<IdentifyMessage> {
+        @Override
+        public boolean isExpendable() {
+            return true;
+        }
+
+        @Override
+        public void ended(String code, String reason) {}
     }
 
     @Override
@@ -131,6 +142,11 @@ final class IdentifyService implements HostProtocol {
         PushResult(HostedConnection connection, int version) {
             this.connection = connection;
             this.version = version;
+        }
+
+        @Override
+        public boolean isExpendable() {
+            return true;
         }
 
         /** Called for every push stream, whether or not it succeeded. */

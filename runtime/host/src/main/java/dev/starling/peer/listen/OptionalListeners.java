@@ -63,17 +63,23 @@ public record OptionalListeners(List<Multiaddr> addresses, Consumer<String> fail
      */
     public int open(ListenerEnvironment world, Consumer<Multiaddr> listen) {
         boolean ipv6 = world.hasIpv6();
-
+        boolean quic = true;
         int failed = 0;
         for (Multiaddr address : addresses) {
-            if (address.has(MultiaddrProtocol.IP6) && !ipv6) {
+            boolean isQuic = address.has(MultiaddrProtocol.QUIC_V1);
+            if ((isQuic && !quic) || (address.has(MultiaddrProtocol.IP6) && !ipv6)) {
                 continue;
             }
             try {
                 listen.accept(address);
             } catch (PeerException e) {
                 failed++;
-                failures.accept("continuing without the listener " + address + ": " + e.getMessage());
+                if (isQuic && e.code() == PeerException.Code.UNSUPPORTED) {
+                    quic = false;
+                    failures.accept("listening on TCP only: " + e.getMessage());
+                } else {
+                    failures.accept("continuing without the listener " + address + ": " + e.getMessage());
+                }
             }
         }
         return failed;

@@ -1,6 +1,5 @@
 package dev.starling.sim.link;
 
-import java.util.function.BiConsumer;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.discovery.DnsaddrOutput;
@@ -14,6 +13,7 @@ import dev.starling.sim.time.SimProcess;
 import dev.starling.sim.time.VirtualTime;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -36,17 +36,18 @@ public interface LinkEnvironment {
     @Nullable
     TcpStack quic();
 
-/** Binds a UDP socket for the real QUIC, or returns null if the port is taken. */
-@Nullable Socket bind(Endpoint local, BiConsumer<Endpoint, byte[]> receiver);
+    /** Binds a UDP socket for the real QUIC, or returns null if the port is taken. */
+    @Nullable
+    Socket bind(Endpoint local, BiConsumer<Endpoint, byte[]> receiver);
 
-/** A UDP socket, which can send even after its port has been freed. */
-interface Socket {
-Endpoint local();
+    /** A UDP socket, which can send even after its port has been freed. */
+    interface Socket {
+        Endpoint local();
 
-void send(Endpoint to, byte[] datagram);
+        void send(Endpoint to, byte[] datagram);
 
-void unbind();
-}
+        void unbind();
+    }
 
     /** Sends a dummy datagram that opens a NAT mapping. */
     void sendDummy(int port, Endpoint to);

@@ -1,7 +1,5 @@
 package dev.starling.sim.link;
 
-import java.util.ArrayList;
-import java.util.List;
 import dev.starling.identity.Identity;
 import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.link.LinkLoop;
@@ -9,6 +7,8 @@ import dev.starling.peer.quic.QuicAddress;
 import dev.starling.peer.quic.QuicEnvironment;
 import dev.starling.peer.quic.QuicTransport;
 import dev.starling.peer.quic.UdpPort;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Supplier;
 
 /** Runs the real QUIC transport for a peer of a strict world. */
@@ -18,7 +18,7 @@ final class SimQuic implements QuicEnvironment {
     private final LinkEnvironment environment;
     private final SimLinkLoop hostLoop;
     private final SimLinkLoop loop;
-private final List<SimUdpPort> ports = new ArrayList<>();
+    private final List<SimUdpPort> ports = new ArrayList<>();
 
     SimQuic(
             LinkEnvironment environment,
@@ -55,8 +55,8 @@ private final List<SimUdpPort> ports = new ArrayList<>();
     @Override
     public UdpPort bind(QuicAddress local, UdpPort.Receiver receiver) {
         ports.removeIf(port -> !port.isBound());
-ports.add(new SimUdpPort(environment, loop, local.endpoint(), receiver));
-return ports.getLast();
+        ports.add(new SimUdpPort(environment, loop, local.endpoint(), receiver));
+        return ports.getLast();
     }
 
     /** A bug fails the simulation. */

@@ -5,7 +5,6 @@ import dev.starling.core.IpAddress;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.quic.QuicAddress;
 import dev.starling.peer.quic.UdpPort;
-
 import dev.starling.sim.time.SimEvent;
 import java.util.Arrays;
 import java.util.List;
@@ -16,7 +15,7 @@ final class SimUdpPort implements UdpPort {
     private final SimLinkLoop loop;
     private final Receiver receiver;
     private final LinkEnvironment.Socket socket;
-private final boolean wildcard;
+    private final boolean wildcard;
     private boolean inBurst;
     private boolean bound = true;
     private boolean sending = true;
@@ -27,7 +26,8 @@ private final boolean wildcard;
         this.receiver = receiver;
         IpAddress ip = local.ip();
         if (!ip.isWildcard() && !ip.isLoopback() && !ip.equals(environment.ip())) {
-            throw cannotBind(local, "the host's address is " + environment.ip() + "; listen on that address or on 0.0.0.0");
+            throw cannotBind(
+                    local, "the host's address is " + environment.ip() + "; listen on that address or on 0.0.0.0");
         }
         LinkEnvironment.Socket opened = environment.bind(local, this::receive);
         if (opened == null) {
@@ -83,13 +83,15 @@ private final boolean wildcard;
     @Override
     public void send(Endpoint to, byte[] batch, int length, int segmentBytes) {
         for (int at = 0; at < length && sending; at += segmentBytes) {
-            socket.send( to, Arrays.copyOfRange(batch, at, Math.min(length, at + segmentBytes)));
+            socket.send(to, Arrays.copyOfRange(batch, at, Math.min(length, at + segmentBytes)));
         }
     }
 
-    boolean isBound() { return bound; }
+    boolean isBound() {
+        return bound;
+    }
 
-/** Frees the port at once, because its process ends. Unless that is a crash, the port still sends until it is closed. */
+    /** Frees the port at once, because its process ends. Unless that is a crash, the port still sends until it is closed. */
     void release(boolean crashed) {
         sending &= !crashed;
         if (bound) {

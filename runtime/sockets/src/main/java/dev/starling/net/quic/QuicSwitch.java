@@ -1,0 +1,26 @@
+package dev.starling.net.quic;
+
+import dev.starling.peer.PeerException;
+
+/** The system property with which a process neither listens on QUIC nor dials it. */
+public final class QuicSwitch {
+    private static final String PROPERTY = "starling.quic";
+
+    private QuicSwitch() {}
+
+    /** Any value other than {@code true} turns QUIC off, so that a typing error opens no port. */
+    public static boolean isOn() {
+        return Boolean.parseBoolean(System.getProperty(PROPERTY, "true"));
+    }
+
+    public static String reason() {
+        return "QUIC is turned off by -D" + PROPERTY + "=" + System.getProperty(PROPERTY);
+    }
+
+    /** Throws a {@link PeerException} with {@code UNSUPPORTED} if QUIC is off. */
+    public static void require() {
+        if (!isOn()) {
+            throw new PeerException(PeerException.Code.UNSUPPORTED, reason() + "; remove that JVM option to use it");
+        }
+    }
+}
