@@ -14,6 +14,7 @@ import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollDatagramChannel;
@@ -56,13 +57,17 @@ final class ChannelPort extends ChannelInboundHandlerAdapter implements UdpPort 
         this.receiver = receiver;
         this.environment = environment;
         local = addresses.learn(channel.localAddress());
+        boolean epoll = channel instanceof EpollDatagramChannel;
         channel.config()
                 .setAllocator(EventLoops.buffers())
-                .setRecvByteBufAllocator(reads)
+                // The NIO channel reads a whole burst before it delivers any of it, so each datagram needs a buffer.
+                .setRecvByteBufAllocator(
+                        epoll
+                                ? reads
+                                : new FixedRecvByteBufAllocator(datagram.length).maxMessagesPerRead(READS_PER_BURST))
                 .setWriteBufferWaterMark(new WriteBufferWaterMark(SOCKET_BUFFER_BYTES, SOCKET_BUFFER_BYTES));
         setIfSupported(ChannelOption.SO_RCVBUF, SOCKET_BUFFER_BYTES);
         setIfSupported(ChannelOption.SO_SNDBUF, SOCKET_BUFFER_BYTES);
-        boolean epoll = channel instanceof EpollDatagramChannel;
         if (epoll) {
             setIfSupported(EpollChannelOption.UDP_GRO, true);
             forbidsFragmentation = setIfSupported(
