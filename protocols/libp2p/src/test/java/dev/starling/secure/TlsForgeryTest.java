@@ -148,6 +148,16 @@ class TlsForgeryTest {
     }
 
     @Test
+    void the_transport_parameters_of_quic_are_rejected_in_both_roles() {
+        // This changes the type of the ALPN extension.
+        UnaryOperator<byte[]> change =
+                message -> Bytes.fromHex(Bytes.wrap(message).hex().replaceFirst("0010(00..00..0c2f)", "0039$1"))
+                        .toArray();
+        assertThat(server(TlsHandshakeMessages.CLIENT_HELLO, change)).isEqualTo("unsupported-extension");
+        assertThat(client(TlsHandshakeMessages.ENCRYPTED_EXTENSIONS, change)).isEqualTo("unsupported-extension");
+    }
+
+    @Test
     void a_server_answers_only_what_was_offered() {
         int type = TlsHandshakeMessages.ENCRYPTED_EXTENSIONS;
         assertThat(client(type, instead(type, body -> body.vector(2, all -> all.extension(0, in -> {})))))

@@ -100,6 +100,12 @@ public final class TlsHandshake {
     /** Removes the remote transport parameters from the extensions, if QUIC carries the handshake. It also requires ALPN (RFC 9001 §8). */
     void readQuicExtension(SortedMap<Integer, byte[]> extensions, Optional<String> protocol) throws TlsException {
         if (quic == null) {
+            if (extensions.containsKey(QuicExtension.TYPE)) {
+                throw new TlsException(
+                        TlsAlert.UNSUPPORTED_EXTENSION,
+                        "unsupported-extension",
+                        "the remote peer sent QUIC's transport parameters over another transport");
+            }
             return;
         }
         if (protocol.isEmpty()) {
