@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -31,7 +30,6 @@ final class LossyPath implements AutoCloseable {
 
     private final SocketAddress to;
     private volatile double loss;
-    private volatile double lossBack;
     private final long delayNs;
     private final Random draws;
     private final DatagramSocket near = socket();
@@ -43,20 +41,18 @@ final class LossyPath implements AutoCloseable {
     private final DatagramSocket marker = socket();
 
     private final Semaphore marks = new Semaphore(0);
-    private final Set<SocketAddress> answered = ConcurrentHashMap.newKeySet();
     private final Set<ByteBuffer> neverComing = ConcurrentHashMap.newKeySet();
     private final ScheduledExecutorService late = Executors.newSingleThreadScheduledExecutor();
-    private final AtomicInteger answersLeft = new AtomicInteger(Integer.MAX_VALUE);
-    /** The datagram that a client has sent last. */
-    volatile byte[] lastFromClient = new byte[0];
+    volatile int mtu = PACKET_BYTES_MAX;
+
+    /** The size of the largest datagram that has passed. */
+    final AtomicInteger largestBytes = new AtomicInteger();
 
     final AtomicInteger lost = new AtomicInteger();
-    final AtomicInteger passed = new AtomicInteger();
 
     LossyPath(int port, double loss, Duration delay, long seed) throws IOException {
         to = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
         this.loss = loss;
-        lossBack = loss;
         delayNs = delay.toNanos();
         draws = new Random(seed);
         forward(near, from -> far.computeIfAbsent(from, this::begin), from -> to, () -> this.loss);
@@ -78,11 +74,6 @@ final class LossyPath implements AutoCloseable {
         return made;
     }
 
-    /** Returns the number of clients to which the server has sent a packet, whether or not the path delivered it. */
-    int answeredClients() {
-        return answered.size();
-    }
-
     int port() {
         return near.getLocalPort();
     }
@@ -90,36 +81,15 @@ final class LossyPath implements AutoCloseable {
     private DatagramSocket begin(SocketAddress client) {
         try {
             DatagramSocket made = farSocket();
-            Way<SocketAddress> back = from -> {
-                answered.add(client);
-                return client;
-            };
-            forward(made, from -> near, back, () -> answersLeft.getAndDecrement() > 0 ? lossBack : 1);
+            forward(made, from -> near, from -> client, () -> loss);
             return made;
         } catch (SocketException e) {
             throw new IllegalStateException(e);
         }
     }
 
-    /** From now on nothing comes back. */
-    LossyPath deaf() {
-        lossBack = 1;
-        return this;
-    }
-
-    /** From now on all comes back, but for copies of what was lost. */
-    void hearing() {
-        lossBack = 0;
-    }
-
     /** From now on nothing passes. */
     void cut() {
-        loss = 1;
-        lossBack = 1;
-    }
-
-    /** Drops everything that the clients send. */
-    void mute() {
         loss = 1;
     }
 
@@ -132,15 +102,9 @@ final class LossyPath implements AutoCloseable {
         }
     }
 
-    /** Waits until the datagrams that have been accepted for delivery have been sent on. */
-    void awaitDelivery() throws InterruptedException, ExecutionException {
-        late.schedule(() -> {}, delayNs, TimeUnit.NANOSECONDS).get();
-    }
-
     /** Ends all loss, except for copies of what was lost. */
     void restore() {
         loss = 0;
-        lossBack = 0;
     }
 
     /** Gives each client a new address towards the server, as a NAT does that has lost its mappings. */
@@ -155,12 +119,6 @@ final class LossyPath implements AutoCloseable {
         far.clear();
         return () ->
                 previous.forEach((client, socket) -> far.put(client, socket).close());
-    }
-
-    /** Drops the server's datagrams after this many. */
-    LossyPath answersAtMost(int datagrams) {
-        answersLeft.set(datagrams);
-        return this;
     }
 
     private interface Way<T> {
@@ -180,9 +138,6 @@ final class LossyPath implements AutoCloseable {
                     if (from.equals(marker.getLocalSocketAddress())) {
                         marks.release();
                         continue;
-                    }
-                    if (in.equals(near)) {
-                        lastFromClient = bytes;
                     }
                     send(
                             through.of(from),
@@ -204,11 +159,11 @@ final class LossyPath implements AutoCloseable {
         if (share == 1) {
             neverComing.add(bytes);
         }
-        if (drop || neverComing.contains(bytes)) {
+        if (drop || packet.getLength() > mtu || neverComing.contains(bytes)) {
             lost.incrementAndGet();
             return;
         }
-        passed.incrementAndGet();
+        largestBytes.accumulateAndGet(packet.getLength(), Math::max);
         late.schedule(
                 () -> {
                     try {

@@ -1,0 +1,135 @@
+package dev.starling.net.quic;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.core.Endpoint;
+import dev.starling.net.tcp.IoLoops;
+import dev.starling.net.tcp.LinkOptions;
+import dev.starling.net.tcp.SocketLinkDriver;
+import dev.starling.net.udp.WorldClock;
+import dev.starling.peer.quic.UdpPort;
+import io.netty.channel.ChannelException;
+import io.netty.channel.epoll.EpollDatagramChannel;
+import io.netty.channel.socket.DatagramChannel;
+import io.netty.channel.socket.DatagramChannelConfig;
+import io.netty.channel.socket.SocketProtocolFamily;
+import io.netty.channel.socket.nio.NioChannelOption;
+import io.netty.channel.unix.IntegerUnixChannelOption;
+import java.lang.reflect.Proxy;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Supplier;
+import jdk.net.ExtendedSocketOptions;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The options of a QUIC socket, and the sends that the kernel refuses. */
+@Tag("system")
+@Timeout(30)
+@ParameterizedClass
+@ValueSource(booleans = {true, false})
+final class ChannelPortTest implements UdpPort.Receiver {
+    private static final int IP_PMTUDISC_PROBE = 3;
+
+    private final IoLoops loops;
+    private final SocketLinkDriver links;
+    private final SocketEnvironment environment;
+    private final DatagramChannel channel;
+    private final BlockingQueue<Object> events = new LinkedBlockingQueue<>();
+
+    ChannelPortTest(boolean epoll) throws InterruptedException {
+        loops = IoLoops.open(LinkOptions.DEFAULT.loops(1).epoll(epoll), WorldClock.system(), (text, cause) -> {});
+        links = loops.driver();
+        environment = new SocketEnvironment(links);
+        channel = links.datagrams(SocketProtocolFamily.INET);
+        links.next().io().register(channel).sync();
+        channel.bind(new InetSocketAddress("127.0.0.1", 0)).sync();
+    }
+
+    @AfterEach
+    void close() {
+        channel.close().syncUninterruptibly();
+        links.close();
+        loops.close();
+    }
+
+    private ChannelPort open() {
+        return environment.call(() -> new ChannelPort(channel, this, environment));
+    }
+
+    private void sendToItself(ChannelPort port, int bytes, int segmentBytes) {
+        environment.loop().execute(() -> port.send(port.local(), new byte[bytes], bytes, segmentBytes));
+    }
+
+    @Test
+    void the_socket_forbids_fragmentation() {
+        assertThat(open().forbidsFragmentation()).isTrue();
+        if (channel instanceof EpollDatagramChannel) {
+            assertThat(channel.config().getOption(new IntegerUnixChannelOption("IP_MTU_DISCOVER", 0, 10)))
+                    .isEqualTo(IP_PMTUDISC_PROBE);
+        } else {
+            assertThat(channel.config().getOption(NioChannelOption.of(ExtendedSocketOptions.IP_DONTFRAGMENT)))
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void a_socket_works_although_all_of_its_options_are_refused() throws InterruptedException {
+        DatagramChannelConfig config = replacing(DatagramChannelConfig.class, channel.config(), "setOption", () -> {
+            throw new ChannelException("refused");
+        });
+        DatagramChannel refusing = replacing(DatagramChannel.class, channel, "config", () -> config);
+        ChannelPort port = environment.call(() -> new ChannelPort(refusing, this, environment));
+        assertThat(port.forbidsFragmentation()).isFalse();
+        sendToItself(port, 100, 100);
+        assertThat(events.take()).isEqualTo(100);
+    }
+
+    private static <T> T replacing(Class<T> type, T real, String name, Supplier<Object> result) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(),
+                new Class<?>[] {type},
+                (proxy, method, arguments) ->
+                        method.getName().equals(name) ? result.get() : method.invoke(real, arguments)));
+    }
+
+    @Test
+    void a_refused_send_is_reported_and_the_next_batch_arrives_as_datagrams() throws InterruptedException {
+        ChannelPort port = open();
+        sendToItself(port, 70_000, 70_000);
+        assertThat(events.take()).isEqualTo("send failed");
+        sendToItself(port, 2500, 1200);
+        assertThat(List.of(events.take(), events.take(), events.take())).containsExactly(1200, 1200, 100);
+    }
+
+    @Test
+    void a_socket_that_the_system_closes_is_reported() throws InterruptedException {
+        open();
+        channel.close().sync();
+        assertThat(events.take()).isEqualTo("failed");
+    }
+
+    @Override
+    public void received(Endpoint from, byte[] datagram, int length) {
+        events.add(length);
+    }
+
+    @Override
+    public void burstEnded() {}
+
+    @Override
+    public void sendFailed() {
+        events.add("send failed");
+    }
+
+    @Override
+    public void failed() {
+        events.add("failed");
+    }
+}

@@ -1,0 +1,61 @@
+package dev.starling.net.quic;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollDatagramChannel;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.unix.IntegerUnixChannelOption;
+import io.netty.channel.unix.SegmentedDatagramPacket;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Tag("system")
+@Timeout(30)
+final class SendFailuresTest {
+    @Test
+    void after_the_kernel_has_refused_segmentation_each_segment_is_sent_alone() throws Exception {
+        assumeTrue(Epoll.isAvailable() && EpollDatagramChannel.isSegmentedDatagramPacketSupported());
+        EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
+        try (DatagramSocket receiver = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+            receiver.setSoTimeout(10_000);
+            AtomicInteger failures = new AtomicInteger();
+            EpollDatagramChannel channel = new EpollDatagramChannel();
+            // Linux does not segment packets without checksums.
+            channel.config().setOption(new IntegerUnixChannelOption("SO_NO_CHECK", 1, 11), 1);
+            channel.pipeline().addLast(new SendFailures(true, failures::incrementAndGet));
+            loops.register(channel).sync();
+            channel.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                    .sync();
+
+            assertThat(channel.writeAndFlush(segments(receiver)).await().isSuccess())
+                    .isFalse();
+            channel.writeAndFlush(segments(receiver)).sync();
+
+            for (int bytes : new int[] {1000, 1000, 500}) {
+                DatagramPacket packet = new DatagramPacket(new byte[4096], 4096);
+                receiver.receive(packet);
+                assertThat(packet.getLength()).isEqualTo(bytes);
+            }
+            assertThat(failures).hasValue(1);
+        } finally {
+            loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync();
+        }
+    }
+
+    private static SegmentedDatagramPacket segments(DatagramSocket receiver) {
+        return new SegmentedDatagramPacket(
+                Unpooled.directBuffer().writeZero(2500), 1000, (InetSocketAddress) receiver.getLocalSocketAddress());
+    }
+}
