@@ -61,7 +61,7 @@ final class Handshake implements FrameOwner {
                 .set(Numeric.INITIAL_MAX_STREAMS_BIDI, config.streams.inboundStreams())
                 .set(Numeric.ACTIVE_CONNECTION_ID_LIMIT, RemoteIds.ACTIVE_MAX)
                 .set(Numeric.MAX_DATAGRAM_FRAME_SIZE, Datagrams.ANY_FRAME_BYTES)
-                .set(Numeric.STARLING, 1)
+                .set(Numeric.STARLING, config.identifiesAsStarling ? 1 : 0)
                 .set(Opaque.INITIAL_SOURCE_CONNECTION_ID, connection.localIds.first);
         if (!connection.client) {
             connection.ids.addServerParameters(local);

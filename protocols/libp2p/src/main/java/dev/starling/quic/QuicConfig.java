@@ -28,6 +28,9 @@ public final class QuicConfig {
     int datagramBytesMax = SEND_BYTES_MAX;
     int connectionsMax = 65_536;
 
+    /** Tests clear this to stand in for another implementation. */
+    boolean identifiesAsStarling = true;
+
     public QuicConfig streams(StreamLimits value) {
         streams = value;
         return this;
