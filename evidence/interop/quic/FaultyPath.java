@@ -29,6 +29,7 @@ final class FaultyPath implements AutoCloseable {
     private volatile DatagramSocket back = new DatagramSocket(0, LOOPBACK);
     private volatile SocketAddress client;
     private volatile boolean blocked;
+    private volatile String nextIp;
 
     FaultyPath(int serverPort) throws IOException {
         server = new InetSocketAddress(LOOPBACK, serverPort);
@@ -40,8 +41,20 @@ final class FaultyPath implements AutoCloseable {
         return front.getLocalPort();
     }
 
-    /** Gives the client a new port at a loopback address, as a NAT does that has lost its mapping. */
-    void rebind(String ip) throws IOException {
+    /**
+     * Gives the client a new port at a loopback address, as a NAT does that has lost its mapping. That happens with its next full datagram,
+     * because a client with nothing in flight would be unreachable until its keep-alive.
+     */
+    void rebind(String ip) {
+        nextIp = ip;
+    }
+
+    boolean isRebindingPending() {
+        return nextIp != null;
+    }
+
+    private void replaceBack(String ip) throws IOException {
+        nextIp = null;
         DatagramSocket old = back;
         back = new DatagramSocket(0, InetAddress.getByName(ip));
         old.close();
@@ -62,6 +75,9 @@ final class FaultyPath implements AutoCloseable {
                     from.receive(packet);
                     if (toServer) {
                         client = packet.getSocketAddress();
+                        if (nextIp != null && packet.getLength() > 1000) {
+                            replaceBack(nextIp);
+                        }
                     }
                     boolean faulty = index == faultyIndex || random.nextDouble() < faultRate;
                     if (faulty) {

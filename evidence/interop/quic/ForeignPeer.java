@@ -1,13 +1,10 @@
 import dev.starling.encoding.Multiaddr;
-import dev.starling.peer.Peer;
-import dev.starling.peer.World;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.time.Duration;
 
 /** Another implementation, which listens at a port on loopback and serves {@link #ECHO}. */
 record ForeignPeer(int port, Dialer dialer) {
@@ -41,6 +38,8 @@ record ForeignPeer(int port, Dialer dialer) {
 
     private static void echo(Socket socket) {
         try (socket) {
+            // Nagle's algorithm would hold the end of an echo until a delayed acknowledgment, 40 ms later.
+            socket.setTcpNoDelay(true);
             socket.getInputStream().transferTo(socket.getOutputStream());
         } catch (IOException reset) {
             // The scenario reports the missing data.
@@ -68,9 +67,12 @@ record ForeignPeer(int port, Dialer dialer) {
                 node.outputWriter().append("{\"command\":\"dial\",\"addr\":\"" + address + "\"}\n").flush());
     }
 
-    static ForeignPeer starling(World world) {
-        Peer peer = world.peer(options -> options.srp(false).listen(address(4003).toString()));
-        peer.handle(ECHO[0], stream -> stream.input().transferTo(stream.output()));
-        return new ForeignPeer(4003, address -> peer.connect(address, Duration.ofSeconds(30)));
+    /** Starts {@link ReleasePeer} with a command that lacks only its argument. It ends with this process. */
+    static ForeignPeer release(String... command) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
+        builder.command().add(address(0).toString());
+        Process java = builder.start();
+        int port = Integer.parseInt(java.inputReader().readLine());
+        return new ForeignPeer(port, address -> java.outputWriter().append(address + "\n").flush());
     }
 }

@@ -1,3 +1,4 @@
+import dev.starling.identity.Identity;
 import dev.starling.identity.packet.CipherSuite;
 import dev.starling.net.RealWorld;
 import dev.starling.peer.Connection;
@@ -5,7 +6,7 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.Stream;
 import dev.starling.peer.World;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.peer.quic.QuicProtocol;
+import dev.starling.peer.quic.QuicTransport;
 import dev.starling.quic.HandshakeLimits;
 import dev.starling.quic.QuicConfig;
 import dev.starling.quic.crypto.AeadLimits;
@@ -13,7 +14,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Random;
 
-/** Runs each scenario in both roles against one implementation. Arguments: its name, and the script of the js-libp2p host. */
+/** Runs each scenario in both roles against one implementation. Arguments: its name, and the script or command that starts it. */
 final class Scenarios {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int BLOCK_BYTES = 100_000;
@@ -45,7 +46,7 @@ final class Scenarios {
         ForeignPeer foreign = switch (arguments[0]) {
             case "quic-go" -> ForeignPeer.kubo();
             case "quinn" -> ForeignPeer.jsLibp2p(arguments[1]);
-            default -> ForeignPeer.starling(world);
+            default -> ForeignPeer.release(Arrays.copyOfRange(arguments, 1, arguments.length));
         };
         boolean passed = true;
         for (Scenario scenario : Scenario.values()) {
@@ -61,8 +62,10 @@ final class Scenarios {
     private static boolean report(World world, ForeignPeer foreign, Scenario scenario, boolean client) {
         String title = scenario + (client ? " as the client" : " as the server");
         Duration start = world.elapsed();
-        try (Peer peer = world.peer(options -> options.srp(false).protocol(new QuicProtocol(config(scenario))));
-                FaultyPath path = new FaultyPath(client ? foreign.port() : listen(peer))) {
+        Identity identity = world.newIdentity();
+        ConfiguredQuic quic = new ConfiguredQuic(identity, config(scenario));
+        try (Peer peer = world.peer(identity, options -> options.srp(false).protocol(quic));
+                FaultyPath path = new FaultyPath(client ? foreign.port() : listen(peer, scenario))) {
             path.corrupts = scenario == Scenario.HANDSHAKE_CORRUPTION || scenario == Scenario.TRANSFER_CORRUPTION;
             switch (scenario) {
                 case HANDSHAKE_LOSS -> path.faultyIndex = 0;
@@ -72,19 +75,29 @@ final class Scenarios {
             }
             Connection connection =
                     client ? peer.connect(ForeignPeer.address(path.port()), TIMEOUT) : accept(world, peer, foreign, path);
-            transfer(connection, path, scenario);
-            require(scenario != Scenario.RETRY || peer.status().counters().containsKey("host.quic-retries-sent"), "no Retry was sent");
+            long[] echoesMs = transfer(connection, path, scenario);
+            require(!path.isRebindingPending(), "the path was not rebound");
+            require(quic.counter("link-bytes-out") > 0, "the configured transport was not used");
+            require(scenario != Scenario.RETRY || quic.counter("quic-retries-sent") > 0, "no Retry was sent");
             peer.close(); // The path must still carry CONNECTION_CLOSE.
-            System.out.printf("ok      %s (%d ms)%n", title, world.elapsed().minus(start).toMillis());
+            System.out.printf("ok      %s (%d ms%s)%n", title, world.elapsed().minus(start).toMillis(), summary(echoesMs));
             return true;
         } catch (Exception failure) {
             System.out.printf("FAILED  %s: %s%n", title, failure);
             return false;
+        } finally {
+            quic.closeSockets();
         }
     }
 
+    private static String summary(long[] echoesMs) {
+        Arrays.sort(echoesMs);
+        int count = echoesMs.length;
+        return count < 2 ? "" : "; median echo %d ms, slowest %d ms".formatted(echoesMs[count / 2], echoesMs[count - 1]);
+    }
+
     private static QuicConfig config(Scenario scenario) {
-        QuicConfig config = new QuicConfig();
+        QuicConfig config = QuicTransport.config(256);
         return switch (scenario) {
             case CHACHA20 -> config.suites(CipherSuite.CHACHA20_POLY1305);
             case RETRY -> config.handshakes(new HandshakeLimits(0, 0, 8, 8, TIMEOUT.toNanos()));
@@ -94,8 +107,11 @@ final class Scenarios {
         };
     }
 
-    private static int listen(Peer peer) {
-        return ProtocolHost.of(peer).listen(ForeignPeer.address(0)).addresses().getFirst().endpoint().orElseThrow().port();
+    /** Uses a fixed port of the namespace, because the host would pass port 0 to its default transport. */
+    private static int listen(Peer peer, Scenario scenario) {
+        int port = 4100 + scenario.ordinal();
+        ProtocolHost.of(peer).listen(ForeignPeer.address(port));
+        return port;
     }
 
     private static Connection accept(World world, Peer peer, ForeignPeer foreign, FaultyPath path) throws Exception {
@@ -108,15 +124,19 @@ final class Scenarios {
         return peer.connections().getFirst();
     }
 
-    private static void transfer(Connection connection, FaultyPath path, Scenario scenario) throws Exception {
+    /** Returns the milliseconds that the echo of each block took. */
+    private static long[] transfer(Connection connection, FaultyPath path, Scenario scenario) throws Exception {
         try (Stream stream = connection.open(TIMEOUT, ForeignPeer.ECHO)) {
             echo(stream, 100);
+            long[] echoesMs = new long[scenario.blocks];
             for (int block = 0; block < scenario.blocks; block++) {
+                long startNs = System.nanoTime();
                 byte[] data = write(stream, BLOCK_BYTES);
                 if (block == 1) {
                     disturb(path, scenario);
                 }
                 expect(stream, data);
+                echoesMs[block] = Duration.ofNanos(System.nanoTime() - startNs).toMillis();
             }
             // This exceeds the initial stream limit of each implementation.
             for (int i = 0; scenario == Scenario.MANY_STREAMS && i < 300; i++) {
@@ -124,6 +144,7 @@ final class Scenarios {
                     echo(another, 10);
                 }
             }
+            return echoesMs;
         }
     }
 
