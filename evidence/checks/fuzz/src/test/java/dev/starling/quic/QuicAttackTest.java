@@ -73,7 +73,7 @@ final class QuicAttackTest {
 
     @AfterEach
     void assertHonestClientsAreServed() throws IOException {
-        try (RawClient unused = attacker;
+        try (RawClient _ = attacker;
                 Peer later = world.peer(options -> options.srp(false))) {
             assertThat(server.isAlive()).as("the server is alive").isTrue();
             assertEcho(earlier);
