@@ -86,7 +86,7 @@ def stream() -> None:
         daemon.stop()
     perf_host()
     rates = {name: download(f'Starling, {name}', perf(address(B, name), LINK_BYTES), rate=perf_rate) for name in TRANSPORTS}
-    target('QUIC over curl', rates['QUIC'] / kernel, at_least=0.85)
+    target('QUIC over curl', rates['QUIC'] / kernel, at_least=0.9)
     target('QUIC over Kubo', rates['QUIC'] / go, at_least=EQUAL)
 
 
@@ -295,13 +295,15 @@ def reservations() -> None:
     # A connection to a local address comes from that address, and the relay limits the reservations of each.
     ips = [f'11.{10 + i // 250}.{i % 250}.1' for i in range(count // 100 + 1)]
     run('b', 'ip', '-batch', '-', input=''.join(f'addr replace {ip}/32 dev lo\n' for ip in ips))
+    rss = {}
     for transport, port in (('TCP', 9001), ('QUIC', 10001)):
         with starling('b', 'seed', '--listen', '0.0.0.0:9001', '--relay', '--relay-max-reservations', count) as seed:
             before = seed.rss_mb()
             with Process('b', *java('Reservations.java', count, *[address(ip, transport, port) for ip in ips])) as clients:
                 clients.prints('reserved', 900)
-                rss = show(f'a seed with {count} reservations, {transport}', seed.rss_mb(), 'MB of RSS', f'({before:.0f} without)')
-        target(f'the RSS in MB, {transport}', rss, at_most=400)
+                rss[transport] = show(f'a seed with {count} reservations, {transport}', seed.rss_mb(), 'MB of RSS', f'({before:.0f} without)')
+    target('the RSS in MB, TCP', rss['TCP'], at_most=400)
+    target('QUIC over TCP', rss['QUIC'] / rss['TCP'], at_most=1.5)
 
 
 def idle() -> None:

@@ -48,6 +48,9 @@ final class FrameReceiver {
             crypto |= type == FrameType.CRYPTO;
             dispatch(type, space, path, env);
         }
+        if (challenged) {
+            connection.wake();
+        }
         if (crypto && connection.closure() == null) {
             connection.handshake.advance(space, env);
         }

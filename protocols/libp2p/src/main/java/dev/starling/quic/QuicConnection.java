@@ -1,5 +1,6 @@
 package dev.starling.quic;
 
+import static dev.starling.util.Nanos.MS;
 import static dev.starling.util.Nanos.SECOND;
 
 import dev.starling.core.Bytes;
@@ -35,6 +36,9 @@ public final class QuicConnection {
             long rttNs, long windowBytes, long bytesInFlight, int datagramBytes, long lostPackets, long keyUpdates) {}
 
     private static final long NOT_HELD = Long.MIN_VALUE;
+    private static final int UNBATCHED_DATAGRAMS = 100;
+    private static final int BATCHES_PER_RTT = 8;
+    private static final long BATCH_NS_MAX = 2 * MS;
     private static final long TRIM_AFTER_NS = SECOND;
     private static final long UNVALIDATED_PROBE_TIMEOUT_NS_MIN = SECOND;
 
@@ -293,7 +297,16 @@ public final class QuicConnection {
         if (path != null) {
             path.onReceived(end - endpoint.header.start);
         }
-        wake();
+        // More data usually follows a full datagram. After the first round trips, one turn and one ACK frame serve all
+        // of it (RFC 9000 §13.2.2).
+        boolean bulk =
+                receivedDatagrams > UNBATCHED_DATAGRAMS && end - endpoint.header.start >= QuicConfig.SEND_BYTES_MIN;
+        if (bulk && paths.active.equals(path)) {
+            endpoint.scheduler.wakeBy(
+                    entry, env.nowNs() + Math.min(BATCH_NS_MAX, recovery.minRttNs() / BATCHES_PER_RTT));
+        } else {
+            wake();
+        }
         if (closure != null) {
             // Responses become exponentially rarer, so that two closing endpoints fall silent.
             closePending |= state == State.CLOSING && path != null && Long.bitCount(++datagramsWhileClosing) == 1;
@@ -437,6 +450,7 @@ public final class QuicConnection {
         if (!client) {
             endpoint.routes.removeInitialId(firstAddress, ids.initialId());
             if (remoteKey == null) {
+                endpoint.driver.count(QuicCounter.HANDSHAKES_REFUSED);
                 endpoint.acceptor.onHandshakeEnded(firstAddress);
             }
         }

@@ -70,7 +70,13 @@ final class Scheduler {
         entry.awake = false;
         if (again) {
             wake(entry);
-        } else if (deadlineNs < entry.timerNs) {
+        } else {
+            wakeBy(entry, deadlineNs);
+        }
+    }
+
+    void wakeBy(Entry entry, long deadlineNs) {
+        if (!entry.awake && deadlineNs < entry.timerNs) {
             timers.remove(entry);
             entry.timerNs = deadlineNs;
             timers.add(entry);

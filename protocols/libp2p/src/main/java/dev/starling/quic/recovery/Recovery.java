@@ -306,6 +306,10 @@ public final class Recovery {
         return spaces[0].memoryBytes() + spaces[1].memoryBytes() + spaces[2].memoryBytes();
     }
 
+    public long minRttNs() {
+        return rtt.minNs;
+    }
+
     public long smoothedRttNs() {
         return rtt.smoothedNs;
     }

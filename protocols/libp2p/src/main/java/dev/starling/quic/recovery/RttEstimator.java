@@ -18,7 +18,7 @@ final class RttEstimator {
     long smoothedNs = INITIAL_NS;
     long firstSampleNs = Env.NEVER;
 
-    private long minNs;
+    long minNs;
     private long variationNs = INITIAL_NS / 2;
 
     void add(long sampleNs, long ackDelayNs, long nowNs) {

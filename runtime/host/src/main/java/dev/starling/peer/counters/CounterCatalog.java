@@ -174,7 +174,7 @@ public final class CounterCatalog {
                             "links.quic-handshakes-refused",
                             "links.quic.refused",
                             "handshakes",
-                            "Inbound QUIC handshakes that were refused"),
+                            "Inbound QUIC handshakes that were refused or have failed"),
                     counter(
                             "links.quic-resets-sent",
                             "links.quic.resets",

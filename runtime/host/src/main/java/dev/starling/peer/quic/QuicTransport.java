@@ -63,7 +63,7 @@ public final class QuicTransport implements Transport {
 
     @Override
     public boolean dials(Multiaddr address) {
-        return QuicAddress.of(address).filter(QuicAddress::canBeDialed).isPresent();
+        return QuicAddress.of(address).isPresent();
     }
 
     /** Creates the certificates ahead of time, because that takes longer than a handshake. */
