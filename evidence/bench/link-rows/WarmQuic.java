@@ -8,14 +8,15 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * Downloads twice over QUIC on loopback, with both ends in this process, and prints the CPU seconds of the second
- * download. The argument is the number of bytes.
+ * Downloads over QUIC on loopback, with both ends in this process, and prints the CPU seconds of one download after a warm-up with
+ * three times its size. The argument is the number of bytes.
  */
 final class WarmQuic {
     public static void main(String[] arguments) throws Exception {
         LongConsumer download = starling(options -> options.srp(false));
         long bytes = Long.parseLong(arguments[0]);
-        download.accept(bytes);
+        // The optimizing compiler is still busy during the second gibibyte.
+        download.accept(3 * bytes);
         Duration before = cpuTime();
         download.accept(bytes);
         System.out.println(cpuTime().minus(before).toMillis() / 1e3);

@@ -42,7 +42,12 @@ final class Datagrams {
         return data.length() <= bytesMax && outgoing.size() < QUEUED_MAX && outgoing.add(data);
     }
 
-    int unsent() {
+    void clear() {
+outgoing.clear();
+incoming.clear();
+}
+
+int unsent() {
         return outgoing.size();
     }
 

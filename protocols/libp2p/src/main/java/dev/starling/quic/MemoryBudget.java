@@ -16,7 +16,10 @@ public final class MemoryBudget {
     final ChunkPool receivePool;
     final Set<QuicConnection> holders = new LinkedHashSet<>();
 
-    private final long limitBytes;
+    /** The number of connections that only wait for the end of their closing or draining period. */
+int discarded;
+
+private final long limitBytes;
 
     public MemoryBudget(long limitBytes) {
         this.limitBytes = limitBytes;

@@ -35,7 +35,10 @@ public final class QuicConnection {
     public record Statistics(
             long rttNs, long windowBytes, long bytesInFlight, int datagramBytes, long lostPackets, long keyUpdates) {}
 
-    private static final long NOT_HELD = Long.MIN_VALUE;
+    /** Further discarded connections skip their closing period. Stateless resets then answer their late packets. */
+private static final int DISCARDED_MAX = 256;
+
+private static final long NOT_HELD = Long.MIN_VALUE;
     private static final int UNBATCHED_DATAGRAMS = 100;
     private static final int BATCHES_PER_RTT = 8;
     private static final long BATCH_NS_MAX = 2 * MS;
@@ -79,6 +82,8 @@ public final class QuicConnection {
 
     private long datagramsWhileClosing;
     private boolean closePending;
+private boolean discarded;
+private long discardedUnsentBytes;
 
     QuicConnection(QuicEndpoint endpoint, Endpoint remote, HandshakeSetup setup, HandshakeIds ids, Env<?> env) {
         QuicConfig config = endpoint.config;
@@ -155,7 +160,7 @@ public final class QuicConnection {
 
     /** Returns the number of written bytes that have not been sent. */
     public long unsentBytes() {
-        return streams.unsentBytes();
+        return streams.unsentBytes() + discardedUnsentBytes;
     }
 
     /** Returns the number of written bytes that have been sent at least once. */
@@ -218,7 +223,17 @@ public final class QuicConnection {
         end(new Closure(Closure.Cause.LOCAL_APPLICATION, WireWriter.requireVarint(code), "closed by this side"));
     }
 
-    /** Returns the number of UDP datagrams that have carried a new, authentic packet. */
+    /** Closes the connection unless it has ended, and releases its data, because the application will not use it again. */
+public void discard() {
+close(0);
+releaseMemory();
+if (!discarded) {
+discarded = true;
+endpoint.budget.discarded++;
+}
+}
+
+/** Returns the number of UDP datagrams that have carried a new, authentic packet. */
     public long receivedDatagrams() {
         return receivedDatagrams;
     }
@@ -357,7 +372,9 @@ public final class QuicConnection {
         }
         boolean more = false;
         if (closure != null) {
-            stateEndNs = Math.min(stateEndNs, env.nowNs() + Math.min(3 * expiryProbeTimeoutNs(), CLOSING_NS_MAX));
+            boolean crowded = discarded && endpoint.budget.discarded > DISCARDED_MAX;
+long periodNs = crowded ? 0 : Math.min(3 * expiryProbeTimeoutNs(), CLOSING_NS_MAX);
+stateEndNs = Math.min(stateEndNs, env.nowNs() + periodNs);
             closePending = closePending && !sender.sendClose(env);
         } else if (env.nowNs() >= holdUntilNs) {
             holdUntilNs = NOT_HELD;
@@ -434,7 +451,9 @@ public final class QuicConnection {
     }
 
     private void releaseMemory() {
-        streams.discard();
+        discardedUnsentBytes += streams.unsentBytes();
+datagrams.clear();
+streams.discard();
         handshake.discardData();
         Space.ALL.forEach(recovery::discard);
         sendMemory.setOverhead(0);
@@ -443,6 +462,7 @@ public final class QuicConnection {
 
     /** Returns everything that the connection holds of its endpoint. */
     void release() {
+endpoint.budget.discarded -= discarded ? 1 : 0;
         releaseMemory();
         Space.ALL.forEach(keys::discard);
         localIds.release();

@@ -1,5 +1,8 @@
 package dev.starling.sim;
 
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.flow.HeapBudgets;
+import dev.starling.peer.flow.ByteBudget;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -134,4 +137,15 @@ final class QuicClosingTest {
         world.run(Duration.ofSeconds(60));
         assertThat(closeCodes).containsExactly("timeout", "timeout");
     }
+
+@Test
+void a_finished_stream_returns_the_growth_of_its_window() {
+Stream stream = openSink();
+ByteBudget windows = HeapBudgets.of(ProtocolHost.of(server)).get(HeapBudgets.Use.WINDOWS);
+stream.write(new byte[900_000]);
+assertThat(windows.usedBytes()).isPositive();
+stream.close();
+world.run(Duration.ofSeconds(5));
+assertThat(windows.usedBytes()).isZero();
+}
 }

@@ -11,6 +11,7 @@ public final class ChunkPool {
     private final ArrayDeque<byte[]> free = new ArrayDeque<>();
     private final long scarceBytes;
     private long usedBytes;
+private int accountsInUse;
 
     /** Creates a pool that counts as scarce above a size. It never refuses memory. */
     public ChunkPool(long scarceBytes) {
@@ -47,7 +48,10 @@ public final class ChunkPool {
             return usedBytes > scarceBytes;
         }
 
-        byte[] take() {
+        /** Returns an equal share of the memory that remains usable when it is scarce. */
+long fairShareBytes() { return scarceBytes / 2 / Math.max(1, accountsInUse); }
+
+byte[] take() {
             add(CHUNK_BYTES);
             return free.isEmpty() ? new byte[CHUNK_BYTES] : free.removeLast();
         }
@@ -60,7 +64,8 @@ public final class ChunkPool {
         }
 
         private void add(long change) {
-            bytes += change;
+            accountsInUse += Long.signum(bytes + change) - Long.signum(bytes);
+bytes += change;
             usedBytes += change;
         }
     }

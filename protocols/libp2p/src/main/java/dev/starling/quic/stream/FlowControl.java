@@ -11,7 +11,7 @@ final class FlowControl {
     /** The limit for gaps in received data (RFC 9000 §21.7). Loss reaches it only if it hits every other packet of 20 MB. */
     private static final int GAPS_MAX = 8192;
 
-    /** The sent data that a connection may retain while its endpoint is short of memory. */
+    /** The sent data that a connection may retain however short of memory its endpoint is. */
     private static final int SCARCE_RETAINED_BYTES = 64 << 10;
 
     final ChunkPool.Account sendPool;
@@ -41,7 +41,7 @@ final class FlowControl {
 
     /** Returns how much new data may be sent. Without the local limit, a receiver could pin any amount by never acknowledging one byte. */
     long sendCredit() {
-        long retainedMax = sendPool.isScarce() ? Math.min(windowBytes, SCARCE_RETAINED_BYTES) : windowBytes;
+        long retainedMax = sendPool.isScarce() ? Math.min(windowBytes, Math.max(SCARCE_RETAINED_BYTES, sendPool.fairShareBytes())) : windowBytes;
         return Math.max(0, Math.min(sendLimit - sentBytes, retainedMax - retainedBytes));
     }
 

@@ -49,7 +49,7 @@ final class Credentials {
         return own;
     }
 
-    /** The host compares the server's peer id, before the client sends its own certificate. */
+    /** The host compares the server's peer id while the client's last flight is held. */
     private HandshakeSetup setup(HostCertificates certificates, boolean client) {
         return new HandshakeSetup(certificates, verifier, client, Optional.empty(), List.of());
     }

@@ -170,13 +170,18 @@ final class QuicSocket implements QuicEndpoint.Driver, UdpPort.Receiver {
     @Override
     public void changed(QuicConnection connection) {
         Owner owner = owners.get(connection);
-        if (owner != null) {
-            owner.changed();
-        } else if (acceptor != null && connection.closure() == null) {
-            establish(connection, acceptor, "links-accepted");
-        } else {
-            connection.close(0);
-        }
+        try {
+if (owner != null) {
+owner.changed();
+} else if (acceptor != null && connection.closure() == null) {
+establish(connection, acceptor, "links-accepted");
+}
+} catch (Error error) {
+// The endpoint closes a connection after an exception, but an error would interrupt its turn.
+throw new IllegalStateException("the handler of a link threw " + error, error);
+} finally {
+if (!owners.containsKey(connection)) { connection.discard(); }
+}
     }
 
     @Override

@@ -1,5 +1,7 @@
 package dev.starling.peer.quic;
 
+import dev.starling.secure.handshake.HandshakeSetup;
+import java.util.function.Supplier;
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Identity;
@@ -117,22 +119,25 @@ public final class QuicTransport implements Transport {
         return attempt.start(to -> dialOnly(to).dial(to.endpoint(), credentials.client(), attempt, connected));
     }
 
-    @Override
-    public Dialing dialUnnamed(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        Attempt attempt = new Attempt(this, address, failure);
-        return attempt.start(to -> dialOnly(to).dial(to.endpoint(), credentials.anonymousClient(), attempt, connected));
-    }
+/** Dials from a new socket, because the remote NAT may already admit the others. */
+@Override
+public Dialing dialUnnamed(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+return dialFromNewSocket(0, credentials::anonymousClient, new Attempt(this, address, failure), connected);
+}
 
-    /** Dials from a new socket, which closes with the connection. */
-    @Override
-    public Dialing dialFromPort(int port, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        Attempt attempt = new Attempt(this, address, failure);
-        return attempt.start(to -> {
-            QuicSocket socket = bindFor(to, port);
-            socket.dial(to.endpoint(), credentials.client(), attempt, connected);
-            socket.retire();
-        });
-    }
+@Override
+public Dialing dialFromPort(int port, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+return dialFromNewSocket(port, credentials::client, new Attempt(this, address, failure), connected);
+}
+
+/** The socket closes with the connection. */
+private Dialing dialFromNewSocket(int port, Supplier<HandshakeSetup> setup, Attempt attempt, LinkAcceptor connected) {
+return attempt.start(to -> {
+QuicSocket socket = bindFor(to, port);
+socket.dial(to.endpoint(), setup.get(), attempt, connected);
+socket.retire();
+});
+}
 
     @Override
     public Dialing meet(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {

@@ -31,7 +31,9 @@ import jdk.net.ExtendedSocketOptions;
 
 /** A UDP port on a Netty channel. With epoll, the kernel segments and coalesces its datagrams. */
 final class ChannelPort extends ChannelInboundHandlerAdapter implements UdpPort {
-    private static final int SOCKET_BUFFER_BYTES = 4 << 20;
+    static final boolean LINUX = "Linux".equals(System.getProperty("os.name"));
+
+private static final int SOCKET_BUFFER_BYTES = 4 << 20;
     private static final int COALESCED_BYTES_MAX = 64 << 10;
     private static final int READS_PER_BURST = 32;
 
@@ -76,7 +78,8 @@ final class ChannelPort extends ChannelInboundHandlerAdapter implements UdpPort 
                             : new IntegerUnixChannelOption("IPV6_MTU_DISCOVER", 41, 23),
                     PMTUDISC_PROBE);
         } else {
-            forbidsFragmentation = setIfSupported(NioChannelOption.of(ExtendedSocketOptions.IP_DONTFRAGMENT), true);
+            // On Linux, this option would let a forged ICMP message block all full packets (CVE-2024-53259).
+forbidsFragmentation = !LINUX && setIfSupported(NioChannelOption.of(ExtendedSocketOptions.IP_DONTFRAGMENT), true);
         }
         boolean offload = epoll && EpollDatagramChannel.isSegmentedDatagramPacketSupported();
         channel.pipeline().addLast(new SendFailures(offload, receiver::sendFailed), this);

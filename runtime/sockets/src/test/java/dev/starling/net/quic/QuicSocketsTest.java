@@ -43,7 +43,10 @@ final class QuicSocketsTest {
     private final Peer client;
     private final List<LossyPath> paths = new ArrayList<>();
 
-    QuicSocketsTest(boolean epoll) {
+    private final boolean epoll;
+
+QuicSocketsTest(boolean epoll) {
+this.epoll = epoll;
         peers = new QuicPeers(epoll, WorldClock.system());
         server = peers.listening("/ip4/127.0.0.1");
         client = peers.peer();
@@ -91,7 +94,7 @@ final class QuicSocketsTest {
         Connection connection = client.connect(QuicPeers.behind(path, server), TIMEOUT);
         Eventually.holds(TIMEOUT, () -> {
             assertEcho(connection, 100_000);
-            return path.largestBytes.get() > mtu - 32;
+            return epoll || !ChannelPort.LINUX ? path.largestBytes.get() > mtu - 32 : path.largestBytes.get() == QuicConfig.SEND_BYTES_MIN;
         });
         assertEcho(connection, 100_000);
     }

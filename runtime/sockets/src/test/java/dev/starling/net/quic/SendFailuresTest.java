@@ -39,23 +39,25 @@ final class SendFailuresTest {
             channel.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                     .sync();
 
-            assertThat(channel.writeAndFlush(segments(receiver)).await().isSuccess())
+            // The refusal of large segments may be due to the MTU, so offload stays on.
+channel.writeAndFlush(segments(receiver, 1400)).await();
+assertThat(channel.writeAndFlush(segments(receiver, 1000)).await().isSuccess())
                     .isFalse();
-            channel.writeAndFlush(segments(receiver)).sync();
+            channel.writeAndFlush(segments(receiver, 1000)).sync();
 
             for (int bytes : new int[] {1000, 1000, 500}) {
                 DatagramPacket packet = new DatagramPacket(new byte[4096], 4096);
                 receiver.receive(packet);
                 assertThat(packet.getLength()).isEqualTo(bytes);
             }
-            assertThat(failures).hasValue(1);
+            assertThat(failures).hasValue(2);
         } finally {
             loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync();
         }
     }
 
-    private static SegmentedDatagramPacket segments(DatagramSocket receiver) {
+    private static SegmentedDatagramPacket segments(DatagramSocket receiver, int bytes) {
         return new SegmentedDatagramPacket(
-                Unpooled.directBuffer().writeZero(2500), 1000, (InetSocketAddress) receiver.getLocalSocketAddress());
+                Unpooled.directBuffer().writeZero(2500), bytes, (InetSocketAddress) receiver.getLocalSocketAddress());
     }
 }
