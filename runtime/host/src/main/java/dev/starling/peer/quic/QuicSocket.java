@@ -120,12 +120,10 @@ final class QuicSocket implements QuicEndpoint.Driver, UdpPort.Receiver {
 
     @Override
     public void received(Endpoint from, byte[] datagram, int length) {
-        if (!inBurst) {
-            inBurst = true;
-            env.refreshTime();
-        }
+        inBurst = true;
         transport.counters.bytesIn.addAndGet(length);
-        endpoint().receive(from, datagram, 0, length, env);
+        // A datagram may arrive after its burst has begun. The burst's time would make the RTT, and so the window, too small.
+endpoint().receive(from, datagram, 0, length, env.refreshTime());
     }
 
     @Override
