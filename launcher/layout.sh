@@ -61,8 +61,6 @@ select_jars() { # select_jars host|standard|cluster|metrics
   for jar in "${prelinked:-$lib}"/*.jar; do
     case ${jar##*/} in
       starling-apps-*) first=$jar ;; # --version opens no other jar.
-      netty-*-osx-*) [[ $OSTYPE == darwin* ]] && host+=:$jar ;;
-      netty-*-windows-*) [[ $OSTYPE == cygwin* || $OSTYPE == msys* ]] && host+=:$jar ;;
       starling-* | picocli-* | netty-* | bcprov-* | jackson-core-* | qrcodegen-* | tomlj-*) host+=:$jar ;;
       hazelcast-*) cluster=:$jar ;;
       prometheus-*) metrics+=:$jar ;;

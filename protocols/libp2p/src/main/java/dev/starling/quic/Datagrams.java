@@ -43,11 +43,11 @@ final class Datagrams {
     }
 
     void clear() {
-outgoing.clear();
-incoming.clear();
-}
+        outgoing.clear();
+        incoming.clear();
+    }
 
-int unsent() {
+    int unsent() {
         return outgoing.size();
     }
 

@@ -17,9 +17,9 @@ public final class MemoryBudget {
     final Set<QuicConnection> holders = new LinkedHashSet<>();
 
     /** The number of connections that only wait for the end of their closing or draining period. */
-int discarded;
+    int discarded;
 
-private final long limitBytes;
+    private final long limitBytes;
 
     public MemoryBudget(long limitBytes) {
         this.limitBytes = limitBytes;

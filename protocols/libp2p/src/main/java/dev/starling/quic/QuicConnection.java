@@ -36,9 +36,9 @@ public final class QuicConnection {
             long rttNs, long windowBytes, long bytesInFlight, int datagramBytes, long lostPackets, long keyUpdates) {}
 
     /** Further discarded connections skip their closing period. Stateless resets then answer their late packets. */
-private static final int DISCARDED_MAX = 256;
+    private static final int DISCARDED_MAX = 256;
 
-private static final long NOT_HELD = Long.MIN_VALUE;
+    private static final long NOT_HELD = Long.MIN_VALUE;
     private static final int UNBATCHED_DATAGRAMS = 100;
     private static final int BATCHES_PER_RTT = 8;
     private static final long BATCH_NS_MAX = 2 * MS;
@@ -82,8 +82,8 @@ private static final long NOT_HELD = Long.MIN_VALUE;
 
     private long datagramsWhileClosing;
     private boolean closePending;
-private boolean discarded;
-private long discardedUnsentBytes;
+    private boolean discarded;
+    private long discardedUnsentBytes;
 
     QuicConnection(QuicEndpoint endpoint, Endpoint remote, HandshakeSetup setup, HandshakeIds ids, Env<?> env) {
         QuicConfig config = endpoint.config;
@@ -224,16 +224,16 @@ private long discardedUnsentBytes;
     }
 
     /** Closes the connection unless it has ended, and releases its data, because the application will not use it again. */
-public void discard() {
-close(0);
-releaseMemory();
-if (!discarded) {
-discarded = true;
-endpoint.budget.discarded++;
-}
-}
+    public void discard() {
+        close(0);
+        releaseMemory();
+        if (!discarded) {
+            discarded = true;
+            endpoint.budget.discarded++;
+        }
+    }
 
-/** Returns the number of UDP datagrams that have carried a new, authentic packet. */
+    /** Returns the number of UDP datagrams that have carried a new, authentic packet. */
     public long receivedDatagrams() {
         return receivedDatagrams;
     }
@@ -373,8 +373,8 @@ endpoint.budget.discarded++;
         boolean more = false;
         if (closure != null) {
             boolean crowded = discarded && endpoint.budget.discarded > DISCARDED_MAX;
-long periodNs = crowded ? 0 : Math.min(3 * expiryProbeTimeoutNs(), CLOSING_NS_MAX);
-stateEndNs = Math.min(stateEndNs, env.nowNs() + periodNs);
+            long periodNs = crowded ? 0 : Math.min(3 * expiryProbeTimeoutNs(), CLOSING_NS_MAX);
+            stateEndNs = Math.min(stateEndNs, env.nowNs() + periodNs);
             closePending = closePending && !sender.sendClose(env);
         } else if (env.nowNs() >= holdUntilNs) {
             holdUntilNs = NOT_HELD;
@@ -452,8 +452,8 @@ stateEndNs = Math.min(stateEndNs, env.nowNs() + periodNs);
 
     private void releaseMemory() {
         discardedUnsentBytes += streams.unsentBytes();
-datagrams.clear();
-streams.discard();
+        datagrams.clear();
+        streams.discard();
         handshake.discardData();
         Space.ALL.forEach(recovery::discard);
         sendMemory.setOverhead(0);
@@ -462,7 +462,7 @@ streams.discard();
 
     /** Returns everything that the connection holds of its endpoint. */
     void release() {
-endpoint.budget.discarded -= discarded ? 1 : 0;
+        endpoint.budget.discarded -= discarded ? 1 : 0;
         releaseMemory();
         Space.ALL.forEach(keys::discard);
         localIds.release();

@@ -55,33 +55,33 @@ final class QuicBudgetTest {
         assertThat(server.counters).containsEntry(QuicCounter.EVICTIONS, 1);
     }
 
-@Test
-void a_discarded_connection_frees_its_memory_at_once_and_still_reports_its_unsent_data() {
-network.connect().intercept();
-server.connection.openStream(9).out.write(ByteBuffer.allocate(200_000));
-server.connection.discard();
-assertThat(budget.usedBytes()).isZero();
-assertThat(server.connection.unsentBytes()).isEqualTo(200_000);
-network.run(MINUTE);
-assertThat(budget.discarded).isZero();
-}
+    @Test
+    void a_discarded_connection_frees_its_memory_at_once_and_still_reports_its_unsent_data() {
+        network.connect().intercept();
+        server.connection.openStream(9).out.write(ByteBuffer.allocate(200_000));
+        server.connection.discard();
+        assertThat(budget.usedBytes()).isZero();
+        assertThat(server.connection.unsentBytes()).isEqualTo(200_000);
+        network.run(MINUTE);
+        assertThat(budget.discarded).isZero();
+    }
 
-@Test
-void a_connection_skips_its_closing_period_if_too_many_others_are_in_theirs() {
-network.connect();
-budget.discarded = 256;
-server.connection.discard();
-network.run(MS);
-server.assertEmpty();
-network.run(20 * MS);
-network.client.assertClosed(Closure.Cause.REMOTE_APPLICATION, 0);
-}
+    @Test
+    void a_connection_skips_its_closing_period_if_too_many_others_are_in_theirs() {
+        network.connect();
+        budget.discarded = 256;
+        server.connection.discard();
+        network.run(MS);
+        server.assertEmpty();
+        network.run(20 * MS);
+        network.client.assertClosed(Closure.Cause.REMOTE_APPLICATION, 0);
+    }
 
-@Test
-void the_unsent_data_of_one_connection_leaves_another_its_share() {
-network.serverBudget(16 << 20).connect();
-server.endpoint.budget.sendPool.openAccount().setOverhead(9 << 20);
-Workload download = Workload.download(network, 3 << 20);
-assertThat(network.runUntil(() -> download.completed == 1)).isLessThan(700 * MS);
-}
+    @Test
+    void the_unsent_data_of_one_connection_leaves_another_its_share() {
+        network.serverBudget(16 << 20).connect();
+        server.endpoint.budget.sendPool.openAccount().setOverhead(9 << 20);
+        Workload download = Workload.download(network, 3 << 20);
+        assertThat(network.runUntil(() -> download.completed == 1)).isLessThan(700 * MS);
+    }
 }

@@ -1,8 +1,5 @@
 package dev.starling.sim;
 
-import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.peer.flow.HeapBudgets;
-import dev.starling.peer.flow.ByteBudget;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,7 +8,10 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
+import dev.starling.peer.flow.ByteBudget;
+import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.protocol.HostConnection;
+import dev.starling.peer.protocol.ProtocolHost;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -138,14 +138,14 @@ final class QuicClosingTest {
         assertThat(closeCodes).containsExactly("timeout", "timeout");
     }
 
-@Test
-void a_finished_stream_returns_the_growth_of_its_window() {
-Stream stream = openSink();
-ByteBudget windows = HeapBudgets.of(ProtocolHost.of(server)).get(HeapBudgets.Use.WINDOWS);
-stream.write(new byte[900_000]);
-assertThat(windows.usedBytes()).isPositive();
-stream.close();
-world.run(Duration.ofSeconds(5));
-assertThat(windows.usedBytes()).isZero();
-}
+    @Test
+    void a_finished_stream_returns_the_growth_of_its_window() {
+        Stream stream = openSink();
+        ByteBudget windows = HeapBudgets.of(ProtocolHost.of(server)).get(HeapBudgets.Use.WINDOWS);
+        stream.write(new byte[900_000]);
+        assertThat(windows.usedBytes()).isPositive();
+        stream.close();
+        world.run(Duration.ofSeconds(5));
+        assertThat(windows.usedBytes()).isZero();
+    }
 }

@@ -151,15 +151,15 @@ final class QuicDialTest {
     }
 
     @Test
-void neither_an_anonymous_dial_nor_one_from_a_chosen_port_shares_its_socket() {
-links.dialFromPort(5000, address, dial, dial);
-links.dialFromAnyPort(address, dial, dial);
-links.dialUnnamed(address, dial, dial);
-run(1500);
-assertThat(accepted).map(Connection::remoteAddress).hasSize(3).doesNotHaveDuplicates();
-}
+    void neither_an_anonymous_dial_nor_one_from_a_chosen_port_shares_its_socket() {
+        links.dialFromPort(5000, address, dial, dial);
+        links.dialFromAnyPort(address, dial, dial);
+        links.dialUnnamed(address, dial, dial);
+        run(1500);
+        assertThat(accepted).map(Connection::remoteAddress).hasSize(3).doesNotHaveDuplicates();
+    }
 
-private Pending<Connection> probe(PeerId expected) {
+    private Pending<Connection> probe(PeerId expected) {
         Pending<Connection> result = world.pending();
         ProtocolHost.of(client).dialBack(expected, address, TIMEOUT, new ProtocolHost.Answer() {
             @Override

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.identity.HostCertificates;
 import dev.starling.identity.Identity;
 import dev.starling.identity.ProofVerifier;
+import dev.starling.identity.SignatureScheme;
 import dev.starling.net.RealWorld;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
@@ -14,7 +15,7 @@ import dev.starling.peer.Stream;
 import dev.starling.quic.stream.QuicStream;
 import dev.starling.secure.handshake.HandshakeSetup;
 import java.io.IOException;
-import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -140,13 +141,13 @@ final class QuicOtherStacksTest {
     }
 
     @Test
-    void a_certificate_may_have_an_ed25519_key_in_either_role() throws ReflectiveOperationException {
+    void a_certificate_may_have_a_p256_key_in_either_role() throws ReflectiveOperationException {
         Identity identity = world.newIdentity();
-        Constructor<HostCertificates> constructor = HostCertificates.class.getDeclaredConstructor(List.class);
-        constructor.setAccessible(true);
-        int ed25519 = 0x0807;
-        HostCertificates only = constructor.newInstance(
-                List.of(HostCertificates.make(identity, client.random).preferred(ed25519)));
+        HostCertificates only = HostCertificates.make(identity, client.random);
+        // Starling would otherwise choose the Ed25519 certificate.
+        Field ed25519 = HostCertificates.class.getDeclaredField("ed25519");
+        ed25519.setAccessible(true);
+        ed25519.set(only, only.preferred(SignatureScheme.ECDSA_SECP256R1_SHA256.number()));
         client.dial(only);
         client.runUntil(() -> !server.connections().isEmpty());
         Connection inbound = server.connections().getFirst();

@@ -31,6 +31,7 @@ final class Bbr {
     private static final long AGGREGATION_NS_MAX = 100 * MS;
     private static final double HEAVY_LOSS = 0.15;
     private static final int HEAVY_LOSS_BYTES_MIN = 6 * PACKET_BYTES;
+    private static final int OVERFLOW_BYTES_MIN = 32 * PACKET_BYTES;
     private static final double BETA = 0.7;
     private static final long NO_CEILING = Long.MAX_VALUE;
 
@@ -153,7 +154,9 @@ final class Bbr {
         long delivered = delivery.deliveredBytes - roundStartBytes;
         if (roundLostBytes >= HEAVY_LOSS_BYTES_MIN && roundLostBytes > HEAVY_LOSS * (delivered + roundLostBytes)) {
             ceilingBytes = Math.max(delivered, (long) (BETA * Math.min(windowBytes, inFlightTarget(1))));
-            pipeFilled |= !delivery.applicationLimited;
+            // A sender that pauses briefly in every round trip has only application-limited samples, and must still
+            // leave Startup.
+            pipeFilled |= !delivery.applicationLimited || roundLostBytes >= OVERFLOW_BYTES_MIN;
         } else if (ceilingBytes != NO_CEILING) {
             ceilingBytes = ceilingBytes > 2 * windowBytes ? NO_CEILING : (long) (PROBE_GAIN * ceilingBytes);
         }

@@ -11,6 +11,10 @@ final class Pacer {
     /** The bucket holds the tokens of this time, so that a timer with a resolution of 1 ms loses none. */
     private static final long BURST_NS = 2 * MS;
 
+    /** A sender that has waited for the pacer may make up for this much delay of its timer, as on a busy machine or on Windows. */
+    private static final long LATENESS_NS_MAX = 16 * MS;
+
+    private boolean refused;
     private double tokens = Bbr.INITIAL_WINDOW_BYTES;
     private long filledNs;
 
@@ -20,10 +24,15 @@ final class Pacer {
     }
 
     boolean allows(int bytes, double rate, long nowNs) {
-        double capacity = Math.max(Bbr.INITIAL_WINDOW_BYTES, rate * BURST_NS / SECOND);
-        tokens = Math.min(capacity, tokens + rate * (nowNs - filledNs) / SECOND);
+        double filled = Math.min(tokens + rate * (nowNs - filledNs) / SECOND, capacity(rate, LATENESS_NS_MAX));
+        tokens = refused ? filled : Math.min(filled, Math.max(tokens, capacity(rate, BURST_NS)));
         filledNs = nowNs;
-        return tokens >= bytes;
+        refused = tokens < bytes;
+        return !refused;
+    }
+
+    private static double capacity(double rate, long durationNs) {
+        return Math.max(Bbr.INITIAL_WINDOW_BYTES, rate * durationNs / SECOND);
     }
 
     void onSent(int bytes) {

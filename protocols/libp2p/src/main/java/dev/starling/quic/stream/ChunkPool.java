@@ -11,7 +11,7 @@ public final class ChunkPool {
     private final ArrayDeque<byte[]> free = new ArrayDeque<>();
     private final long scarceBytes;
     private long usedBytes;
-private int accountsInUse;
+    private int accountsInUse;
 
     /** Creates a pool that counts as scarce above a size. It never refuses memory. */
     public ChunkPool(long scarceBytes) {
@@ -49,9 +49,11 @@ private int accountsInUse;
         }
 
         /** Returns an equal share of the memory that remains usable when it is scarce. */
-long fairShareBytes() { return scarceBytes / 2 / Math.max(1, accountsInUse); }
+        long fairShareBytes() {
+            return scarceBytes / 2 / Math.max(1, accountsInUse);
+        }
 
-byte[] take() {
+        byte[] take() {
             add(CHUNK_BYTES);
             return free.isEmpty() ? new byte[CHUNK_BYTES] : free.removeLast();
         }
@@ -65,7 +67,7 @@ byte[] take() {
 
         private void add(long change) {
             accountsInUse += Long.signum(bytes + change) - Long.signum(bytes);
-bytes += change;
+            bytes += change;
             usedBytes += change;
         }
     }

@@ -41,7 +41,9 @@ final class FlowControl {
 
     /** Returns how much new data may be sent. Without the local limit, a receiver could pin any amount by never acknowledging one byte. */
     long sendCredit() {
-        long retainedMax = sendPool.isScarce() ? Math.min(windowBytes, Math.max(SCARCE_RETAINED_BYTES, sendPool.fairShareBytes())) : windowBytes;
+        long retainedMax = sendPool.isScarce()
+                ? Math.min(windowBytes, Math.max(SCARCE_RETAINED_BYTES, sendPool.fairShareBytes()))
+                : windowBytes;
         return Math.max(0, Math.min(sendLimit - sentBytes, retainedMax - retainedBytes));
     }
 

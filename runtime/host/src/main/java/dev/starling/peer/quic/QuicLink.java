@@ -60,15 +60,15 @@ final class QuicLink implements SecuredLink, DatagramFrames.Source, QuicSocket.O
     /** Passes the connection's events to the host. */
     @Override
     public void changed() {
-try {
-deliver();
-} finally {
-endIfClosed();
-}
-}
+        try {
+            deliver();
+        } finally {
+            endIfClosed();
+        }
+    }
 
-private void deliver() {
-LinkHandler current = handler;
+    private void deliver() {
+        LinkHandler current = handler;
         if (current != null && reading && !isClosedLocally()) {
             if (connection.receivedDatagrams() > receivedDatagrams) {
                 receivedDatagrams = connection.receivedDatagrams();
@@ -79,10 +79,10 @@ LinkHandler current = handler;
             frames.poll();
             current.pause();
         }
-        }
+    }
 
-private void endIfClosed() {
-// While reading is suspended, the data that preceded a remote close waits until the end of the draining period.
+    private void endIfClosed() {
+        // While reading is suspended, the data that preceded a remote close waits until the end of the draining period.
         Closure closure = connection.closure();
         if (closure != null && (reading || connection.state() != QuicConnection.State.DRAINING)) {
             end(finished ? CloseCode.FINISHED.code : Closures.code(closure), Closures.reason(closure));

@@ -122,8 +122,9 @@ final class QuicSocket implements QuicEndpoint.Driver, UdpPort.Receiver {
     public void received(Endpoint from, byte[] datagram, int length) {
         inBurst = true;
         transport.counters.bytesIn.addAndGet(length);
-        // A datagram may arrive after its burst has begun. The burst's time would make the RTT, and so the window, too small.
-endpoint().receive(from, datagram, 0, length, env.refreshTime());
+        // A datagram may arrive after its burst has begun. The burst's time would make the RTT, and so the window, too
+        // small.
+        endpoint().receive(from, datagram, 0, length, env.refreshTime());
     }
 
     @Override
@@ -169,17 +170,19 @@ endpoint().receive(from, datagram, 0, length, env.refreshTime());
     public void changed(QuicConnection connection) {
         Owner owner = owners.get(connection);
         try {
-if (owner != null) {
-owner.changed();
-} else if (acceptor != null && connection.closure() == null) {
-establish(connection, acceptor, "links-accepted");
-}
-} catch (Error error) {
-// The endpoint closes a connection after an exception, but an error would interrupt its turn.
-throw new IllegalStateException("the handler of a link threw " + error, error);
-} finally {
-if (!owners.containsKey(connection)) { connection.discard(); }
-}
+            if (owner != null) {
+                owner.changed();
+            } else if (acceptor != null && connection.closure() == null) {
+                establish(connection, acceptor, "links-accepted");
+            }
+        } catch (Error error) {
+            // The endpoint closes a connection after an exception, but an error would interrupt its turn.
+            throw new IllegalStateException("the handler of a link threw " + error, error);
+        } finally {
+            if (!owners.containsKey(connection)) {
+                connection.discard();
+            }
+        }
     }
 
     @Override

@@ -1,7 +1,5 @@
 package dev.starling.peer.quic;
 
-import dev.starling.secure.handshake.HandshakeSetup;
-import java.util.function.Supplier;
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Identity;
@@ -16,10 +14,12 @@ import dev.starling.peer.link.Transport;
 import dev.starling.quic.MemoryBudget;
 import dev.starling.quic.QuicConfig;
 import dev.starling.quic.stream.StreamLimits;
+import dev.starling.secure.handshake.HandshakeSetup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -119,25 +119,26 @@ public final class QuicTransport implements Transport {
         return attempt.start(to -> dialOnly(to).dial(to.endpoint(), credentials.client(), attempt, connected));
     }
 
-/** Dials from a new socket, because the remote NAT may already admit the others. */
-@Override
-public Dialing dialUnnamed(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-return dialFromNewSocket(0, credentials::anonymousClient, new Attempt(this, address, failure), connected);
-}
+    /** Dials from a new socket, because the remote NAT may already admit the others. */
+    @Override
+    public Dialing dialUnnamed(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return dialFromNewSocket(0, credentials::anonymousClient, new Attempt(this, address, failure), connected);
+    }
 
-@Override
-public Dialing dialFromPort(int port, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-return dialFromNewSocket(port, credentials::client, new Attempt(this, address, failure), connected);
-}
+    @Override
+    public Dialing dialFromPort(int port, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return dialFromNewSocket(port, credentials::client, new Attempt(this, address, failure), connected);
+    }
 
-/** The socket closes with the connection. */
-private Dialing dialFromNewSocket(int port, Supplier<HandshakeSetup> setup, Attempt attempt, LinkAcceptor connected) {
-return attempt.start(to -> {
-QuicSocket socket = bindFor(to, port);
-socket.dial(to.endpoint(), setup.get(), attempt, connected);
-socket.retire();
-});
-}
+    /** The socket closes with the connection. */
+    private Dialing dialFromNewSocket(
+            int port, Supplier<HandshakeSetup> setup, Attempt attempt, LinkAcceptor connected) {
+        return attempt.start(to -> {
+            QuicSocket socket = bindFor(to, port);
+            socket.dial(to.endpoint(), setup.get(), attempt, connected);
+            socket.retire();
+        });
+    }
 
     @Override
     public Dialing meet(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {

@@ -33,7 +33,7 @@ import jdk.net.ExtendedSocketOptions;
 final class ChannelPort extends ChannelInboundHandlerAdapter implements UdpPort {
     static final boolean LINUX = "Linux".equals(System.getProperty("os.name"));
 
-private static final int SOCKET_BUFFER_BYTES = 4 << 20;
+    private static final int SOCKET_BUFFER_BYTES = 4 << 20;
     private static final int COALESCED_BYTES_MAX = 64 << 10;
     private static final int READS_PER_BURST = 32;
 
@@ -79,7 +79,8 @@ private static final int SOCKET_BUFFER_BYTES = 4 << 20;
                     PMTUDISC_PROBE);
         } else {
             // On Linux, this option would let a forged ICMP message block all full packets (CVE-2024-53259).
-forbidsFragmentation = !LINUX && setIfSupported(NioChannelOption.of(ExtendedSocketOptions.IP_DONTFRAGMENT), true);
+            forbidsFragmentation =
+                    !LINUX && setIfSupported(NioChannelOption.of(ExtendedSocketOptions.IP_DONTFRAGMENT), true);
         }
         boolean offload = epoll && EpollDatagramChannel.isSegmentedDatagramPacketSupported();
         channel.pipeline().addLast(new SendFailures(offload, receiver::sendFailed), this);

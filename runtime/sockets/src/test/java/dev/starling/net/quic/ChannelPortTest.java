@@ -69,12 +69,14 @@ final class ChannelPortTest implements UdpPort.Receiver {
 
     @Test
     void the_socket_forbids_fragmentation_unless_icmp_could_then_block_it() {
-        assertThat(open().forbidsFragmentation()).isEqualTo(channel instanceof EpollDatagramChannel || !ChannelPort.LINUX);
+        assertThat(open().forbidsFragmentation())
+                .isEqualTo(channel instanceof EpollDatagramChannel || !ChannelPort.LINUX);
         if (channel instanceof EpollDatagramChannel) {
             assertThat(channel.config().getOption(new IntegerUnixChannelOption("IP_MTU_DISCOVER", 0, 10)))
                     .isEqualTo(IP_PMTUDISC_PROBE);
         } else {
-            assertThat(channel.config().getOption(NioChannelOption.of(ExtendedSocketOptions.IP_DONTFRAGMENT))).isEqualTo(!ChannelPort.LINUX);
+            assertThat(channel.config().getOption(NioChannelOption.of(ExtendedSocketOptions.IP_DONTFRAGMENT)))
+                    .isEqualTo(!ChannelPort.LINUX);
         }
     }
 

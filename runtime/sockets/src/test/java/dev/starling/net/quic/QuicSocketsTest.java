@@ -45,8 +45,8 @@ final class QuicSocketsTest {
 
     private final boolean epoll;
 
-QuicSocketsTest(boolean epoll) {
-this.epoll = epoll;
+    QuicSocketsTest(boolean epoll) {
+        this.epoll = epoll;
         peers = new QuicPeers(epoll, WorldClock.system());
         server = peers.listening("/ip4/127.0.0.1");
         client = peers.peer();
@@ -94,7 +94,9 @@ this.epoll = epoll;
         Connection connection = client.connect(QuicPeers.behind(path, server), TIMEOUT);
         Eventually.holds(TIMEOUT, () -> {
             assertEcho(connection, 100_000);
-            return epoll || !ChannelPort.LINUX ? path.largestBytes.get() > mtu - 32 : path.largestBytes.get() == QuicConfig.SEND_BYTES_MIN;
+            return epoll || !ChannelPort.LINUX
+                    ? path.largestBytes.get() > mtu - 32
+                    : path.largestBytes.get() == QuicConfig.SEND_BYTES_MIN;
         });
         assertEcho(connection, 100_000);
     }

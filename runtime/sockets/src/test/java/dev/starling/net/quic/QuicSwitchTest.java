@@ -2,12 +2,14 @@ package dev.starling.net.quic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.encoding.Multiaddr;
 import dev.starling.net.RealWorld;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -23,10 +25,10 @@ final class QuicSwitchTest {
                 } catch (PeerException e) {
                     System.out.println(e.code() + ": " + e.getMessage());
                 }
-                Peer server = world.peer(
-                        options -> options.listen("/ip4/127.0.0.1/tcp/0").announce("/ip4/127.0.0.1/udp/4001/quic-v1"));
+                Peer server = world.peer(options -> options.listen("/ip4/127.0.0.1/tcp/0"));
+                Multiaddr quic = Multiaddr.parse("/ip4/127.0.0.1/udp/4001/quic-v1/p2p/" + server.peerId());
                 System.out.println(world.peer(options -> {})
-                        .connect(server.addresses(), Duration.ofSeconds(20))
+                        .connect(List.of(quic, server.addresses().getFirst()), Duration.ofSeconds(20))
                         .security());
                 Peer byDefault = world.peer(options ->
                         options.bootstrap(server.addresses().getFirst().toString()));

@@ -40,8 +40,8 @@ final class SendFailuresTest {
                     .sync();
 
             // The refusal of large segments may be due to the MTU, so offload stays on.
-channel.writeAndFlush(segments(receiver, 1400)).await();
-assertThat(channel.writeAndFlush(segments(receiver, 1000)).await().isSuccess())
+            channel.writeAndFlush(segments(receiver, 1400)).await();
+            assertThat(channel.writeAndFlush(segments(receiver, 1000)).await().isSuccess())
                     .isFalse();
             channel.writeAndFlush(segments(receiver, 1000)).sync();
 
