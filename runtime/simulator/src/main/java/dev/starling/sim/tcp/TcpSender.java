@@ -39,7 +39,6 @@ public final class TcpSender implements SimEvent {
     private @Nullable Deque<TcpSegment> retransmitQueue;
 
     private long writtenBytes;
-    private long ackedBytes;
     /** The sequence number up to which data has been flushed and may be sent. */
     private long flushed;
 
@@ -293,7 +292,6 @@ public final class TcpSender implements SimEvent {
                 grow(first.bytes());
             }
             inFlight -= first.bytes();
-            ackedBytes += first.bytes();
 
             first = known.peek();
         }
