@@ -1,15 +1,30 @@
 import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.ProtoWriter;
+import dev.starling.encoding.Varint;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
 
-/** Another implementation, which listens at a port on loopback and serves {@link #ECHO}. */
-record ForeignPeer(int port, Dialer dialer) {
-    /** The names of the echo protocol. Kubo forwards only names that begin with /x/. */
-    static final String[] ECHO = {"/x/echo", "/echo/1.0.0"};
+/**
+ * Another implementation, which listens at a port on loopback.
+ *
+ * @param dialer empty if the peer only accepts connections
+ * @param protocol a protocol in which the peer echoes each request
+ * @param framing turns a payload into a request of that protocol
+ */
+record ForeignPeer(int port, Optional<Dialer> dialer, String protocol, UnaryOperator<byte[]> framing) {
+    /** Kubo forwards only protocols whose names begin with /x/. */
+    private static final String ECHO = "/x/echo";
+
+    private ForeignPeer(int port, String protocol, Dialer dialer) {
+        this(port, Optional.of(dialer), protocol, UnaryOperator.identity());
+    }
 
     interface Dialer {
         void dial(Multiaddr address) throws Exception;
@@ -32,8 +47,8 @@ record ForeignPeer(int port, Dialer dialer) {
                 throw new UncheckedIOException(failure);
             }
         });
-        run("ipfs", "p2p", "listen", ECHO[0], "/ip4/127.0.0.1/tcp/" + echo.getLocalPort());
-        return new ForeignPeer(4001, address -> run("ipfs", "swarm", "connect", address.toString()));
+        run("ipfs", "p2p", "listen", ECHO, "/ip4/127.0.0.1/tcp/" + echo.getLocalPort());
+        return new ForeignPeer(4001, ECHO, address -> run("ipfs", "swarm", "connect", address.toString()));
     }
 
     private static void echo(Socket socket) {
@@ -63,8 +78,24 @@ record ForeignPeer(int port, Dialer dialer) {
         reports.readLine();
         Thread.ofPlatform().daemon().start(() ->
                 reports.lines().filter(line -> line.contains("\"failed\"")).forEach(System.out::println));
-        return new ForeignPeer(4002, address ->
+        return new ForeignPeer(4002, "/echo/1.0.0", address ->
                 node.outputWriter().append("{\"command\":\"dial\",\"addr\":\"" + address + "\"}\n").flush());
+    }
+
+    /**
+     * Uses the running Homestar, which embeds libp2p-quic 0.10.2. Its Kademlia server echoes PUT_VALUE requests of up to 10 MiB. It cannot
+     * dial QUIC, because its DNS transport for TCP comes first and claims every address.
+     */
+    static ForeignPeer homestar() {
+        return new ForeignPeer(4003, Optional.empty(), "/ipfs/kad/1.0.0", ForeignPeer::putValue);
+    }
+
+    /** Encodes a request with only the fields that rust-libp2p writes in its response, so that the two are identical. */
+    private static byte[] putValue(byte[] value) {
+        ProtoWriter record = new ProtoWriter().text(1, "echo").bytes(2, value);
+        byte[] message = new ProtoWriter().text(2, "echo").message(3, record).toArray();
+        byte[] length = Varint.encode(message.length);
+        return ByteBuffer.allocate(length.length + message.length).put(length).put(message).array();
     }
 
     /** Starts {@link ReleasePeer} with a command that lacks only its argument. It ends with this process. */
@@ -73,6 +104,6 @@ record ForeignPeer(int port, Dialer dialer) {
         builder.command().add(address(0).toString());
         Process java = builder.start();
         int port = Integer.parseInt(java.inputReader().readLine());
-        return new ForeignPeer(port, address -> java.outputWriter().append(address + "\n").flush());
+        return new ForeignPeer(port, ECHO, address -> java.outputWriter().append(address + "\n").flush());
     }
 }

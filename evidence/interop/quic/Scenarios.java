@@ -46,14 +46,20 @@ final class Scenarios {
         ForeignPeer foreign = switch (arguments[0]) {
             case "quic-go" -> ForeignPeer.kubo();
             case "quinn" -> ForeignPeer.jsLibp2p(arguments[1]);
+            case "rust-libp2p" -> ForeignPeer.homestar();
             default -> ForeignPeer.release(Arrays.copyOfRange(arguments, 1, arguments.length));
         };
+        // js-libp2p and rust-libp2p turn off migration in quinn.
+        boolean allowsMigration = !arguments[0].equals("quinn") && !arguments[0].equals("rust-libp2p");
+        if (foreign.dialer().isEmpty()) {
+            System.out.println("This peer cannot dial, so Starling runs only as the client.");
+        }
         boolean passed = true;
         for (Scenario scenario : Scenario.values()) {
-            passed &= report(world, foreign, scenario, false);
-            // None of the other servers can be told to send a Retry, and js-libp2p turns off migration in quinn.
+            passed &= foreign.dialer().isEmpty() || report(world, foreign, scenario, false);
+            // None of the other servers can be told to send a Retry.
             boolean rebinds = scenario == Scenario.REBIND_PORT || scenario == Scenario.REBIND_ADDRESS;
-            boolean serverOnly = scenario == Scenario.RETRY || (rebinds && arguments[0].equals("quinn"));
+            boolean serverOnly = scenario == Scenario.RETRY || (rebinds && !allowsMigration);
             passed &= serverOnly || report(world, foreign, scenario, true);
         }
         System.exit(passed ? 0 : 1);
@@ -65,7 +71,7 @@ final class Scenarios {
         Identity identity = world.newIdentity();
         ConfiguredQuic quic = new ConfiguredQuic(identity, config(scenario));
         try (Peer peer = world.peer(identity, options -> options.srp(false).protocol(quic));
-                FaultyPath path = new FaultyPath(client ? foreign.port() : listen(peer, scenario))) {
+                FaultyPath path = new FaultyPath(client ? foreign.port() : listen(peer))) {
             path.corrupts = scenario == Scenario.HANDSHAKE_CORRUPTION || scenario == Scenario.TRANSFER_CORRUPTION;
             switch (scenario) {
                 case HANDSHAKE_LOSS -> path.faultyIndex = 0;
@@ -75,7 +81,7 @@ final class Scenarios {
             }
             Connection connection =
                     client ? peer.connect(ForeignPeer.address(path.port()), TIMEOUT) : accept(world, peer, foreign, path);
-            long[] echoesMs = transfer(connection, path, scenario);
+            long[] echoesMs = transfer(foreign, connection, path, scenario);
             require(!path.isRebindingPending(), "the path was not rebound");
             require(quic.counter("link-bytes-out") > 0, "the configured transport was not used");
             require(scenario != Scenario.RETRY || quic.counter("quic-retries-sent") > 0, "no Retry was sent");
@@ -107,16 +113,13 @@ final class Scenarios {
         };
     }
 
-    /** Uses a fixed port of the namespace, because the host would pass port 0 to its default transport. */
-    private static int listen(Peer peer, Scenario scenario) {
-        int port = 4100 + scenario.ordinal();
-        ProtocolHost.of(peer).listen(ForeignPeer.address(port));
-        return port;
+    private static int listen(Peer peer) {
+        return ProtocolHost.of(peer).listen(ForeignPeer.address(0)).addresses().getFirst().endpoint().orElseThrow().port();
     }
 
     private static Connection accept(World world, Peer peer, ForeignPeer foreign, FaultyPath path) throws Exception {
         Duration deadline = world.elapsed().plus(TIMEOUT);
-        foreign.dialer().dial(ForeignPeer.address(path.port()).withPeerId(peer.peerId()));
+        foreign.dialer().orElseThrow().dial(ForeignPeer.address(path.port()).withPeerId(peer.peerId()));
         while (peer.connections().isEmpty()) {
             require(world.elapsed().compareTo(deadline) < 0, "no connection arrived");
             world.sleep(Duration.ofMillis(10));
@@ -125,13 +128,13 @@ final class Scenarios {
     }
 
     /** Returns the milliseconds that the echo of each block took. */
-    private static long[] transfer(Connection connection, FaultyPath path, Scenario scenario) throws Exception {
-        try (Stream stream = connection.open(TIMEOUT, ForeignPeer.ECHO)) {
-            echo(stream, 100);
+    private static long[] transfer(ForeignPeer foreign, Connection connection, FaultyPath path, Scenario scenario) throws Exception {
+        try (Stream stream = connection.open(TIMEOUT, foreign.protocol())) {
+            echo(foreign, stream, 100);
             long[] echoesMs = new long[scenario.blocks];
             for (int block = 0; block < scenario.blocks; block++) {
                 long startNs = System.nanoTime();
-                byte[] data = write(stream, BLOCK_BYTES);
+                byte[] data = write(foreign, stream, BLOCK_BYTES);
                 if (block == 1) {
                     disturb(path, scenario);
                 }
@@ -141,7 +144,7 @@ final class Scenarios {
             // This exceeds the initial stream limit of each implementation.
             for (int i = 0; scenario == Scenario.MANY_STREAMS && i < 300; i++) {
                 try (Stream another = connection.open(stream.protocol())) {
-                    echo(another, 10);
+                    echo(foreign, another, 10);
                 }
             }
             return echoesMs;
@@ -158,13 +161,14 @@ final class Scenarios {
         }
     }
 
-    private static void echo(Stream stream, int bytes) {
-        expect(stream, write(stream, bytes));
+    private static void echo(ForeignPeer foreign, Stream stream, int bytes) {
+        expect(stream, write(foreign, stream, bytes));
     }
 
-    private static byte[] write(Stream stream, int bytes) {
-        byte[] data = new byte[bytes];
-        new Random().nextBytes(data);
+    private static byte[] write(ForeignPeer foreign, Stream stream, int bytes) {
+        byte[] payload = new byte[bytes];
+        new Random().nextBytes(payload);
+        byte[] data = foreign.framing().apply(payload);
         stream.timeout(TIMEOUT);
         stream.write(data);
         return data;
