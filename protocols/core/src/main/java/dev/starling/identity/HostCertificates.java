@@ -23,11 +23,14 @@ public final class HostCertificates {
         ed25519 = HostCertificate.ed25519(identity, random, period);
     }
 
-    private synchronized HostCertificate p256() {
-        if (p256 == null) {
-            p256 = newP256.get();
+    /** This needs no lock, because threads that race create equal, immutable certificates. */
+    private HostCertificate p256() {
+        HostCertificate certificate = p256;
+        if (certificate == null) {
+            certificate = newP256.get();
+            p256 = certificate;
         }
-        return p256;
+        return certificate;
     }
 
     /**
