@@ -24,6 +24,7 @@ final class Bbr {
     private static final double[] CYCLE_GAINS = {PROBE_GAIN, 0.75, 1, 1, 1, 1, 1, 1};
     private static final double GROWTH = 1.15;
     private static final int FIRST_CRUISE_PHASE = 2;
+    private static final int DRAIN_RTTS_MAX = 4;
     private static final double PACING_MARGIN = 0.99;
     private static final int PLATEAU_ROUNDS = 3;
     private static final long MIN_RTT_LIFETIME_NS = 10 * SECOND;
@@ -186,7 +187,8 @@ final class Bbr {
         if (gain > 1) {
             over &= roundLostBytes > 0 || priorInFlight >= inFlightTarget(gain);
         } else if (gain < 1) {
-            over |= priorInFlight <= inFlightTarget(1);
+            // Version 1 drains for only one round trip. The queue that remains would starve a flow that starts later.
+            over = priorInFlight <= inFlightTarget(1) || nowNs - phaseStartNs > DRAIN_RTTS_MAX * minRttNs;
         }
         if (over) {
             // After a successful probe, the next one follows at once. Version 1 would need 80 round trips for a tenfold
