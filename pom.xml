@@ -39,6 +39,7 @@
     <module>features/seed</module>
     <module>features/inspector</module>
     <module>features/junit</module>
+    <module>dist/placeholders</module>
     <module>dist/library</module>
     <module>runtime/micrometer</module>
     <module>dist/bom</module>
