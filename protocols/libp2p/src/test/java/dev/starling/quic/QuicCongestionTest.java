@@ -74,11 +74,16 @@ final class QuicCongestionTest {
             source.toOpen = 1;
             network.connect().run(3 * SECOND);
         }
-        network.run(10 * SECOND);
+        assertThat(shareOfLaterConnection(sink)).isBetween(0.2, 0.8);
+        // The shares converge with each ProbeRTT, which comes every 10 s.
+        network.run(30 * SECOND);
+        assertThat(shareOfLaterConnection(sink)).isBetween(0.4, 0.6);
+    }
+
+    private double shareOfLaterConnection(Workload sink) {
         long before = network.server.connection.sentBytes();
         assertThat(utilization(sink, 10 * SECOND)).isGreaterThan(0.85);
-        assertThat((network.server.connection.sentBytes() - before) / (10.0 * network.bytesPerSecond))
-                .isBetween(0.3, 0.7);
+        return (network.server.connection.sentBytes() - before) / (10.0 * network.bytesPerSecond);
     }
 
     @Test

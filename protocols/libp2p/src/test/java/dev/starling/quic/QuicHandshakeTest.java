@@ -173,6 +173,28 @@ final class QuicHandshakeTest {
     }
 
     @Test
+    void a_corrupted_or_repeated_initial_after_a_retry_creates_no_second_connection() {
+        requireRetry();
+        QuicConnection client = network.dial();
+        network.run(15 * MS);
+        List<Network.Datagram> sent = network.intercept();
+        network.run(10 * MS);
+        network.restore();
+        byte[] initial = sent.getFirst().bytes();
+        byte[] corrupted = initial.clone();
+        corrupted[500]++;
+        network.server.receive(network.client.address, corrupted);
+        network.server.assertEmpty();
+
+        for (byte[] datagram : List.of(initial, corrupted, initial)) {
+            network.server.receive(network.client.address, datagram);
+        }
+        network.runUntil(client.handshake::isConfirmed);
+        assertThat(client.ids.isRetried()).isTrue();
+        assertThat(network.server.endpoint.connectionCount()).isEqualTo(1);
+    }
+
+    @Test
     void an_expired_token_is_refused() {
         requireRetry();
         network.delayNs = 1100 * MS;

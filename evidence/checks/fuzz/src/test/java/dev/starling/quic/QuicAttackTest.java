@@ -1,5 +1,10 @@
 package dev.starling.quic;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
+import java.nio.channels.DatagramChannel;
 import static dev.starling.quic.RawClient.frame;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -128,6 +133,15 @@ final class QuicAttackTest {
         assertThat(attacker.receivedBytes).isPositive().isLessThan(attacker.sentBytes);
     }
 
+    /** The kernel copies a broadcast to every socket of a port, and each would respond. */
+    @Test
+    void no_second_socket_shares_the_port_and_multiplies_a_broadcast_initial() throws IOException {
+        try (DatagramChannel second = DatagramChannel.open()) {
+            second.setOption(StandardSocketOptions.SO_REUSEADDR, true).setOption(StandardSocketOptions.SO_REUSEPORT, true);
+            assertThatThrownBy(() -> second.bind(new InetSocketAddress("127.0.0.1", server.port()))).isInstanceOf(BindException.class);
+        }
+    }
+
     @Test
     void random_datagrams_elicit_fewer_bytes_than_they_have() {
         for (int i = 1; i <= 3200; i++) {
@@ -219,6 +233,16 @@ final class QuicAttackTest {
     @Test
     void crypto_frames_after_a_gap_end_the_connection() {
         assertFloodCloses(TransportError.CRYPTO_BUFFER_EXCEEDED, i -> frame(FrameType.CRYPTO, 1 + i, 1, 0));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"04ffffff", "04003000"})
+    void a_flood_of_crypto_data_after_the_handshake_ends_the_connection(String header) {
+        QuicConnection connection = attacker.connect();
+        Bytes data = Bytes.fromHex(header);
+        attacker.flood(connection, 50_000, i -> Bytes.concat(frame(FrameType.CRYPTO, 4L * i, 4), data));
+        assertThat(connection.closure()).isNotNull();
+        assertThat(connection.closure().code() & ~0xff).isEqualTo(TransportError.CRYPTO_ERROR);
     }
 
     @Test
