@@ -1,12 +1,8 @@
 package dev.starling.quic;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import java.net.BindException;
-import java.net.InetSocketAddress;
-import java.net.StandardSocketOptions;
-import java.nio.channels.DatagramChannel;
 import static dev.starling.quic.RawClient.frame;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
@@ -22,7 +18,11 @@ import dev.starling.quic.wire.TransportError;
 import dev.starling.quic.wire.WireWriter;
 import dev.starling.testing.Eventually;
 import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
@@ -137,8 +137,10 @@ final class QuicAttackTest {
     @Test
     void no_second_socket_shares_the_port_and_multiplies_a_broadcast_initial() throws IOException {
         try (DatagramChannel second = DatagramChannel.open()) {
-            second.setOption(StandardSocketOptions.SO_REUSEADDR, true).setOption(StandardSocketOptions.SO_REUSEPORT, true);
-            assertThatThrownBy(() -> second.bind(new InetSocketAddress("127.0.0.1", server.port()))).isInstanceOf(BindException.class);
+            second.setOption(StandardSocketOptions.SO_REUSEADDR, true)
+                    .setOption(StandardSocketOptions.SO_REUSEPORT, true);
+            assertThatThrownBy(() -> second.bind(new InetSocketAddress("127.0.0.1", server.port())))
+                    .isInstanceOf(BindException.class);
         }
     }
 
