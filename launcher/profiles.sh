@@ -43,6 +43,7 @@ select_profile() { # select_profile ARGUMENT…
     'host '*) use none standard server streams ciphers native-curves host ;;
     'perf '*) use streams standard streams ciphers dial bulk native-curves ;;
     'call '*) use streams standard streams ciphers dial native-curves ;;
+    'expose '*' --save '* | 'forward '*' --save '*) use texts standard short instant ;;
     'expose '*) use streams standard server streams tunnel ciphers native-curves ;;
     'up '*)
       use none standard server host streams tunnel ciphers up

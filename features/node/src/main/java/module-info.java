@@ -15,6 +15,10 @@ module dev.starling.node {
             dev.starling.apps;
     exports dev.starling.node.contact to
             dev.starling.apps;
+    exports dev.starling.node.fleet to
+            dev.starling.apps;
+    exports dev.starling.node.network to
+            dev.starling.apps;
     exports dev.starling.node.inbox to
             dev.starling.apps;
     exports dev.starling.node.input to

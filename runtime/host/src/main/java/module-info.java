@@ -59,6 +59,7 @@ module dev.starling.host {
             dev.starling.ipfs,
             dev.starling.junit,
             dev.starling.net,
+            dev.starling.node,
             dev.starling.seed,
             dev.starling.simulator,
             dev.starling.sockets,
@@ -69,6 +70,7 @@ module dev.starling.host {
     exports dev.starling.peer.loop to
             dev.starling.webrtc;
     exports dev.starling.peer.mdns to
+            dev.starling.node,
             dev.starling.simulator,
             dev.starling.sockets;
     exports dev.starling.peer.names to

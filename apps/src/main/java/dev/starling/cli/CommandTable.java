@@ -18,6 +18,7 @@ import dev.starling.cli.host.PerfCommand;
 import dev.starling.cli.host.PingCommand;
 import dev.starling.cli.identity.ConfigCommand;
 import dev.starling.cli.identity.ContactsCommand;
+import dev.starling.cli.identity.FleetCommand;
 import dev.starling.cli.identity.IdCommand;
 import dev.starling.cli.identity.InitCommand;
 import dev.starling.cli.identity.PairCommand;
@@ -55,6 +56,7 @@ final class CommandTable {
                     "Reach another machine by name",
                     new Commands.Entry("init", InitCommand::new),
                     new Commands.Entry("pair", PairCommand::new),
+                    new Commands.Entry("fleet", FleetCommand::new),
                     new Commands.Entry("up", UpCommand::new),
                     new Commands.Entry("status", StatusCommand::new),
                     new Commands.Entry("expose", ExposeCommand::new),
@@ -67,7 +69,8 @@ final class CommandTable {
                             shell -> new ConfigCommand(
                                     shell,
                                     () -> ConfigurationLoader.commandVariables(shell),
-                                    configuration -> ConfigurationAudit.of(shell, configuration)))),
+                                    configuration -> ConfigurationAudit.of(shell, configuration),
+                                    new ConfigurationEditor(shell)))),
             group(
                     "Send and share files",
                     new Commands.Entry("send", SendCommand::new),

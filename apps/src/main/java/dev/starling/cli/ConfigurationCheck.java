@@ -18,6 +18,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
@@ -44,6 +45,12 @@ final class ConfigurationCheck {
             }
         }
         return all;
+    }
+
+    /** Returns the option of one command that a checked setting sets. */
+    Optional<OptionSpec> optionOf(Setting setting) {
+        return Optional.ofNullable(models.get(setting.table()))
+                .map(model -> model.getCommandSpec().findOption("--" + setting.key()));
     }
 
     private void check(Setting setting) {

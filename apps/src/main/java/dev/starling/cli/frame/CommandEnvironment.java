@@ -181,6 +181,9 @@ public interface CommandEnvironment {
     /** Returns the access to key files. */
     Keys keys();
 
+    /** Replaces the additional certificates that a running world trusts. A world without TLS ignores them. */
+    default void trust(World world, @Nullable Path certificates) {}
+
     /**
      * Reads and writes private keys. Every failure is a {@link PeerException} with STORAGE and a human-readable
      * message.

@@ -427,4 +427,9 @@ public final class RealEnvironment implements CommandEnvironment {
             folder.close();
         }
     }
+
+    @Override
+    public void trust(World world, @Nullable Path certificates) {
+        ((RealWorld) world).trustCertificates(certificates);
+    }
 }

@@ -10,6 +10,7 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.frame.TextStyle;
 import dev.starling.cli.profile.Strictness;
+import dev.starling.cli.status.LineWrap;
 import dev.starling.cli.status.StatusSurvey;
 import dev.starling.cli.tunnel.TunnelTables;
 import dev.starling.encoding.Multiaddr;
@@ -26,13 +27,13 @@ import tools.jackson.databind.JsonNode;
 @Command(
         header = "Show your contacts, tunnels, hosts and seeds on this machine.",
         description = {
-            "Shows one line for each contact, tunnel and problem, the unread messages and the inbox, and then the addresses and connections of each 'up', 'expose',"
+            "Shows one line for each contact, tunnel and problem, the unconfirmed removals, unread messages and new files, and then the addresses and connections of each 'up', 'expose',"
                     + " 'host' and 'seed' that you run. Exits with 1 if none is running or one does not respond.",
             "",
             "With --json one line each: {\"event\":\"status\",\"command\",\"pid\",\"uptimeS\",\"peerId\",\"libp2pPeerId\",\"addrs\",\"reached\","
                     + "\"nat\",\"natType\",\"links\",\"connections\":[{\"peerId\",\"address\",\"direction\",\"path\",\"method\","
                     + "\"streams\"}],\"counters\"}. Then {\"event\":\"contact\",\"name\",\"path\":\"direct|relayed|none\",…} and"
-                    + " {\"event\":\"tunnel\",\"name\",\"role\",…}, and the events \"problem\", \"inbox\" and \"messages\"."
+                    + " {\"event\":\"tunnel\",\"name\",\"role\",…}, and the events \"problem\", \"removal\", \"inbox\", \"file\" and \"messages\"."
         },
         footer = {"  starling status", "  starling status --json", "  starling status --state /var/lib/starling"})
 public final class StatusCommand extends CliCommand {
@@ -73,10 +74,16 @@ public final class StatusCommand extends CliCommand {
                 console.json() ? survey.notices().json() : survey.notices().text());
         // Programs written before these events existed expect a host in the first line.
         if (!console.json() && !overview.isEmpty()) {
-            console.out().lineNow(String.join("\n", overview) + (survey.hosts().isEmpty() ? "" : "\n"));
+            console.out()
+                    .lineNow(LineWrap.fit(String.join("\n", overview), shell())
+                            + (survey.hosts().isEmpty() ? "" : "\n"));
         }
         for (JsonNode host : survey.hosts()) {
-            console.out().lineNow(console.json() ? JsonLine.printable(host.toString()) : text(host, console.paint()));
+            console.out()
+                    .lineNow(
+                            console.json()
+                                    ? JsonLine.printable(host.toString())
+                                    : LineWrap.fit(text(host, console.paint()), shell()));
         }
         if (console.json()) {
             overview.forEach(console.out()::lineNow);

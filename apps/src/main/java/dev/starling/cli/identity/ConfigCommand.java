@@ -2,6 +2,7 @@ package dev.starling.cli.identity;
 
 import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
@@ -10,12 +11,16 @@ import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.profile.Configuration;
 import dev.starling.cli.profile.SharedKey;
 import dev.starling.cli.profile.Strictness;
+import dev.starling.cli.session.ProfileEdit;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.net.disk.StagedFile;
 import dev.starling.node.profile.Setting;
 import dev.starling.node.profile.Setting.Source;
+import dev.starling.node.profile.TomlFile;
 import dev.starling.node.profile.UserFolders;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,10 +32,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code starling config}. */
 @Command(
-        header = "Show each configured value and where it comes from.",
+        header = "Show the configuration and its tunnels, or change a value.",
         description = {
             "A flag takes precedence over the environment, the environment over the configuration file, and the file over"
                     + " the default. The option --NAME of a command is the key NAME in its table, such as [seed], and the"
@@ -40,14 +46,42 @@ import picocli.CommandLine.Option;
             "",
             "With --json {\"event\":\"profile\",\"config\",\"identity\",\"contacts\"}, and then for each value"
                     + " {\"event\":\"setting\",\"name\",\"values\",\"source\":\"flag|environment|file|default\",\"origin\"},"
-                    + " with \"problem\" if it would be refused."
+                    + " with \"problem\" if it would be refused. A change prints {\"event\":\"saved|removed\",\"name\",\"config\"}."
         },
-        footer = {"  starling config", "  STARLING_BOOTSTRAP=192.0.2.7:9001 starling config"})
+        footer = {
+            "  starling config",
+            "  starling config up.inbox ~/Inbox",
+            "  starling config --unset expose.web",
+            "  STARLING_BOOTSTRAP=192.0.2.7:9001 starling config"
+        })
 public final class ConfigCommand extends CliCommand {
     private static final int NAME_COLUMNS = 16;
 
     private final Supplier<List<Setting>> commandVariables;
     private final Function<Configuration, Map<Setting, String>> audit;
+    private final Editor editor;
+
+    /** Sets a key, or throws {@link CommandFailed} if the key is unknown or a command would refuse the value. */
+    public interface Editor {
+        void set(TomlFile file, List<String> path, List<String> values);
+    }
+
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "KEY",
+            description = "The key to change, such as bootstrap or up.inbox. The file keeps its comments.")
+    private @Nullable String name;
+
+    @Parameters(
+            index = "1..*",
+            arity = "0..*",
+            paramLabel = "VALUE",
+            description = "The new value, or the elements of a list.")
+    private List<String> newValues = new ArrayList<>();
+
+    @Option(names = "--unset", order = 1, description = "Remove KEY, which may be a table such as expose.web.")
+    private boolean unset;
 
     @Option(
             names = "--bootstrap",
@@ -74,19 +108,60 @@ public final class ConfigCommand extends CliCommand {
     public ConfigCommand(
             Shell shell,
             Supplier<List<Setting>> commandVariables,
-            Function<Configuration, Map<Setting, String>> audit) {
+            Function<Configuration, Map<Setting, String>> audit,
+            Editor editor) {
         super(shell);
+        this.editor = editor;
         this.commandVariables = commandVariables;
         this.audit = audit;
     }
 
     @Override
     public Strictness strictness() {
-        return Strictness.WHOLE_FILE;
+        return name == null ? Strictness.WHOLE_FILE : Strictness.IDENTITY_ONLY;
     }
 
     @Override
     public int run(Console console) {
+        if (name == null && !unset) {
+            return show(console);
+        }
+        if (name == null || newValues.isEmpty() != unset) {
+            throw usage(
+                    "give KEY and VALUE to set a value, or --unset KEY to remove one; 'starling config' shows all values");
+        }
+        try {
+            change(TomlFile.pathOf(name), console);
+        } catch (CommandFailed | IllegalArgumentException e) {
+            throw usage(String.valueOf(e.getMessage()));
+        }
+        return ExitCode.DONE;
+    }
+
+    private void change(List<String> path, Console console) {
+        String dotted = String.join(".", path);
+        boolean secret = newValues.stream()
+                .anyMatch(value -> !withoutPassword(path.getLast(), value).equals(value));
+        Path changed =
+                ProfileEdit.edit(this, secret ? StagedFile.Access.OWNER_ONLY : StagedFile.Access.DEFAULT, file -> {
+                    if (!unset) {
+                        editor.set(file, path, newValues);
+                    } else if (file.settings().stream()
+                            .anyMatch(one -> Collections.indexOfSubList(one.path(), path) == 0)) {
+                        file.remove(path);
+                    } else {
+                        throw new CommandFailed("the file has no key or table " + dotted
+                                + "; 'starling config' shows the names, and a part with a dot needs double quotes");
+                    }
+                });
+        ProfileEdit.reloadUp(this, console);
+        String event = unset ? "removed" : "saved";
+        console.result(
+                () -> JsonLine.event(event).with("name", dotted).with("config", changed.toString()),
+                () -> TerminalText.inline(event + " " + dotted + " in " + changed));
+    }
+
+    private int show(Console console) {
         printFiles(console);
         Map<String, Setting> all = new LinkedHashMap<>();
         for (SharedKey shared : SharedKey.values()) {

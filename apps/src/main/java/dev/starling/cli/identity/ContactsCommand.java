@@ -21,9 +21,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code starling contacts}, with the subcommands {@code add}, {@code list} and {@code remove}. */
+/** {@code starling contacts} and its actions. */
 @Command(
-        header = "Add, list or remove names for other peers.",
+        header = "Manage your names for other peers, and make them known to SSH.",
         synopsisSubcommandLabel = "ACTION",
         description =
                 "A contact's name is accepted wherever a peer is named. Names are stored only on this machine, and a"
@@ -40,8 +40,10 @@ public final class ContactsCommand extends ActionsCommand {
                 new Commands(List.of(
                         new Commands.Entry("add", Add::new),
                         new Commands.Entry("list", Show::new),
-                        new Commands.Entry("remove", Remove::new))),
-                "missing action: specify add, list or remove");
+                        new Commands.Entry("rename", RenameContactCommand::new),
+                        new Commands.Entry("remove", Remove::new),
+                        new Commands.Entry("ssh", SshCommand::new))),
+                "missing action: specify add, list, rename, remove or ssh");
     }
 
     static JsonLine json(String event, String name, Ticket ticket) {
@@ -115,7 +117,8 @@ public final class ContactsCommand extends ActionsCommand {
 
     @Command(
             header = "List the contacts.",
-            description = "With --json one line {\"event\":\"contact\",\"name\",\"peerId\",\"ticket\"} for each.",
+            description =
+                    "With --json one line {\"event\":\"contact\",\"name\",\"peerId\",\"ticket\",\"fleet\"} for each.",
             footer = "  starling contacts list")
     static final class Show extends CliCommand {
         Show(Shell shell) {
@@ -128,8 +131,12 @@ public final class ContactsCommand extends ActionsCommand {
             Map<String, Ticket> all = contacts.all();
             int width = all.keySet().stream().mapToInt(String::length).max().orElse(0);
             all.forEach((name, ticket) -> console.result(
-                    () -> json("contact", name, ticket),
-                    () -> TerminalText.inline(name) + " ".repeat(width + 2 - name.length()) + ticket.peerId()));
+                    () -> json("contact", name, ticket)
+                            .with("fleet", contacts.memberIds().contains(ticket.peerId())),
+                    () -> TerminalText.inline(name)
+                            + " ".repeat(width + 2 - name.length())
+                            + ticket.peerId()
+                            + (contacts.memberIds().contains(ticket.peerId()) ? "  (fleet)" : "")));
             if (!contacts.problems().isEmpty()) {
                 throw new CommandFailed(String.join(". ", contacts.problems()));
             }
@@ -156,15 +163,25 @@ public final class ContactsCommand extends ActionsCommand {
         @Override
         public int run(Console console) {
             String stored = name(name, this);
+            Contacts before = Contacts.readOrNone(shell().environment());
+            if (before.named(stored)
+                    .filter(ticket -> before.memberIds().contains(ticket.peerId()))
+                    .isPresent()) {
+                String advice = stored
+                        + " is a machine of your fleet, and keeps that access until you run 'starling fleet remove "
+                        + stored + "'";
+                if (!before.isPaired(stored)) {
+                    throw new CommandFailed(advice);
+                }
+                console.note(advice);
+            }
             Contacts.remove(UserFolders.required(shell().environment()), stored);
             console.result(() -> JsonLine.event("removed").with("name", stored), () -> "removed " + stored);
             for (Setting setting : configuration().inFile()) {
-                if (List.of("allow", "peer", "bootstrap", "relay-allow").contains(setting.key())
-                        && setting.values().stream()
-                                .anyMatch(value -> Contacts.isName(value)
-                                        && Contacts.checkedName(value).equals(stored))) {
-                    boolean exposeTable = setting.table().size() == 2
-                            && setting.table().getFirst().equals("expose");
+                if (!setting.valuesAfterRenaming(stored, "").equals(setting.values())) {
+                    boolean exposeTable = setting.key().equals("inbox-allow")
+                            || (setting.table().size() == 2
+                                    && setting.table().getFirst().equals("expose"));
                     console.note(setting.origin() + " still names " + stored
                             + (exposeTable
                                     ? "; that entry now admits no peer, and causes a warning until you remove it"

@@ -50,7 +50,11 @@ import picocli.CommandLine.Parameters;
             "With --json one line {\"event\":\"initialized\",\"peerId\",\"identity\",\"config\",\"bootstrap\",\"created\","
                     + "\"verified\",\"delegatedRouters\"}; verified is true if SEED has reported its services."
         },
-        footer = {"  starling init", "  starling init seed.example.org"})
+        footer = {
+            "  starling init",
+            "  starling init seed.example.org",
+            "  starling init seed.example.org backup.example.org"
+        })
 public final class InitCommand extends CliCommand {
     private static final String TEMPLATE = """
             # Starling's configuration. 'starling config' shows the values in use and their origins.
@@ -60,11 +64,20 @@ public final class InitCommand extends CliCommand {
             """;
 
     @Parameters(
-            arity = "0..1",
+            arity = "0..*",
             paramLabel = "SEED",
             converter = SeedAddressConverter.class,
             description =
-                    "Address of your own server that runs 'starling seed --all', as HOST, HOST:PORT or multiaddr; the default port is 9001. Without it, peers find each other in the public IPFS network.")
+                    "Address of your own server that runs 'starling seed --all' or 'starling up --relay', as HOST, HOST:PORT or multiaddr; the default port is 9001. With several, any one suffices. Without one, peers find each other in the public IPFS network.")
+    private List<Multiaddr> seeds = new ArrayList<>();
+
+    @Option(
+            names = "--only",
+            order = 9,
+            description = "Remove the other seeds, even if SEED is already one of several.")
+    private boolean only;
+
+    /** The seed whose mailbox server and other services the profile uses. */
     private @Nullable Multiaddr seed;
 
     @Option(
@@ -89,13 +102,15 @@ public final class InitCommand extends CliCommand {
 
     @Override
     public int run(Console console) {
+        if (only && seeds.isEmpty()) {
+            throw usage("--only requires SEED: name the seed to keep");
+        }
         UserFolders folders = UserFolders.required(shell().environment());
         Path file = namedConfigurationFile().orElse(folders.configFile());
         Identity fresh = Identity.generate(new SecureRandom());
         Identity identity = identity(folders, fresh, console);
+        Optional<ServiceDirectory> reported = chooseSeed(console);
         Multiaddr node = seed;
-        Optional<ServiceDirectory> reported =
-                node == null || node.has(MultiaddrProtocol.DNSADDR) ? Optional.empty() : ask(node, console);
         TomlFile config = TomlFile.readOr(file, TEMPLATE);
         SeedSettings settings = new SeedSettings(config);
         boolean isNew = Files.notExists(file);
@@ -104,7 +119,7 @@ public final class InitCommand extends CliCommand {
             if (node == null && isNew) {
                 config.set(SharedKey.BOOTSTRAP.key(), List.of(Configuration.PUBLIC_NETWORK));
             } else if (node != null) {
-                useSeed(config, node, reported, console);
+                useSeeds(config, node, reported, console);
                 TomlFile earlier = TomlFile.readOr(file, TEMPLATE);
                 if (!settings.includes(new SeedSettings(earlier))) {
                     console.note("the earlier settings are saved in " + earlier.backUp());
@@ -149,7 +164,8 @@ public final class InitCommand extends CliCommand {
         }
         SeedSettings settings = new SeedSettings(config);
         boolean leavesPublicNetwork = seed != null
-                && !settings.names(seed)
+                && (!settings.names(seed) || only || seeds.size() > 1)
+                && !seeds.contains(Multiaddr.parse(Configuration.PUBLIC_NETWORK))
                 && settings.values(SharedKey.BOOTSTRAP).contains(Configuration.PUBLIC_NETWORK);
         List<String> routers = new ArrayList<>(settings.values(SharedKey.DELEGATED_ROUTER));
         if (!(noRouter || leavesPublicNetwork) || !routers.removeIf(Configuration.PUBLIC_ROUTER::equals)) {
@@ -190,6 +206,42 @@ public final class InitCommand extends CliCommand {
             return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && Files.size(file) == 0;
         } catch (IOException unknown) {
             return false;
+        }
+    }
+
+    /** Asks all seeds, and chooses the first that has a mailbox server, or else the first that responds. Returns its services. */
+    private Optional<ServiceDirectory> chooseSeed(Console console) {
+        Optional<ServiceDirectory> best = Optional.empty();
+        for (Multiaddr node : seeds) {
+            Optional<ServiceDirectory> reported =
+                    node.has(MultiaddrProtocol.DNSADDR) ? Optional.empty() : ask(node, console);
+            if (seed == null || merit(reported) > merit(best)) {
+                seed = node;
+                best = reported;
+            }
+        }
+        return best;
+    }
+
+    private static int merit(Optional<ServiceDirectory> reported) {
+        return reported.map(services -> services.mailboxPort() == 0 ? 1 : 2).orElse(0);
+    }
+
+    private void useSeeds(TomlFile config, Multiaddr chosen, Optional<ServiceDirectory> reported, Console console) {
+        if (only || seeds.size() > 1) {
+            SeedSettings settings = new SeedSettings(config);
+            List<String> addresses =
+                    seeds.stream().map(settings::withKnownId).distinct().toList();
+            boolean moved = settings.removeServicesExceptAt(reported.isPresent() ? List.of(chosen) : seeds);
+            if (moved && reported.isEmpty()) {
+                // Without a server of the remaining seeds, 'send' would fall back to the public one.
+                settings.useServices(chosen, ServiceDirectory.ASSUMED);
+            }
+            useSeed(config, chosen, reported, console);
+            config.set(SharedKey.BOOTSTRAP.key(), addresses);
+            seeds.forEach(settings::useAddress);
+        } else {
+            useSeed(config, chosen, reported, console);
         }
     }
 

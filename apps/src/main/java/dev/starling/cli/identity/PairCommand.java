@@ -1,33 +1,21 @@
 package dev.starling.cli.identity;
 
-import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.JsonLine;
-import dev.starling.cli.frame.OpenDefault;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.session.HostSession;
-import dev.starling.cli.session.HostSettings;
-import dev.starling.encoding.Multiaddr;
 import dev.starling.node.profile.Contacts;
-import dev.starling.node.profile.IdentityUse;
 import dev.starling.node.profile.UserFolders;
-import dev.starling.peer.PeerException;
 import dev.starling.reach.Ticket;
-import dev.starling.transfer.TransferOptions;
-import dev.starling.transfer.Transfers;
-import dev.starling.transfer.address.MailboxUrl;
 import dev.starling.wormhole.Code;
-import java.net.URI;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -43,7 +31,6 @@ import picocli.CommandLine.Parameters;
         },
         footer = {"  starling pair laptop", "  starling pair desktop 7-crossover-clockwork"})
 public final class PairCommand extends CliCommand {
-    private static final Duration MAILBOX_TIMEOUT = Duration.ofSeconds(20);
 
     @Parameters(
             index = "0",
@@ -67,22 +54,8 @@ public final class PairCommand extends CliCommand {
                     "Replace an existing contact named NAME. The new peer can then use all services that allow this name.")
     private boolean force;
 
-    @Option(
-            names = "--relay-url",
-            paramLabel = "URL",
-            order = 10,
-            description =
-                    "Server through which the two machines find each other (a magic-wormhole mailbox server), as ws://HOST:PORT/v1. Default: the server that 'starling init' configured, or magic-wormhole's public server.")
-    private @Nullable String server;
-
-    @Option(
-            names = "--bootstrap",
-            paramLabel = "MULTIADDR",
-            converter = StreamAddressConverter.class,
-            order = 11,
-            description =
-                    "Address of a server ('starling seed' or a DHT node) through which the other machine can later find this one; may be repeated. Default: the server that 'starling init' configured.")
-    private List<Multiaddr> bootstrap = new ArrayList<>();
+    @Mixin
+    private final CodeOptions meeting = new CodeOptions();
 
     @Option(
             names = "--key",
@@ -97,9 +70,7 @@ public final class PairCommand extends CliCommand {
 
     @Override
     public void checkValues() {
-        if (server != null) {
-            mailbox(server);
-        }
+        var _ = meeting.mailbox(this);
     }
 
     @Override
@@ -109,19 +80,22 @@ public final class PairCommand extends CliCommand {
                     + name);
         }
         String contact = ContactsCommand.name(name, this);
-        Optional<Code> given = code();
-        Optional<URI> mailbox = Optional.ofNullable(server).map(this::mailbox);
-        if (mailbox.isEmpty()) {
-            OpenDefault.checkPublicMailbox(this).ifPresent(console::note);
-        }
+        Optional<Code> given = CodeOptions.parse(code, this);
+        meeting.warnIfPublic(this, console);
         UserFolders folders = UserFolders.required(shell().environment());
-        Ticket own = OwnTicket.of(shell(), key, bootstrap, List.of());
+        Ticket own = OwnTicket.of(shell(), key, meeting.bootstrap(), List.of());
         // The other side stores this one at the same time, so find a conflict before the exchange.
         if (!force && Contacts.read(shell().environment()).named(contact).isPresent()) {
             throw new CommandFailed(
                     "there is already a contact " + contact + "; choose another name, or add --force to replace it");
         }
-        Ticket other = exchange(own, given, mailbox, console);
+        Ticket other = meeting.meet(
+                this,
+                console,
+                given,
+                "run this with its name for this one:\n  starling pair NAME ",
+                ", or exchange the tickets of 'starling id' and use 'starling contacts add'",
+                (transfers, named, options) -> Ticket.parse(transfers.exchange(own.toString(), named, options)));
         if (other.peerId().equals(own.peerId())) {
             throw new CommandFailed(
                     "the other side has this user's own identity; run 'starling pair' on the other machine."
@@ -133,65 +107,5 @@ public final class PairCommand extends CliCommand {
                 () -> console.paint().strong("paired: " + contact + " is " + other.peerId())
                         + "\nthe other machine should show this one as " + own.peerId());
         return ExitCode.DONE;
-    }
-
-    private URI mailbox(String url) {
-        return MailboxUrl.parse(url)
-                .orElseThrow(() ->
-                        usage("\"" + url + "\" is not a valid mailbox server; expected e.g. ws://192.0.2.7:4000/v1"));
-    }
-
-    private Optional<Code> code() {
-        if (code.isEmpty()) {
-            return Optional.empty();
-        }
-        Code typed;
-        try {
-            typed = Code.typed(String.join(" ", code));
-        } catch (IllegalArgumentException e) {
-            throw usage(String.valueOf(e.getMessage()));
-        }
-        typed.meant().ifPresent(meant -> {
-            throw usage("\"" + typed + "\" looks mistyped, and each code allows only one attempt; did you mean " + meant
-                    + "?");
-        });
-        return Optional.of(typed);
-    }
-
-    private Ticket exchange(Ticket own, Optional<Code> given, Optional<URI> mailbox, Console console) {
-        HostSettings settings = new HostSettings().as(IdentityUse.NONE);
-        try (HostSession session = HostSession.open(shell(), console, settings, options -> {})) {
-            Transfers transfers = Transfers.on(session.peer());
-            return Ticket.parse(session.await(
-                    "the other side",
-                    () -> transfers.exchange(
-                            own.toString(),
-                            named -> print(named, mailbox, given.isPresent(), console),
-                            options -> apply(options, given, mailbox, console))));
-        } catch (PeerException e) {
-            throw new CommandFailed(e.getMessage()
-                    + (e.code() == PeerException.Code.UNREACHABLE
-                            ? "; name another mailbox server with --relay-url, or exchange the tickets of 'starling id'"
-                                    + " and use 'starling contacts add'"
-                            : ""));
-        }
-    }
-
-    private static void apply(TransferOptions options, Optional<Code> given, Optional<URI> mailbox, Console console) {
-        given.ifPresent(options::code);
-        mailbox.ifPresent(options::server);
-        options.connectTimeout(MAILBOX_TIMEOUT);
-        options.onStatus(note -> console.note(note.replace("the sender", "the other side")));
-    }
-
-    private static void print(Code named, Optional<URI> mailbox, boolean entered, Console console) {
-        if (!entered) {
-            console.result(
-                    () -> JsonLine.event("code").with("code", named.text()),
-                    () -> "code: " + console.paint().strong(named.text())
-                            + "\non the other machine, run this with its name for this one:\n  starling pair NAME "
-                            + named
-                            + mailbox.map(url -> " --relay-url " + url).orElse(""));
-        }
     }
 }

@@ -44,6 +44,28 @@ final class SeedSettings {
         return values(SharedKey.BOOTSTRAP).stream().anyMatch(entry -> isSame(entry, seed));
     }
 
+    /** Returns a seed's address, with the peer id that the file has for it unless a new one is given. */
+    String withKnownId(Multiaddr seed) {
+        return values(SharedKey.BOOTSTRAP).stream()
+                .filter(entry -> seed.peerId().isEmpty() && isSame(entry, seed))
+                .findFirst()
+                .orElseGet(seed::toString);
+    }
+
+    /** Removes the services of the bootstrap peers at other hosts, and returns whether there were any. */
+    boolean removeServicesExceptAt(List<Multiaddr> kept) {
+        List<String> hosts = bootstrapHosts()
+                .filter(host -> kept.stream().noneMatch(seed -> hostOf(seed).equalsIgnoreCase(host)))
+                .toList();
+        boolean found = false;
+        for (SharedKey key : List.of(SharedKey.RELAY_URL, SharedKey.TRANSIT_HELPER, SharedKey.ICE, SharedKey.TURN)) {
+            List<String> servers = new ArrayList<>(values(key));
+            found |= servers.removeIf(server -> isAt(server, hosts));
+            store(key, servers);
+        }
+        return found;
+    }
+
     private static boolean isSame(String entry, Multiaddr seed) {
         try {
             return Addresses.parseLibp2p(entry)

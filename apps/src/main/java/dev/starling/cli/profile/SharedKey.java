@@ -14,10 +14,10 @@ import java.util.stream.Stream;
  * this meaning.
  */
 public enum SharedKey {
-    BOOTSTRAP("bootstrap", true, "none", Groups.LIBP2P + " " + Groups.SEED_ONLY + " id pair"),
+    BOOTSTRAP("bootstrap", true, "none", Groups.LIBP2P + " " + Groups.SEED_ONLY + " id pair fleet"),
     DELEGATED_ROUTER("delegated-router", true, "none", "ipfs"),
     KEY("key", false, "the identity of 'starling init'", Groups.LIBP2P + " send get subscribe publish id pair"),
-    RELAY_URL("relay-url", false, "magic-wormhole's public mailbox server", "send get pair"),
+    RELAY_URL("relay-url", false, "magic-wormhole's public mailbox server", "send get pair fleet"),
     TRANSIT_HELPER("transit-helper", false, "magic-wormhole's public transit relay", "send get"),
     ICE("ice", true, "none", "cursors"),
     TURN("turn", false, "none", "netcheck"),

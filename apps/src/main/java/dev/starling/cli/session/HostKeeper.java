@@ -3,15 +3,25 @@ package dev.starling.cli.session;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
+import dev.starling.node.host.ContactLinks;
+import dev.starling.node.host.FleetService;
 import dev.starling.node.host.HostStatus;
 import dev.starling.node.host.ProfileHost;
 import dev.starling.node.host.ProfileProcess;
 import dev.starling.node.host.TunnelNotice;
 import dev.starling.node.profile.Contacts;
+import dev.starling.node.profile.FleetFile;
+import dev.starling.node.profile.RunningCommand;
+import dev.starling.node.profile.UserFolders;
 import dev.starling.node.profile.WatchedContacts;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
+import java.nio.file.Files;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -23,11 +33,15 @@ final class HostKeeper {
     private static final int POLLS_AT_START = 60;
     private static final int POLLS_PER_PUBLICATION = 10;
 
-    private record Kept(ProfileHost host, boolean listens) {}
+    private static final Duration MEMBER_TIMEOUT = Duration.ofSeconds(30);
+
+    private record Kept(ProfileHost host, boolean listens, Optional<FleetService> fleet) {}
 
     private final WatchedContacts contacts;
     private final TunnelLog log;
-    private final boolean fixedAddresses;
+    private volatile boolean fixedAddresses;
+    private final Optional<FleetFile> fleetFile;
+    private final Map<ProfileHost, ContactLinks> memberLinks = new ConcurrentHashMap<>();
     private final List<Kept> hosts = new CopyOnWriteArrayList<>();
     private final CountDownLatch stopped = new CountDownLatch(1);
     private @Nullable ProfileProcess process;
@@ -39,6 +53,7 @@ final class HostKeeper {
     /** @param fixedAddresses whether the user chose the listen addresses */
     HostKeeper(Shell shell, Console console, boolean fixedAddresses) {
         this.fixedAddresses = fixedAddresses;
+        fleetFile = UserFolders.of(shell.environment()).map(FleetFile::new);
         contacts = new WatchedContacts(shell.environment(), this::note);
         log = new TunnelLog(console, contacts::last);
     }
@@ -65,7 +80,8 @@ final class HostKeeper {
     synchronized ProfileHost add(
             Peer peer, boolean listens, @Nullable ProfileProcess publisher, Consumer<TunnelNotice> notices) {
         ProfileHost host = new ProfileHost(peer, contacts::current, notices);
-        hosts.add(new Kept(host, listens));
+        hosts.add(new Kept(
+                host, listens, fleetFile.filter(_ -> listens).map(file -> new FleetService(host, file, this::note))));
         process = publisher;
         polls = 0;
         refresh();
@@ -78,6 +94,30 @@ final class HostKeeper {
 
     void remove(ProfileHost host) {
         hosts.removeIf(kept -> kept.host().equals(host));
+        memberLinks.remove(host);
+    }
+
+    void fixedAddresses(boolean value) {
+        fixedAddresses = value;
+    }
+
+    List<String> problems() {
+        return hosts.stream()
+                .flatMap(kept -> kept.fleet().flatMap(FleetService::problem).stream())
+                .toList();
+    }
+
+    /** Whichever command is the profile's host connects to the fleet, so that it learns of removals. {@code up} connects to all contacts itself. */
+    private void followFleet(ProfileHost host, FleetService fleet) {
+        fleet.poll();
+        if (process != null && process.rank() != RunningCommand.Rank.UP && !draining) {
+            memberLinks
+                    .computeIfAbsent(host, _ -> new ContactLinks(host, MEMBER_TIMEOUT))
+                    .update(
+                            process.isHost()
+                                    ? Contacts.NONE.with(contacts.last().fleet())
+                                    : Contacts.NONE);
+        }
     }
 
     /** Returns the state of each peer's contacts and tunnels. */
@@ -121,6 +161,9 @@ final class HostKeeper {
         for (Kept kept : hosts) {
             if (kept.host().offersServices()) {
                 kept.host().refresh();
+            }
+            if (fleetFile.filter(file -> Files.exists(file.path())).isPresent()) {
+                kept.fleet().ifPresent(fleet -> followFleet(kept.host(), fleet));
             }
         }
         if (process == null || draining) {

@@ -199,12 +199,17 @@ public final class HostSettings {
         return hasTimeout ? Optional.of(timeout) : Optional.empty();
     }
 
-    /** Validates the options' values and combinations, and notes the command's other options that concern the host. */
-    public void check(CliCommand command) {
+    /** Notes the command's other options that concern the host. */
+    public void describe(CliCommand command) {
         commandName = command.fullName();
         bootstrap = command.valuesOf("--bootstrap", Multiaddr.class);
         hasListenAddress = command.given().contains("--listen");
         hasTimeout = command.given().contains("--timeout");
+    }
+
+    /** Calls {@link #describe}, and validates the options' values and combinations. */
+    public void check(CliCommand command) {
+        describe(command);
         if (state != null && Files.isRegularFile(state)) {
             throw new CommandFailed("--state must be a folder, but " + state + " is a file; for a key file, use --key");
         }

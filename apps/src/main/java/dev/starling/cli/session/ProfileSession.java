@@ -167,6 +167,16 @@ public final class ProfileSession implements ContactNetwork, AutoCloseable {
         return keeper.survey();
     }
 
+    /** Returns why this process's hosts may miss a change of the fleet. */
+    public List<String> fleetProblems() {
+        return keeper.problems();
+    }
+
+    /** Sets whether the listen addresses belong into this user's ticket. */
+    public void hasFixedAddresses(boolean value) {
+        keeper.fixedAddresses(value);
+    }
+
     /** Sets the listener, before the first service is offered. */
     public void listen(Listener value) {
         listener = value;

@@ -6,6 +6,7 @@ import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.bootstrap.BootstrapStatus;
+import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.relay.RelayStatus;
 import java.time.Duration;
 import java.util.List;
@@ -23,12 +24,12 @@ public final class ReachabilityReport {
 
     private final ListeningHost host;
     private final Peer peer;
-    private final List<Multiaddr> bootstrap;
+
     private final TunnelLog log;
 
-    private ReachabilityReport(ListeningHost host, List<Multiaddr> bootstrap, TunnelLog log) {
+    private ReachabilityReport(ListeningHost host, TunnelLog log) {
         this.host = host;
-        this.bootstrap = bootstrap;
+
         this.log = log;
         peer = host.peer();
     }
@@ -36,7 +37,7 @@ public final class ReachabilityReport {
     /** Starts reporting in the background, if there are bootstrap peers. */
     public static void start(ListeningHost host, List<Multiaddr> bootstrap, TunnelLog log) {
         if (!bootstrap.isEmpty()) {
-            host.world().spawn("reachability", new ReachabilityReport(host, bootstrap, log)::run);
+            host.world().spawn("reachability", new ReachabilityReport(host, log)::run);
         }
     }
 
@@ -63,7 +64,8 @@ public final class ReachabilityReport {
 
     /** Returns false if the host has withdrawn instead. */
     private boolean awaitReachable(long refusalsBefore) {
-        boolean lookup = bootstrap.stream().anyMatch(address -> address.has(MultiaddrProtocol.DNSADDR));
+        boolean lookup =
+                ProtocolHost.of(peer).bootstrap().stream().anyMatch(address -> address.has(MultiaddrProtocol.DNSADDR));
         Duration quietUntil = host.world().elapsed().plus(lookup ? REACHABLE_BY_DHT_WITHIN : REACHABLE_WITHIN);
         boolean reported = false;
         while (host.isReachable() && !peer.awaitReachable(reported ? SINGLE_CHECK : CHECK_INTERVAL)) {
@@ -86,9 +88,13 @@ public final class ReachabilityReport {
     }
 
     private String obstacle(boolean refused) {
-        String nodes = String.join(", ", texts(bootstrap));
+        String nodes = String.join(", ", texts(ProtocolHost.of(peer).bootstrap()));
+        if (nodes.isEmpty()) {
+            return "it has no bootstrap peer";
+        }
         if (refused) {
-            return "the relay at " + nodes + " refuses it (ask its operator to allow " + peer.peerId() + ")";
+            return "the relay at " + nodes + " refuses it (ask its operator to allow " + peer.peerId()
+                    + ", or join its fleet)";
         }
         return BootstrapStatus.problemOf(peer).orElse("no relay was found through " + nodes);
     }

@@ -2,11 +2,16 @@ package dev.starling.cli.session;
 
 import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.Console;
+import dev.starling.core.Endpoint;
+import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.net.tunnel.Tunnels;
 import dev.starling.netcheck.AddressScope;
+import dev.starling.node.network.FleetRelay;
+import dev.starling.node.network.HostNetwork;
+import dev.starling.node.network.NetworkSettings;
 import dev.starling.peer.PeerOptions;
-import dev.starling.peer.listen.DualStack;
+import dev.starling.peer.listen.OptionalListeners;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Mixin;
@@ -50,6 +55,8 @@ public final class TunnelHostOptions {
     private final RouterOptions router = new RouterOptions();
 
     private boolean substituted;
+    private int port;
+    private boolean allInterfaces;
 
     public TunnelHostOptions() {}
 
@@ -90,9 +97,7 @@ public final class TunnelHostOptions {
 
     /** Returns the listen addresses with free ports, which are on the interfaces that the user chose. */
     public List<Multiaddr> listenAtFreePorts() {
-        return listen.stream()
-                .map(address -> Multiaddr.parse(address.toString().replaceFirst("/(tcp|udp)/[0-9]+", "/$1/0")))
-                .toList();
+        return listen.stream().map(HostNetwork::atFreePort).toList();
     }
 
     public boolean usesMdns() {
@@ -131,17 +136,56 @@ public final class TunnelHostOptions {
     void applyFreePorts(PeerOptions options, List<Multiaddr> nodes, Console console) {
         if (!listen.isEmpty()) {
             listenAtFreePorts().forEach(address -> options.listen(address.toString()));
-        } else if (!mdns && router.mapPorts.isZero() && isLocal(nodes)) {
-            DualStack.listenOnTcp(options, DualStack.LOOPBACK);
         } else {
-            DualStack.listenOnTcpAndQuic(options, DualStack.ALL_INTERFACES, console::note);
+            NetworkSettings.Listeners defaults = defaultListeners(nodes);
+            defaults.required().forEach(address -> options.listen(address.toString()));
+            options.protocol(
+                    new OptionalListeners(defaults.optional(), staysOnLoopback(nodes) ? _ -> {} : console::note));
         }
+    }
+
+    /**
+     * Changes the listeners that the host has without {@code --listen}.
+     *
+     * @param fixedPort the port for TCP and QUIC, or 0
+     * @param everywhere whether to use all interfaces even if no other option leads beyond this machine
+     */
+    public void listenByDefault(int fixedPort, boolean everywhere) {
+        port = fixedPort;
+        allInterfaces = everywhere;
+    }
+
+    /** Returns whether the default listeners are on loopback with these bootstrap peers. */
+    public boolean staysOnLoopback(List<Multiaddr> nodes) {
+        return !allInterfaces && !mdns && router.mapPorts.isZero() && isLocal(nodes);
+    }
+
+    private NetworkSettings.Listeners defaultListeners(List<Multiaddr> nodes) {
+        boolean local = staysOnLoopback(nodes);
+        Endpoint at = new Endpoint(local ? IpAddress.LOOPBACK : IpAddress.ANY, port);
+        return new NetworkSettings.Listeners(
+                List.of(Multiaddr.of(at, "tcp")),
+                local ? OptionalListeners.ipv6Beside(at) : OptionalListeners.beside(at, port),
+                port == FleetRelay.PORT);
+    }
+
+    /** Returns what these options mean for a running host. */
+    public NetworkSettings settings(List<String> security) {
+        return new NetworkSettings(
+                bootstrap,
+                listen.isEmpty()
+                        ? defaultListeners(bootstrap)
+                        : new NetworkSettings.Listeners(listen, List.of(), /* chosen= */ true),
+                mdns,
+                isPrivate(bootstrap),
+                router.mapPorts,
+                security);
     }
 
     /** Connects to the bootstrap peers, and starts the discovery and the port mapping that the options ask for. */
     void applyNetwork(PeerOptions options, List<Multiaddr> nodes, Console console) {
         tune(options);
         nodes.forEach(address -> options.bootstrap(address.toString()));
-        options.mdns(mdns).dialMdnsPeers(mdns).mapPorts(router.mapPorts).onPortMapping(console::note);
+        options.dialMdnsPeers(true).mdns(mdns).mapPorts(router.mapPorts).onPortMapping(console::note);
     }
 }

@@ -5,11 +5,15 @@ import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.session.ProfileStatusFields;
 import dev.starling.display.SizeText;
 import dev.starling.node.chat.ChatBacklog;
+import dev.starling.node.fleet.FleetState;
+import dev.starling.node.fleet.Member;
+import dev.starling.node.inbox.NewFiles;
 import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.node.profile.WatchedContacts;
 import dev.starling.peer.PeerException;
 import java.nio.file.Files;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,9 +21,10 @@ import java.util.Map;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 
-/** The part of the status that needs the user's attention: problems, waiting messages and the inbox. */
+/** The part of the status that needs the user's attention: problems, unconfirmed removals, waiting messages and the inbox. */
 public final class Notices {
     private static final int PARTIALS_SHOWN = 10;
+    private static final int FILES_SHOWN = 5;
 
     /** The lines of text for each JSON event. Two sources may report the same problem. */
     private final Map<String, List<String>> events = new LinkedHashMap<>();
@@ -42,18 +47,59 @@ public final class Notices {
     void addProfile(UserFolders folders) {
         folders.foreignFiles().forEach(this::addProblem);
         Contacts contacts = new WatchedContacts(
-                        Optional.of(folders.contactsFile()),
-                        () -> Contacts.readFile(folders.contactsFile()),
-                        this::addProblem)
+                        Optional.of(folders.contactsFile()), () -> Contacts.read(folders), this::addProblem)
                 .current();
+        addFleet(contacts.fleet());
         try {
             if (Files.isDirectory(folders.data())) {
                 ChatBacklog.readAll(folders.data())
                         .forEach(chat ->
                                 chat.problem().ifPresentOrElse(this::addProblem, () -> addChat(chat, contacts)));
+                addFiles(new NewFiles(folders.data()).read(Instant.now()), contacts);
             }
         } catch (PeerException e) {
             addProblem(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void addFleet(FleetState state) {
+        if (state.membership().isPresent() && state.active().isEmpty()) {
+            addProblem("this machine has been removed from its fleet; run 'starling fleet leave'");
+        }
+        state.active()
+                .ifPresent(fleet -> fleet.removed().forEach(machine -> {
+                    List<String> unconfirmed = fleet.unconfirmed(machine.id());
+                    if (!unconfirmed.isEmpty()) {
+                        events.put(
+                                removal(machine, unconfirmed).end(),
+                                List.of("removal of " + machine.name() + ": not confirmed by "
+                                        + String.join(", ", unconfirmed)));
+                    }
+                }));
+    }
+
+    /** Returns the event for a machine that a fleet has removed. */
+    public static JsonLine removal(Member machine, List<String> unconfirmed) {
+        return JsonLine.event("removal")
+                .with("name", machine.name())
+                .with("peerId", machine.id().toString())
+                .with("unconfirmed", unconfirmed);
+    }
+
+    private void addFiles(List<NewFiles.Entry> files, Contacts contacts) {
+        for (int i = 0; i < files.size(); i++) {
+            NewFiles.Entry file = files.get(i);
+            String sender = contacts.nameOf(file.sender()).orElseGet(file.sender()::toString);
+            String text = i < FILES_SHOWN
+                    ? "new file from " + sender + ": " + file.path()
+                    : "  … and " + (files.size() - FILES_SHOWN) + " more (--json shows all)";
+            events.put(
+                    JsonLine.event("file")
+                            .with("path", file.path().toString())
+                            .with("from", sender)
+                            .with("timeMs", file.time().toEpochMilli())
+                            .end(),
+                    i <= FILES_SHOWN ? List.of(text) : List.of());
         }
     }
 

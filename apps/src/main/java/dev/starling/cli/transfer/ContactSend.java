@@ -75,7 +75,7 @@ final class ContactSend implements Delivery.Listener {
                     case NOT_RECEIVING ->
                         name
                                 + " is online, but does not receive files; waiting until it runs 'starling up --inbox DIR' or"
-                                + " 'starling get --from NAME'. Press Ctrl-C to stop";
+                                + " 'starling get --from NAME'. An inbox admits its fleet only if inbox-allow names it. Press Ctrl-C to stop";
                     case BUSY -> "waiting for " + name + ", because " + detail;
                     case INTERRUPTED -> "the connection to " + name + " broke off; waiting to resume";
                 });

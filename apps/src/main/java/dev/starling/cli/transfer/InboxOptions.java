@@ -4,16 +4,22 @@ import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.profile.Configuration;
 import dev.starling.cli.session.ProfileSession;
 import dev.starling.display.SizeText;
 import dev.starling.encoding.PeerId;
 import dev.starling.node.host.OptionalParts;
 import dev.starling.node.host.Registration;
 import dev.starling.node.inbox.Inbox;
+import dev.starling.node.inbox.NewFiles;
+import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.FolderLocation;
+import dev.starling.node.profile.TunnelDeclaration;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.peer.Subscription;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -41,9 +47,32 @@ public final class InboxOptions {
             description = "Refuse files that would make the inbox larger than this. Default: 10GiB.")
     private long limitBytes = DEFAULT_LIMIT_BYTES;
 
+    @Option(
+            names = "--inbox-allow",
+            paramLabel = "NAME",
+            order = 3,
+            split = ",",
+            description =
+                    "Contact that may send files, or fleet:all for your fleet; may be repeated. Default: *, which is each contact from 'pair' or 'contacts add'.")
+    private List<String> allowed = new ArrayList<>();
+
     public InboxOptions() {}
 
+    /** Returns the allow-list. An empty list in the configuration admits no peer. */
+    public List<String> allowed(Configuration configuration) {
+        return allowed.isEmpty() && !configuration.provides("--inbox-allow")
+                ? List.of(TunnelDeclaration.ANY_CONTACT)
+                : allowed;
+    }
+
     public void check(CliCommand command) {
+        for (String entry : allowed) {
+            if (!Contacts.isName(entry)
+                    && !List.of(TunnelDeclaration.ANY_CONTACT, TunnelDeclaration.FLEET)
+                            .contains(entry)) {
+                throw command.usage("--inbox-allow takes a contact's name, * or fleet:all, not \"" + entry + "\"");
+            }
+        }
         if (limitBytes <= 0) {
             throw command.usage("--inbox-limit must be more than 0, such as 10GiB");
         }
@@ -53,26 +82,38 @@ public final class InboxOptions {
     }
 
     /**
-     * Returns the part of {@code up} that receives files from all contacts, if a folder is named.
+     * Returns the part of {@code up} that receives files, if a folder is named.
      *
      * @param current receives the inbox when it opens, and an empty value when it closes
      */
     public Optional<OptionalParts.Part> part(
-            CliCommand command, Console console, ProfileSession session, Consumer<Optional<Inbox>> current) {
+            CliCommand command,
+            Console console,
+            ProfileSession session,
+            List<String> senders,
+            Consumer<Optional<Inbox>> current) {
         return Optional.ofNullable(folder)
-                .map(path -> new OptionalParts.Part("the inbox", List.of(path, limitBytes), () -> {
+                .map(path -> new OptionalParts.Part("the inbox", List.of(path, limitBytes, senders), () -> {
                     UserFolders profile = UserFolders.required(command.shell().environment());
                     Path data = profile.data();
                     FolderLocation location = new FolderLocation(profile, "up.inbox", path);
                     location.requireDisk();
-                    Inbox inbox =
-                            new Inbox(session.world(), data, path, limitBytes, new Logged(session, console.json()));
+                    Inbox inbox = new Inbox(
+                            session.world(),
+                            data,
+                            path,
+                            limitBytes,
+                            new Logged(session, console.json(), new NewFiles(data)));
                     location.remember(session.log()::note);
-                    Subscription service = inbox.serveContacts(session, session::contacts);
+                    Subscription service = inbox.serveContacts(session, session::contacts, senders);
                     current.accept(Optional.of(inbox));
                     session.log()
-                            .note("files from your contacts are saved in " + path + ", up to "
-                                    + SizeText.of((double) limitBytes));
+                            .note("files from "
+                                    + (senders.isEmpty()
+                                            ? "no peer"
+                                            : String.join(", ", senders)
+                                                    .replace(TunnelDeclaration.ANY_CONTACT, "your contacts"))
+                                    + " are saved in " + path + ", up to " + SizeText.of((double) limitBytes));
                     return Registration.of(service::drain, () -> {
                         service.close();
                         current.accept(Optional.empty());
@@ -84,9 +125,20 @@ public final class InboxOptions {
     private static final class Logged extends InboxReport {
         private final ProfileSession session;
 
-        Logged(ProfileSession session, boolean json) {
+        private final NewFiles arrivals;
+
+        Logged(ProfileSession session, boolean json, NewFiles arrivals) {
             super(json);
             this.session = session;
+            this.arrivals = arrivals;
+        }
+
+        @Override
+        public void saved(Inbox.Arrival arrival) {
+            OptionalParts.attempt(
+                    () -> arrivals.add(new NewFiles.Entry(Instant.now(), arrival.sender(), arrival.path())),
+                    reason -> note("'starling status' will not list this file: " + reason));
+            super.saved(arrival);
         }
 
         @Override

@@ -67,7 +67,7 @@ public final class ExposeCommand extends CliCommand {
             arity = "1..*",
             split = ",",
             description =
-                    "Peer that may connect: a name from 'starling contacts', a ticket from 'starling id', or a peer id; may be repeated.")
+                    "Peer that may connect: a name from 'starling contacts', a ticket from 'starling id', a peer id, or fleet:all; may be repeated.")
     private List<String> allowed = new ArrayList<>();
 
     @Option(
@@ -75,6 +75,9 @@ public final class ExposeCommand extends CliCommand {
             order = 3,
             description = "Let every peer on the internet connect; cannot be combined with --allow.")
     private boolean everyone;
+
+    @Option(names = "--save", order = 5, description = "Store the tunnel for 'starling up', and exit.")
+    private boolean save;
 
     @Mixin
     private final DrainOptions drain = new DrainOptions();
@@ -102,6 +105,10 @@ public final class ExposeCommand extends CliCommand {
     public int run(Console console) {
         settings.check(this);
         List<TunnelDeclaration> tunnels = declarations(console);
+        if (save) {
+            DeclaredTunnels.save(this, console, tunnels.getFirst());
+            return ExitCode.DONE;
+        }
         try (ProfileSession session = new ProfileSession(this, console, settings, network, Rank.LASTING);
                 ExposeRun run = new ExposeRun(shell(), console, settings, network, session)) {
             Map<TunnelDeclaration, Subscription> started = run.start(tunnels, resume.timeout());
@@ -123,17 +130,21 @@ public final class ExposeCommand extends CliCommand {
         // --allow takes several values, so it also takes a target that follows them.
         if (target == null
                 && allowed.size() > 1
+                && !allowed.getLast().equals(TunnelDeclaration.FLEET)
                 && allowed.getLast().matches("[0-9]+(/.*)?|.*:.*|[.~]?/(?!p2p/|ip[46]/|dns).*")) {
             target = allowed.removeLast();
         }
         if (target != null) {
-            return List.of(fromArguments(target, Contacts.read(shell().environment())));
+            Contacts known = Contacts.read(shell().environment());
+            TunnelDeclaration tunnel = fromArguments(target, known);
+            tunnel.warnings(known).forEach(console::note);
+            return List.of(tunnel);
         }
         List<TunnelDeclaration> declared = DeclaredTunnels.of(configuration(), "expose").stream()
                 .filter(table -> name == null || table.name().equals(name))
                 .map(table -> DeclaredTunnels.expose(table.requireWellFormed(this)))
                 .toList();
-        if (declared.isEmpty() || !allowed.isEmpty() || everyone) {
+        if (declared.isEmpty() || save || !allowed.isEmpty() || everyone) {
             throw usage("missing argument TARGET: specify the server to offer, such as 127.0.0.1:22");
         }
         Contacts contacts = Contacts.readOrNone(shell().environment());
@@ -159,7 +170,9 @@ public final class ExposeCommand extends CliCommand {
             TunnelDeclaration tunnel =
                     DeclaredTunnels.declaration(service, TunnelAddress.parse(server), allowed, everyone);
             // An unknown name on the command line is a typo, whereas one in a table may be a removed contact.
-            allowed.forEach(contacts::resolve);
+            allowed.stream()
+                    .filter(entry -> !entry.equals(TunnelDeclaration.FLEET))
+                    .forEach(contacts::resolve);
             return tunnel;
         } catch (PeerException e) {
             throw usage(String.valueOf(e.getMessage()));

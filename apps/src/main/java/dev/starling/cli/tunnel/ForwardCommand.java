@@ -3,6 +3,7 @@ package dev.starling.cli.tunnel;
 import dev.starling.cli.address.NamedPeer;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.session.DrainOptions;
 import dev.starling.cli.session.HostSettings;
@@ -83,6 +84,9 @@ public final class ForwardCommand extends CliCommand {
             description = "Do not report connecting, outages or the use of a relay. Failures are still reported.")
     private boolean quiet;
 
+    @Option(names = "--save", order = 5, description = "Store the tunnel for 'starling up', and exit.")
+    private boolean save;
+
     @Mixin
     private final DrainOptions drain = new DrainOptions();
 
@@ -109,6 +113,14 @@ public final class ForwardCommand extends CliCommand {
     public int run(Console console) {
         settings.check(this);
         List<Route> routes = peer == null ? declared() : List.of(fromArguments(named(peer)));
+        if (save) {
+            if (peer == null || stdio) {
+                throw usage(
+                        "--save needs PEER, NAME and --local, as in starling forward desktop web --local 8080 --save");
+            }
+            DeclaredTunnels.save(this, console, peer, routes.getFirst());
+            return ExitCode.DONE;
+        }
         try (ProfileSession session = new ProfileSession(this, console, settings, network, Rank.CLIENT)) {
             routes.forEach(route -> requireLocatable(route.peer(), session));
             ForwardRun run = new ForwardRun(shell(), console, session, routes, resume.timeout(), quiet);

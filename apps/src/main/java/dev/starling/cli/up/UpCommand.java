@@ -16,6 +16,8 @@ import dev.starling.cli.tunnel.TunnelTables;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.node.host.AppliedSettings;
 import dev.starling.node.host.ProfileProcess;
+import dev.starling.node.network.FleetRelay;
+import dev.starling.node.network.HostNetwork;
 import dev.starling.node.profile.FolderLocation;
 import dev.starling.node.profile.RunningCommand;
 import dev.starling.node.profile.UserFolders;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** {@code starling up}. */
 @Command(
@@ -45,6 +48,13 @@ import picocli.CommandLine.Mixin;
             "  starling up --resume-timeout 8h"
         })
 public final class UpCommand extends CliCommand {
+    @Option(
+            names = "--relay",
+            order = 5,
+            description =
+                    "Introduce the machines of your fleet to each other and relay for them, as a seed does. This machine needs a public address. It listens at port 9001.")
+    private boolean relay;
+
     @Mixin
     private final DrainOptions drain = new DrainOptions();
 
@@ -80,20 +90,22 @@ public final class UpCommand extends CliCommand {
         checkValues();
         AppliedSettings applied = new AppliedSettings(UserFolders.of(shell().environment())
                 .filter(folders -> !settings.hasKey() && settings.state() == null && folders.hasIdentity()));
-        UpSettings initial = currentSettings(applied.bootstrap());
-        if (!initial.bootstrap().equals(network.bootstrap())) {
+        if (mayHaveLostBootstrap() && !applied.bootstrap().isEmpty()) {
             console.note("using the bootstrap peers of the previous run, because the configuration has no valid ones");
-            network.bootstrap(initial.bootstrap());
-            settings.dials(initial.bootstrap(), List.of());
         }
+        int keptPort = settings.lastingId(shell()).map(HostNetwork::keptPort).orElse(0);
+        UpSettings initial = currentSettings(applied.bootstrap(), keptPort, /* everywhere= */ false);
+        // Losing the last seed must not also end the connections in the local network.
+        boolean everywhere = network.listen().isEmpty() && !network.staysOnLoopback(network.bootstrap());
         Optional<FolderLocation> state = configuredState();
         state.ifPresent(FolderLocation::requireDisk);
         try (ProfileSession session = new ProfileSession(this, console, settings, network, RunningCommand.Rank.UP)) {
             session.process().ifPresentOrElse(UpCommand::requireNoOther, () -> checkOtherIdentity(console));
-            UpParts parts = new UpParts(this, console, session, connect(session));
+            connect(session);
+            UpParts parts = new UpParts(this, console, session);
             state.ifPresent(location -> location.remember(session.log()::note));
             try (UpRun run = new UpRun(this, console, session, settings, initial, applied, parts)) {
-                run.serve(() -> ((UpCommand) reread()).currentSettings(initial.bootstrap()), drain);
+                run.serve(() -> ((UpCommand) reread()).currentSettings(run.bootstrap(), keptPort, everywhere));
                 return ExitCode.DONE;
             }
         }
@@ -107,24 +119,24 @@ public final class UpCommand extends CliCommand {
                         .map(profile -> new FolderLocation(profile.owned(), "up.state", folder)));
     }
 
-    /**
-     * Opens the host. If a configured address is unavailable, the host gets free ports on the configured interfaces, or else on loopback.
-     * Returns the addresses that remain to be bound.
-     */
-    private List<Multiaddr> connect(ProfileSession session) {
-        List<Multiaddr> configured = network.listen();
+    /** Opens the host. If an address is unavailable, the host gets free ports on the same interfaces, or else on loopback. */
+    private void connect(ProfileSession session) {
         if (tryToConnect(session)) {
-            return List.of();
+            return;
         }
+        network.listenByDefault(0, relay);
         network.listenInstead(network.listenAtFreePorts());
         if (tryToConnect(session)) {
-            session.log().note("listening at free ports too, because a configured port is unavailable");
+            session.log()
+                    .note(
+                            network.listen().isEmpty()
+                                    ? "listening at free ports, because the usual one is unavailable"
+                                    : "listening at free ports too, because a configured port is unavailable");
         } else {
             network.listenInstead(List.of(Multiaddr.parse("/ip4/127.0.0.1/tcp/0")));
             session.connect();
             session.log().note("listening on loopback too, because a configured address is unavailable");
         }
-        return configured;
     }
 
     private boolean tryToConnect(ProfileSession session) {
@@ -132,27 +144,37 @@ public final class UpCommand extends CliCommand {
             session.connect();
             return true;
         } catch (PeerException e) {
-            if (e.code() != PeerException.Code.CANNOT_BIND || !configuration().provides("--listen")) {
+            if (e.code() != PeerException.Code.CANNOT_BIND
+                    || (given().contains("--listen") && !configuration().provides("--listen"))) {
                 throw e;
             }
             return false;
         }
     }
 
-    /** @param earlierBootstrap replaces bootstrap peers that a mistake may have removed, without which no contact finds this host */
-    private UpSettings currentSettings(List<Multiaddr> earlierBootstrap) {
-        boolean lost = network.bootstrap().isEmpty()
+    private boolean mayHaveLostBootstrap() {
+        return network.bootstrap().isEmpty()
                 && !configuration().provides("--bootstrap")
                 && configuration().content().mistakes().stream()
                         .anyMatch(mistake -> mistake.table().isEmpty()
                                 || mistake.key().equals("bootstrap")
                                 || configuration().skipped().contains(mistake));
-        return new UpSettings(
-                TunnelTables.of(configuration()),
-                inbox,
-                lost ? earlierBootstrap : network.bootstrap(),
-                resume.timeout(),
-                configuration());
+    }
+
+    /** @param earlierBootstrap replaces bootstrap peers that a mistake may have removed, without which no contact finds this host */
+    private UpSettings currentSettings(List<Multiaddr> earlierBootstrap, int keptPort, boolean everywhere) {
+        if (mayHaveLostBootstrap()) {
+            network.bootstrap(earlierBootstrap);
+        }
+        network.listenByDefault(relay ? FleetRelay.PORT : keptPort, relay || everywhere);
+        settings.describe(this);
+        settings.dials(network.bootstrap(), List.of());
+        UpSettings.Host host = new UpSettings.Host(
+                network.settings(settings.security),
+                relay,
+                settings.joinTimeout(),
+                Optional.ofNullable(settings.trust));
+        return new UpSettings(TunnelTables.of(configuration()), inbox, host, drain, resume.timeout(), configuration());
     }
 
     private static void requireNoOther(ProfileProcess process) {

@@ -13,7 +13,6 @@ import dev.starling.cli.session.HostStatusServer;
 import dev.starling.cli.session.ListeningHost;
 import dev.starling.cli.session.ProfileSession;
 import dev.starling.cli.session.ProfileStatusFields;
-import dev.starling.cli.session.ReachabilityReport;
 import dev.starling.cli.session.TunnelLog;
 import dev.starling.cli.tunnel.TunnelLines;
 import dev.starling.cli.tunnel.TunnelTables;
@@ -30,10 +29,12 @@ import dev.starling.node.host.InvalidExposure;
 import dev.starling.node.host.OptionalParts;
 import dev.starling.node.host.ProfileHost;
 import dev.starling.node.host.ProfileProcess;
+import dev.starling.node.host.SshPorts;
 import dev.starling.node.monitoring.ServiceNotifier;
 import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.FileChanges;
 import dev.starling.node.profile.LastSeenFile;
+import dev.starling.node.profile.SshConfig;
 import dev.starling.node.profile.TunnelDeclaration;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.peer.PeerException;
@@ -65,7 +66,8 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
     private final Console console;
     private final ProfileSession session;
     private final TunnelLog log;
-    private final List<Multiaddr> bootstrap;
+    private final UpNetwork network;
+    private final Optional<SshPorts> ssh;
     private final Optional<Path> file;
     private final FileChanges changes;
     private final AtomicBoolean hangup = new AtomicBoolean();
@@ -84,10 +86,10 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
     /** The lines that wait for the event {@code listening}, which is the first line, or null after it. */
     private @Nullable List<Runnable> deferred = new ArrayList<>();
 
-    private UpSettings settings;
+    private volatile UpSettings settings;
     private Contacts contacts = Contacts.NONE;
     private Map<PeerId, Instant> saved;
-    private boolean draining;
+    private volatile boolean draining;
 
     /** Starts the tunnels and the other parts, so that they have their names before other commands can ask for them. */
     UpRun(
@@ -107,7 +109,7 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
         settings = initial;
         log = session.log();
         problems = new UpProblems(log::note);
-        bootstrap = initial.bootstrap();
+
         Optional<UserFolders> folders = UserFolders.of(shell.environment());
         // A pipe can be read only once.
         file = command.configurationFile()
@@ -117,14 +119,21 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
         // Without a terminal or under nohup there may be no SIGHUP, and changed files are noticed anyway.
         shell.worlds().hangupTo(() -> hangup.set(true));
         notifier = new ServiceNotifier(shell.environment(), log::note);
-        lastSeenFile = folders.filter(_ -> session.process().isPresent()).map(LastSeenFile::new);
+        Optional<UserFolders> profile = folders.filter(_ -> session.process().isPresent());
+        lastSeenFile = profile.map(LastSeenFile::new);
         saved = lastSeenFile.map(LastSeenFile::read).orElse(Map.of());
         host = session.ownHosts().getFirst();
         running = new OptionalParts(host.world());
+        network = new UpNetwork(shell, session, profile, initial.host());
+        ssh = profile.map(own -> new SshPorts(host.tunnels(), new SshConfig(own)));
         services = new DeclaredServices(host.tunnels(), options.joinTimeout(), this);
         links = new ContactLinks(host.world(), host.tunnels(), options.joinTimeout(), saved);
         apply(initial);
         status = HostStatusServer.start(shell, options, session, "up", host, this::describe);
+    }
+
+    List<Multiaddr> bootstrap() {
+        return network.settings().network().bootstrap();
     }
 
     private void describe(JsonLine line) {
@@ -132,7 +141,12 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
         parts.inbox().ifPresent(inbox -> ProfileStatusFields.addInbox(line, inbox.status(), session.contacts()));
         line.with(
                 ProfileStatusFields.PROBLEMS,
-                Stream.concat(problems.all().stream(), session.process().flatMap(ProfileProcess::problem).stream())
+                Stream.of(
+                                problems.all(),
+                                session.fleetProblems(),
+                                session.process().flatMap(ProfileProcess::problem).stream()
+                                        .toList())
+                        .flatMap(List::stream)
                         .toList());
     }
 
@@ -142,6 +156,9 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
         settings = next;
         Contacts current = host.tunnels().refresh();
         TunnelTables tables = next.tables();
+        UpSettings.Host options = next.isDoubtful() ? network.settings() : next.host();
+        services.timeout(options.timeout());
+        links.timeout(options.timeout());
         List<OptionalParts.Part> wanted = parts.of(next);
         running.retain(wanted);
         // A file that is unreadable at the start says nothing about access, so the stored grants stay.
@@ -159,9 +176,13 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
                 current);
         problems.set(UpProblems.Source.SETTINGS, problemsOf(next, exposes, current));
         List<String> failures = new ArrayList<>();
-        OptionalParts.attempt(() -> applied.save(bootstrap), failures::add);
+        OptionalParts.attempt(() -> applied.save(options.network().bootstrap()), failures::add);
         if (!draining) {
             links.update(current);
+            OptionalParts.attempt(() -> failures.addAll(network.apply(options, current, links.kept())), failures::add);
+            OptionalParts.attempt(
+                    () -> ssh.ifPresent(ports -> ports.update(current, links.kept(), options.timeout())),
+                    failures::add);
             failures.addAll(running.start(wanted));
         }
         problems.set(UpProblems.Source.PARTS, failures);
@@ -191,6 +212,10 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
             file.ifPresent(path -> all.add(
                     path + " is empty or missing, so it declares no tunnels; restore it if that is not intended"));
         }
+        all.addAll(current.warningsFor("inbox-allow", next.inbox().allowed(next.configuration())));
+        if (next.isDoubtful() && !next.host().equals(network.settings())) {
+            all.add("the earlier network settings remain until the file is corrected");
+        }
         List<String> needRestart = next.needRestart(initial);
         if (!needRestart.isEmpty()) {
             all.add("restart 'starling up' to apply these settings: " + String.join(", ", needRestart));
@@ -203,11 +228,18 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
      *
      * @param reader reads the configuration again
      */
-    void serve(Supplier<UpSettings> reader, DrainOptions drain) {
-        session.admitOthers();
-        printListening();
-        notifier.ready();
-        ReachabilityReport.start(host, bootstrap, log);
+    void serve(Supplier<UpSettings> reader) {
+        synchronized (this) {
+            session.process()
+                    .ifPresent(process -> process.onReload(() -> {
+                        hangup.set(true);
+                        poll(reader, /* retry= */ false);
+                    }));
+            session.admitOthers();
+            printListening();
+            notifier.ready();
+            network.poll();
+        }
         long pollsPerSave = SAVE_INTERVAL.dividedBy(POLL_INTERVAL);
         for (long polls = 1; !session.stop().within(POLL_INTERVAL); polls++) {
             poll(reader, polls % POLLS_PER_RETRY == 0);
@@ -218,12 +250,12 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
         notifier.stopping();
         draining = true;
         DrainOptions.whilePolling(
-                POLL_INTERVAL, () -> poll(reader, /* retry= */ false), () -> session.drainOnSigterm(drain));
+                POLL_INTERVAL, () -> poll(reader, /* retry= */ false), () -> session.drainOnSigterm(settings.drain()));
         session.stop().check();
     }
 
     /** A shortage of file descriptors, for example, must not end the open connections or lose a change. */
-    private void poll(Supplier<UpSettings> reader, boolean retry) {
+    private synchronized void poll(Supplier<UpSettings> reader, boolean retry) {
         List<String> failures = new ArrayList<>();
         boolean requested = hangup.getAndSet(false);
         if (requested) {
@@ -235,7 +267,9 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
                     reason -> failures.add(
                             "the previous configuration remains until the file can be applied: " + reason));
         }
-        if (!session.contacts().all().equals(contacts.all())
+        network.poll();
+        if (!host.tunnels().refresh().isEquivalent(contacts)
+                || ssh.filter(SshPorts::isOutdated).isPresent()
                 || (retry && (services.hasFailures() || problems.has(UpProblems.Source.PARTS)))) {
             OptionalParts.attempt(
                     () -> apply(settings),
@@ -289,7 +323,7 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
                 () -> TunnelLines.listening(host.ticket(), addresses, services.exposedNames()),
                 () -> console.paint().strong("up as " + host.peer().peerId()) + ", with " + describeContacts()
                         + console.paint().faint(" (press Ctrl-C to stop)"));
-        TunnelLines.isolation(bootstrap, addresses).ifPresent(log::note);
+        TunnelLines.isolation(bootstrap(), addresses).ifPresent(log::note);
         if (contacts.all().size() > ContactLinks.CONTACTS_MAX) {
             log.note("only the first " + ContactLinks.CONTACTS_MAX
                     + " contacts are kept connected; the others are dialed when you use them");
@@ -367,6 +401,7 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
     @Override
     public void close() {
         status.close();
+        OptionalParts.attempt(() -> ssh.ifPresent(SshPorts::close), log::note);
         saveLastSeen();
         links.close();
         running.close();

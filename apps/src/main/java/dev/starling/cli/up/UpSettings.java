@@ -2,44 +2,50 @@ package dev.starling.cli.up;
 
 import dev.starling.cli.frame.Suggestions;
 import dev.starling.cli.profile.Configuration;
+import dev.starling.cli.session.DrainOptions;
 import dev.starling.cli.transfer.InboxOptions;
 import dev.starling.cli.tunnel.TunnelTables;
-import dev.starling.encoding.Multiaddr;
+import dev.starling.node.network.NetworkSettings;
 import dev.starling.node.profile.Mistake;
 import dev.starling.node.profile.Setting;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /** What {@code starling up} has read from the configuration. */
 record UpSettings(
         TunnelTables tables,
         InboxOptions inbox,
-        List<Multiaddr> bootstrap,
+        Host host,
+        DrainOptions drain,
         Optional<Duration> resumeTimeout,
         Configuration configuration) {
-    private static final Set<String> RELOADABLE = Set.of("--resume-timeout", "--inbox", "--inbox-limit");
+    /** @param timeout the time limit for reaching a contact */
+    record Host(NetworkSettings network, boolean relay, Duration timeout, Optional<Path> trust) {}
 
-    /** Returns whether a mistake may have removed the inbox's limit, without which it must not run. */
+    /** Returns whether the file may have lost an option, whose default could make the host unreachable or open further interfaces. */
+    boolean isDoubtful() {
+        return configuration.blank()
+                || configuration.file().isEmpty()
+                || !configuration.skipped().isEmpty();
+    }
+
+    /** Returns whether a mistake may have removed the inbox's limit or its allow-list, without which it must not run. */
     boolean hasInboxMistake() {
         return configuration.content().mistakes().stream()
                 .filter(mistake -> mistake.kind() != Mistake.Kind.REDUNDANT)
                 .filter(mistake -> configuration.skipped().contains(mistake)
                         || !mistake.table().equals(List.of("up")))
-                .anyMatch(mistake ->
-                        !Suggestions.near(mistake.key(), List.of("inbox-limit")).isEmpty());
+                .anyMatch(mistake -> !Suggestions.near(mistake.key(), List.of("inbox-limit", "inbox-allow"))
+                        .isEmpty());
     }
 
-    /** Returns the options whose values differ from those at the start, and that a running host cannot change. */
+    /** Returns the options that would give the host another identity than it has. */
     List<String> needRestart(UpSettings initial) {
-        return Stream.of(this, initial)
-                .flatMap(one -> one.configuration.applied().keySet().stream())
-                .distinct()
-                .filter(option ->
-                        !RELOADABLE.contains(option) && !valuesOf(option).equals(initial.valuesOf(option)))
-                .filter(option -> !option.equals("--bootstrap") || !bootstrap.equals(initial.bootstrap))
+        return Stream.of("--key", "--state")
+                .filter(option -> !valuesOf(option).equals(initial.valuesOf(option)))
                 .map(option -> option.replaceFirst("^--", ""))
                 .filter(key -> configuration.skipped().stream()
                         .noneMatch(mistake -> mistake.key().equals(key)))

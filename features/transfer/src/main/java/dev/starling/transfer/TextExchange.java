@@ -8,8 +8,10 @@ import dev.starling.wormhole.WormholePlan;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
-/** Exchanges one short text in each direction through the mailbox, after a key exchange by a code. */
+/** Exchanges short texts through the mailbox, after a key exchange by a code. */
 final class TextExchange {
     private static final String TEXT = "starling-exchange";
     private static final String CONFIRMED = "starling-exchanged";
@@ -19,12 +21,25 @@ final class TextExchange {
     private TextExchange() {}
 
     static String run(ProtocolHost host, String text, Consumer<Code> named, TransferOptions options) {
+        requireShort(text);
+        return run(host, TEXT, swap -> swap.apply(text), named, options);
+    }
+
+    private static void requireShort(String text) {
         if (text.length() > CHARS_MAX) {
             throw new PeerException(
                     PeerException.Code.TOO_LARGE,
                     "an exchanged text has at most " + CHARS_MAX + " characters, not " + text.length()
                             + "; transfer a longer text in one direction at a time, with send");
         }
+    }
+
+    static <T> T run(
+            ProtocolHost host,
+            String purpose,
+            Function<UnaryOperator<String>, T> dialogue,
+            Consumer<Code> named,
+            TransferOptions options) {
         WormholePlan plan = new WormholePlan(
                 options.code(),
                 options.words(),
@@ -32,23 +47,36 @@ final class TextExchange {
                 /* again= */ false,
                 /* shared= */ false,
                 /* lasting= */ false,
-                Map.of(TEXT, true));
+                Map.of(purpose, true));
         try (MailboxSession mailbox = new MailboxSession(host, options, plan)) {
             MailboxChannel channel = new MailboxChannel(mailbox, options, named);
             MailboxChannel.Agreed agreed = channel.agree();
             // The code of a file transfer must not lead to the text.
-            if (!agreed.versions().containsKey(TEXT)) {
-                mailbox.send(Map.of("error", "this code was used with 'starling pair'; create a new one"));
+            if (!agreed.versions().containsKey(purpose)) {
+                mailbox.send(Map.of(
+                        "error", "this code was used with 'starling pair' or 'starling fleet'; create a new one"));
                 throw new PeerException(
                         PeerException.Code.PROTOCOL,
-                        "the other side uses this code for a file transfer; both sides must run the same command");
+                        "the other side uses this code for a file transfer or another purpose; both sides must run the same command");
             }
             channel.verify(agreed.keys(), reason -> mailbox.send(Map.of("error", reason)));
-            mailbox.send(Map.of(TEXT, text));
-            String received = field(mailbox, TEXT);
+            T received = converse(mailbox, dialogue);
             mailbox.send(Map.of(CONFIRMED, "yes"));
             field(mailbox, CONFIRMED);
             return received;
+        }
+    }
+
+    private static <T> T converse(MailboxSession mailbox, Function<UnaryOperator<String>, T> dialogue) {
+        try {
+            return dialogue.apply(text -> {
+                requireShort(text);
+                mailbox.send(Map.of(TEXT, text));
+                return field(mailbox, TEXT);
+            });
+        } catch (PeerException e) {
+            mailbox.send(Map.of("error", String.valueOf(e.getMessage())));
+            throw e;
         }
     }
 

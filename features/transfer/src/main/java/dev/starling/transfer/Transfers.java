@@ -15,6 +15,8 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * Sends and receives files by a short code. The other side may be Starling or any magic-wormhole program. Between two
@@ -101,6 +103,22 @@ public final class Transfers {
      */
     public String exchange(String text, Consumer<Code> named, Consumer<? super TransferOptions> options) {
         return TextExchange.run(host, text, named, set(options));
+    }
+
+    /**
+     * Exchanges texts in several rounds, and otherwise behaves like {@link #exchange(String, Consumer, Consumer)}. It returns the dialogue's result when
+     * both sides have finished.
+     *
+     * @param purpose a name for the dialogue, which must be the same on both sides
+     * @param dialogue runs on this thread. It receives an operator that sends one text and blocks for the other side's, and both sides must call
+     *     that equally often. The message of a {@link PeerException} that it throws is sent to the other side
+     */
+    public <T> T exchange(
+            String purpose,
+            Function<UnaryOperator<String>, T> dialogue,
+            Consumer<Code> named,
+            Consumer<? super TransferOptions> options) {
+        return TextExchange.run(host, purpose, dialogue, named, set(options));
     }
 
     private static TransferOptions set(Consumer<? super TransferOptions> options) {

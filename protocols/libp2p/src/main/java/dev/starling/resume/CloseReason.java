@@ -19,7 +19,9 @@ public enum CloseReason {
     /** A limit on streams or memory is reached. */
     BUSY,
     /** No carrier was found in time. This reason is never sent. */
-    EXPIRED;
+    EXPIRED,
+    /** The stream was reset while its host was shutting down. */
+    STOPPING;
 
     /** Returns the name for counters. */
     public String code() {

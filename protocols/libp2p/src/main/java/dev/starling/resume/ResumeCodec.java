@@ -123,6 +123,8 @@ public final class ResumeCodec {
 
     /** A code from a later version counts as a reset. */
     private static CloseReason reason(int code) {
-        return code < code(CloseReason.EXPIRED) ? CloseReason.values()[code] : CloseReason.RESET;
+        return code < CloseReason.values().length && code != code(CloseReason.EXPIRED)
+                ? CloseReason.values()[code]
+                : CloseReason.RESET;
     }
 }

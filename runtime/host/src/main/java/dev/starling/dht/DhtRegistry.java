@@ -1,14 +1,16 @@
 package dev.starling.dht;
 
 import dev.starling.peer.PeerException;
-import dev.starling.peer.protocol.HostProtocol;
+import dev.starling.peer.Subscription;
+import dev.starling.peer.listen.LiveOptions;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /** The DHTs that one host has joined. */
-final class DhtRegistry implements HostProtocol {
+final class DhtRegistry implements LiveOptions.Dhts {
+    private final List<Subscription> registrations = new ArrayList<>();
     private final List<DhtService> all = new ArrayList<>();
 
     /** Joins the requested DHT. Without options, returns the first joined DHT, or joins the public one. */
@@ -27,8 +29,15 @@ final class DhtRegistry implements HostProtocol {
             }
         }
         DhtService fresh = new DhtService(host, options);
-        host.add(fresh);
+        registrations.add(host.add(fresh));
         all.add(fresh);
         return fresh;
+    }
+
+    @Override
+    public synchronized void leaveAll() {
+        registrations.forEach(Subscription::close);
+        registrations.clear();
+        all.clear();
     }
 }

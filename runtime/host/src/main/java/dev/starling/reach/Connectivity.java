@@ -51,7 +51,8 @@ public final class Connectivity {
                     assistedPunch,
                     new Liveness(puncher::restart),
                     puncher,
-                    new UdpTraversalService(paths, diagnostics)));
+                    new UdpTraversalService(paths, diagnostics),
+                    new LiveTraversal(mapped, relays)));
             if (options.outboundOnly()) {
                 // Each dial-back that a NAT blocks would hold a connection to its server until it times out.
                 all.removeIf(

@@ -56,7 +56,7 @@ final class PortMapper implements HostProtocol {
         }
     }
 
-    private final Duration lease;
+    private Duration lease;
     private final Consumer<? super String> statusListener;
     private Predicate<Multiaddr> unreachable = address -> false;
     private volatile @Nullable ProtocolHost host;
@@ -90,6 +90,15 @@ final class PortMapper implements HostProtocol {
      */
     void excluding(Predicate<Multiaddr> isUnreachable) {
         unreachable = isUnreachable;
+    }
+
+    /** Replaces the mappings with ones that have this lease, or with none if it is zero. */
+    void setLease(Duration value) {
+        lease = value;
+        if (host != null) {
+            leaveRouter();
+            syncMappings();
+        }
     }
 
     private ProtocolHost host() {
@@ -131,7 +140,7 @@ final class PortMapper implements HostProtocol {
 
     /** Requests and releases mappings to match the current listening ports. */
     private void syncMappings() {
-        Map<Door, List<Multiaddr>> now = released != null
+        Map<Door, List<Multiaddr>> now = released != null || lease.isZero()
                 ? Map.of()
                 : gateway.map(here -> listened(here.self())).orElse(Map.of());
         if (now.keySet().equals(wanted.keySet())) {

@@ -225,6 +225,13 @@ public final class RelayClient implements HostProtocol, Transport {
                 .ifPresent(RelayReservation::abandon);
     }
 
+    /** Stops using a relay until it identifies itself again. Runs on the host's event loop. */
+    void release(PeerId relay) {
+        candidates.remove(relay);
+        releaseIfOptional(relay);
+        updateReservations();
+    }
+
     private void releaseIfOptional(PeerId relay) {
         RelayReservation reservation = reservationsByRelay.get(relay);
         if (reservation != null && !reservation.isNamed() && !host().isBootstrapPeer(relay)) {

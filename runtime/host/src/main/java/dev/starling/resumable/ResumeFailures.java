@@ -26,6 +26,9 @@ final class ResumeFailures {
                                 + (connection.relayLimit().orElse(null) instanceof CircuitQuota quota
                                         ? "; " + quota.text() + ", which may be the reason"
                                         : ""));
+            case STOPPING ->
+                new PeerException(
+                        Code.RESET, stream + " was reset by the other side, because Starling is stopping there");
             case CLOSED ->
                 new PeerException(
                         Code.CLOSED, stream + " was closed by the other side, which has exited or stopped reading");

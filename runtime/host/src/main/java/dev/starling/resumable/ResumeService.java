@@ -2,6 +2,8 @@ package dev.starling.resumable;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
+import dev.starling.encoding.PeerId;
+import dev.starling.peer.Connection;
 import dev.starling.peer.ConnectionEvent;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
@@ -13,6 +15,7 @@ import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.serving.HandlerFailures;
+import dev.starling.peer.serving.StreamRetirement;
 import dev.starling.resume.CloseReason;
 import dev.starling.resume.ResumeCodec;
 import dev.starling.resume.ResumeFrame;
@@ -21,9 +24,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /** Creates, finds and ends the resumable streams of one host. This class is thread-safe. */
-final class ResumeService implements CarrierHost.StreamOwner {
+final class ResumeService implements CarrierHost.StreamOwner, StreamRetirement {
     private final ProtocolHost host;
     private final CarrierHost carrierHost;
     private final StreamRegistry streams;
@@ -31,6 +35,7 @@ final class ResumeService implements CarrierHost.StreamOwner {
     private final AtomicLong carrierIds = new AtomicLong();
     private volatile Runnable emptied = () -> {};
     private volatile boolean closing;
+    private volatile Bytes idPrefix = Bytes.EMPTY;
 
     ResumeService(ProtocolHost host) {
         this.host = host;
@@ -82,6 +87,7 @@ final class ResumeService implements CarrierHost.StreamOwner {
     ResumingStream newOutbound(Carrier first, String protocol, long timeoutNs) {
         byte[] id = new byte[ResumeCodec.STREAM_ID_BYTES];
         first.connection.loop().random().nextBytes(id);
+        ByteBuffer.wrap(id).put(idPrefix.backingArray());
         return new ResumingStream(
                 this, new StreamKey(first.connection.remote(), Bytes.wrap(id), true), protocol, timeoutNs, first);
     }
@@ -199,7 +205,10 @@ final class ResumeService implements CarrierHost.StreamOwner {
         if (!streams.remove(stream)) {
             return;
         }
-        if (reason != CloseReason.FINISHED && reason != CloseReason.RESET && reason != CloseReason.CLOSED) {
+        if (reason != CloseReason.FINISHED
+                && reason != CloseReason.RESET
+                && reason != CloseReason.STOPPING
+                && reason != CloseReason.CLOSED) {
             count("resume-failed-" + reason.code());
         }
         loop().execute(() -> {
@@ -209,6 +218,37 @@ final class ResumeService implements CarrierHost.StreamOwner {
                 emptied.run();
             }
         });
+    }
+
+    @Override
+    public void prefixIds(Bytes prefix) {
+        idPrefix = prefix;
+    }
+
+    @Override
+    public void endOlder(Connection newer, Predicate<Bytes> ids, String reason) {
+        retire(
+                newer.remote(),
+                stream -> !stream.key.opener()
+                        && ids.test(stream.key.id())
+                        && stream.connection().number() < newer.number(),
+                reason);
+    }
+
+    @Override
+    public void endAll(PeerId remote, String reason) {
+        retire(remote, any -> true, reason);
+    }
+
+    private void retire(PeerId remote, Predicate<ResumingStream> condition, String reason) {
+        for (ResumingStream stream : streams.all()) {
+            if (stream.key.remote().equals(remote) && condition.test(stream)) {
+                count("resume-retired");
+                stream.abandon(new PeerException(
+                        PeerException.Code.RESET,
+                        "the stream for " + stream.protocol() + " has ended, because " + reason));
+            }
+        }
     }
 
     // ---- the host's events

@@ -164,7 +164,10 @@ final class ResumingStream
 
     @Override
     public void ended(CloseReason reason) {
-        boolean reset = reason == CloseReason.RESET || reason == CloseReason.BUSY || reason == CloseReason.DENIED;
+        boolean reset = reason == CloseReason.RESET
+                || reason == CloseReason.STOPPING
+                || reason == CloseReason.BUSY
+                || reason == CloseReason.DENIED;
         if (!reset) {
             // A local reset has already emptied the buffer.
             service.carrierHost().undelivered(out.size());
@@ -442,7 +445,15 @@ final class ResumingStream
 
     @Override
     public void reset() {
-        abort(StreamExceptions.resetLocally(protocol), CloseReason.RESET);
+        PeerException cause = StreamExceptions.resetLocally(protocol);
+        if (service.carrierHost().isStopping()) {
+            abort(
+                    new PeerException(
+                            cause.code(), cause.getMessage() + ", because Starling is stopping on this machine"),
+                    CloseReason.STOPPING);
+        } else {
+            abort(cause, CloseReason.RESET);
+        }
     }
 
     @Override

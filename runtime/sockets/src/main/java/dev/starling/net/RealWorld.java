@@ -142,11 +142,14 @@ public final class RealWorld implements World {
     }
 
     /**
-     * Trusts the certificates of a PEM file, in addition to the JVM's, when dialing {@code /tls/ws}. Call it before
-     * opening the first peer.
+     * Trusts the certificates of a PEM file, in addition to the JVM's, when dialing {@code /tls/ws}. It replaces an earlier
+     * file for later dials, and null removes that file.
      */
-    public RealWorld trustCertificates(Path certificates) {
+    public synchronized RealWorld trustCertificates(@Nullable Path certificates) {
         tls = tls.trusted(certificates);
+        if (ioLoops != null) {
+            ioLoops.tls(tls);
+        }
         return this;
     }
 

@@ -5,6 +5,7 @@ import dev.starling.node.contact.ContactLink;
 import dev.starling.node.host.ContactNetwork;
 import dev.starling.node.profile.Contacts;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.Subscription;
 import dev.starling.peer.World;
 import dev.starling.reach.Ticket;
 import dev.starling.retry.Backoff;
@@ -22,6 +23,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Stores the messages of all contacts, and delivers what was written to them, while no {@link PrivateChat} is open. */
 public final class ChatService {
@@ -38,6 +40,7 @@ public final class ChatService {
     private final Supplier<Contacts> contacts;
     private final Consumer<String> notes;
     private final Map<PeerId, Conversation> conversations = new ConcurrentHashMap<>();
+    private @Nullable Subscription registration;
 
     private ChatService(
             World world,
@@ -62,7 +65,7 @@ public final class ChatService {
      * @param notes receives problems, and a notice when a contact has written; it never gets the text of a message
      * @throws PeerException with {@code UNSUPPORTED} if the profile already runs this service
      */
-    public static void start(
+    public static ChatService start(
             World world,
             Path profileData,
             ContactNetwork network,
@@ -70,11 +73,21 @@ public final class ChatService {
             Supplier<Contacts> contacts,
             Consumer<String> notes) {
         ChatService service = new ChatService(world, profileData, network, self, contacts, notes);
-        network.serve(
-                ChatChannel.SERVICE,
-                List.of(ContactNetwork.ANY_CONTACT),
-                (caller, stream) -> service.with(caller).channel.serve(stream));
+        service.alsoAdmit(List.of());
         world.spawn("chat service", service::run);
+        return service;
+    }
+
+    /** Sets the entries of an allow-list that may leave messages in addition to the paired contacts. Open streams are reset, which loses no message. */
+    public synchronized void alsoAdmit(List<String> entries) {
+        if (registration != null) {
+            registration.close();
+        }
+        registration = network.serve(
+                ChatChannel.SERVICE,
+                Stream.concat(Stream.of(ContactNetwork.ANY_CONTACT), entries.stream())
+                        .toList(),
+                (caller, stream) -> with(caller).channel.serve(stream));
     }
 
     private Conversation with(PeerId contact) {

@@ -4,6 +4,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.node.host.ContactNetwork;
 import dev.starling.node.host.ContactServices;
 import dev.starling.node.profile.Contacts;
+import dev.starling.node.profile.TunnelDeclaration;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.Subscription;
@@ -91,14 +92,14 @@ public final class ContactLink {
      */
     public Subscription serve(String service, Consumer<Stream> handler) {
         // An allowed peer id would outlast the contact's removal, and a name can move to another peer.
-        return network.serve(
-                ContactServices.forCaller(service, peer), List.of(ContactNetwork.ANY_CONTACT), (caller, stream) -> {
-                    if (caller.equals(peer)) {
-                        handler.accept(stream);
-                    } else {
-                        stream.reset();
-                    }
-                });
+        String rule = contacts.get().memberIds().contains(peer) ? TunnelDeclaration.FLEET : ContactNetwork.ANY_CONTACT;
+        return network.serve(ContactServices.forCaller(service, peer), List.of(rule), (caller, stream) -> {
+            if (caller.equals(peer)) {
+                handler.accept(stream);
+            } else {
+                stream.reset();
+            }
+        });
     }
 
     private PeerException translated(PeerException failure) {

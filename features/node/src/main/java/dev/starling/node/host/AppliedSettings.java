@@ -128,7 +128,7 @@ public final class AppliedSettings {
         fields.setProperty(
                 BOOTSTRAP, bootstrapPeers.stream().map(Multiaddr::toString).collect(Collectors.joining(" ")));
         granted.forEach((name, one) -> {
-            fields.setProperty(TARGET + name, ControlProtocol.text(one.target()));
+            fields.setProperty(TARGET + name, TunnelDeclaration.text(one.target()));
             fields.setProperty(ALLOW + name, String.join(" ", one.allowed()));
             fields.setProperty(PUBLIC + name, String.valueOf(one.everyone()));
         });

@@ -17,11 +17,14 @@ import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.reach.Ticket;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,10 +37,10 @@ public final class ContactLinks implements AutoCloseable {
 
     private static final String PROTECTION = "contact";
 
-    private final World world;
+    private final InstantSource clock;
     private final Peer peer;
     private final ProtocolHost host;
-    private final Duration timeout;
+    private volatile Duration timeout;
     private final Subscription protocol;
     private final Subscription notices;
     private final Map<PeerId, Link> links = new LinkedHashMap<>();
@@ -50,7 +53,16 @@ public final class ContactLinks implements AutoCloseable {
      * @param seenBefore when the contacts were last seen by earlier runs
      */
     public ContactLinks(World world, ProfileHost profile, Duration timeout, Map<PeerId, Instant> seenBefore) {
-        this.world = world;
+        this(world.clock(), profile, timeout, seenBefore);
+    }
+
+    /** Creates an instance for a command that does not show when contacts were seen. */
+    public ContactLinks(ProfileHost profile, Duration timeout) {
+        this(InstantSource.fixed(Instant.EPOCH), profile, timeout, Map.of());
+    }
+
+    private ContactLinks(InstantSource clock, ProfileHost profile, Duration timeout, Map<PeerId, Instant> seenBefore) {
+        this.clock = clock;
         this.timeout = timeout;
         peer = profile.peer();
         host = ProtocolHost.of(peer);
@@ -64,7 +76,11 @@ public final class ContactLinks implements AutoCloseable {
     /** Starts and stops links, so that there is one for each contact. Does not block. */
     public synchronized void update(Contacts contacts) {
         Map<PeerId, Ticket> wanted = new LinkedHashMap<>();
-        for (Ticket ticket : contacts.all().values()) {
+        // The fleet comes first, because its removals travel on these connections.
+        Set<PeerId> members = Set.copyOf(contacts.memberIds());
+        for (Ticket ticket : contacts.all().values().stream()
+                .sorted(Comparator.comparing(one -> !members.contains(one.peerId())))
+                .toList()) {
             if (wanted.size() < CONTACTS_MAX && !ticket.peerId().equals(peer.peerId())) {
                 wanted.putIfAbsent(ticket.peerId(), ticket);
             }
@@ -81,6 +97,16 @@ public final class ContactLinks implements AutoCloseable {
         }
     }
 
+    /** Sets the time limit for later attempts. */
+    public void timeout(Duration value) {
+        timeout = value;
+    }
+
+    /** Returns the contacts that are kept connected. */
+    public synchronized Set<PeerId> kept() {
+        return Set.copyOf(links.keySet());
+    }
+
     private Link start(Ticket ticket) {
         Link link = new Link(ticket);
         host.protect(ticket.peerId(), PROTECTION, true);
@@ -94,7 +120,7 @@ public final class ContactLinks implements AutoCloseable {
 
     private synchronized void markSeen(PeerId id) {
         if (links.containsKey(id)) {
-            lastSeen.put(id, world.clock().instant());
+            lastSeen.put(id, clock.instant());
         }
     }
 

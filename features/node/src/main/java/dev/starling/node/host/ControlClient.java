@@ -176,6 +176,11 @@ public final class ControlClient implements TunnelHost, AutoCloseable {
                 connectTimeout.plus(timeout).plus(LOCAL_TIMEOUT)));
     }
 
+    /** Blocks until {@code up} has applied the profile's files. */
+    public void reload() {
+        call(Message.of(ControlProtocol.RELOAD), LOCAL_TIMEOUT);
+    }
+
     /** Blocks until the process has given up the identity. */
     void requestHandOver() {
         call(Message.of(ControlProtocol.HAND_OVER), LOCAL_TIMEOUT);
@@ -243,7 +248,7 @@ public final class ControlClient implements TunnelHost, AutoCloseable {
     @Override
     public OpenForward forward(ServiceRequest service, TunnelAddress local, Consumer<TunnelNotice> notices) {
         return new RemoteRegistration(
-                ControlProtocol.request(ControlProtocol.FORWARD, service, ControlProtocol.text(local)),
+                ControlProtocol.request(ControlProtocol.FORWARD, service, TunnelDeclaration.text(local)),
                 onlyNotices(notices));
     }
 

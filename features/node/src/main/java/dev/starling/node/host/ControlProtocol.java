@@ -38,6 +38,9 @@ final class ControlProtocol {
     /** Responds with the process's status. */
     static final String STATUS = "status";
 
+    /** Responds when {@code up} has applied the profile's files. A host of an earlier release refuses it as unknown. */
+    static final String RELOAD = "reload";
+
     /** Asks the host to give up the identity. */
     static final String HAND_OVER = "hand-over";
 
@@ -152,7 +155,11 @@ final class ControlProtocol {
     static Message expose(TunnelDeclaration tunnel, Optional<Duration> resumeTimeout) {
         return message(
                 EXPOSE,
-                List.of(text(resumeTimeout), tunnel.name(), text(tunnel.target()), String.valueOf(tunnel.everyone())),
+                List.of(
+                        text(resumeTimeout),
+                        tunnel.name(),
+                        TunnelDeclaration.text(tunnel.target()),
+                        String.valueOf(tunnel.everyone())),
                 tunnel.allowed());
     }
 
@@ -162,18 +169,6 @@ final class ControlProtocol {
                 TunnelAddress.parse(expose.argument(2)),
                 List.copyOf(expose.argumentsFrom(4)),
                 Boolean.parseBoolean(expose.argument(3)));
-    }
-
-    /** Returns a text that means the same address in a process with another working folder. */
-    static String text(TunnelAddress address) {
-        // In the form HOST:PORT, such a name could be taken for a protocol.
-        if (address.host().matches("(?i)(?!localhost$)[a-z][a-z0-9-]*")) {
-            return "/dns/" + address.host() + (address.isUdp() ? "/udp/" : "/tcp/") + address.port();
-        }
-        return address.path()
-                .map(path -> "unix:" + path.toAbsolutePath())
-                .orElseGet(() ->
-                        address.isPortOnly() ? address.port() + (address.isUdp() ? "/udp" : "") : address.toString());
     }
 
     private static String text(Optional<Duration> duration) {

@@ -7,6 +7,7 @@ import dev.starling.net.control.ControlFrame.Message;
 import dev.starling.net.control.StreamBridge;
 import dev.starling.net.tunnel.TunnelAddress;
 import dev.starling.net.tunnel.Tunnels;
+import dev.starling.node.profile.TunnelDeclaration;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
@@ -49,6 +50,7 @@ final class ControlServer {
     private final String name;
     private @Nullable ProfileHost host;
     private volatile Runnable handOver = () -> {};
+    private volatile Runnable reload = () -> {};
     private volatile Supplier<List<String>> status = List::of;
 
     /** @param name the name of this process, for messages */
@@ -58,6 +60,10 @@ final class ControlServer {
 
     void status(Supplier<List<String>> lines) {
         status = lines;
+    }
+
+    void onReload(Runnable task) {
+        reload = task;
     }
 
     /** Starts accepting requests for a host. */
@@ -131,6 +137,10 @@ final class ControlServer {
             case ControlProtocol.STATUS -> channel.send(new Message(ControlProtocol.OK, status.get()));
             case ControlProtocol.HAND_OVER -> {
                 handOver.run();
+                channel.send(Message.of(ControlProtocol.OK));
+            }
+            case ControlProtocol.RELOAD -> {
+                reload.run();
                 channel.send(Message.of(ControlProtocol.OK));
             }
             case ControlProtocol.WATCH -> watch(register(channel).peer(), channel);
@@ -220,7 +230,7 @@ final class ControlServer {
         TunnelAddress local = TunnelAddress.parse(request.argument(ControlProtocol.SERVICE_ARGUMENTS));
         try (TunnelHost.OpenForward open =
                 host.forward(ControlProtocol.service(request), local, noticesTo(channel, host))) {
-            hold(channel, open, ControlProtocol.text(open.localAddress()));
+            hold(channel, open, TunnelDeclaration.text(open.localAddress()));
         }
     }
 

@@ -38,7 +38,7 @@ public final class DeclaredServices implements AutoCloseable {
     private record Forwarded(ForwardDeclaration declaration, Optional<String> peer, TunnelHost.OpenForward open) {}
 
     private final ProfileHost host;
-    private final Duration timeout;
+    private Duration timeout;
     private final Listener listener;
     private final Map<String, Exposed> exposed = new LinkedHashMap<>();
     private final Map<String, Forwarded> forwarded = new LinkedHashMap<>();
@@ -89,7 +89,15 @@ public final class DeclaredServices implements AutoCloseable {
         }
         for (Forwarded old : List.copyOf(forwarded.values())) {
             ForwardDeclaration was = old.declaration();
-            if (!forwards.contains(was) || !old.peer().equals(resolve(was, contacts))) {
+            // The contact may have been renamed.
+            Optional<ForwardDeclaration> same = forwards.stream()
+                    .filter(one ->
+                            was.equals(new ForwardDeclaration(one.table(), was.peer(), one.service(), one.local()))
+                                    && old.peer().equals(resolve(one, contacts)))
+                    .findFirst();
+            if (same.isPresent()) {
+                forwarded.put(was.table(), new Forwarded(same.get(), old.peer(), old.open()));
+            } else {
                 forwarded.remove(was.table());
                 old.open().close();
                 listener.removed("forward." + was.table());
@@ -126,6 +134,11 @@ public final class DeclaredServices implements AutoCloseable {
             forwarded.put(tunnel.table(), new Forwarded(tunnel, peer, open));
             listener.forwarded(tunnel, open.localAddress());
         }
+    }
+
+    /** Sets the time limit of the forwards that start later. */
+    public synchronized void timeout(Duration value) {
+        timeout = value;
     }
 
     /** Returns the names of the services that are exposed. */

@@ -7,6 +7,7 @@ import dev.starling.node.profile.TunnelDeclaration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * What can still be read in an invalid {@code [expose.NAME]} table.
@@ -30,6 +31,11 @@ public record InvalidExposure(String name, List<TunnelAddress> targets, List<Str
         }
         Predicate<PeerId> hadAccess = before.rule(contacts);
         List<String> kept = named.stream()
+                // One member's earlier access must not extend to the whole fleet.
+                .flatMap(entry -> entry.equals(TunnelDeclaration.FLEET)
+                                && !before.allowed().contains(entry)
+                        ? contacts.memberIds().stream().flatMap(id -> contacts.nameOf(id).stream())
+                        : Stream.of(entry))
                 .filter(entry ->
                         TunnelDeclaration.idsOf(List.of(entry), contacts).anyMatch(hadAccess))
                 .toList();

@@ -8,6 +8,7 @@ import dev.starling.net.tunnel.RemoteService;
 import dev.starling.net.tunnel.TunnelAddress;
 import dev.starling.net.tunnel.TunnelUsage;
 import dev.starling.net.tunnel.Tunnels;
+import dev.starling.node.fleet.Membership;
 import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.TunnelDeclaration;
 import dev.starling.peer.Connection;
@@ -56,6 +57,7 @@ public final class ProfileHost implements TunnelHost {
     private final List<Forwarded> forwarded = new ArrayList<>();
     private @Nullable Tunnels tunnels;
     private Contacts applied = Contacts.NONE;
+    private Optional<Membership> unstored = Optional.empty();
     private Duration resumeTimeout = RESUME_TIMEOUT;
     private Consumer<RemoteService> preparation = service -> {};
 
@@ -87,12 +89,24 @@ public final class ProfileHost implements TunnelHost {
 
     /** Reads the contacts, applies a change to all services, and returns them. */
     public synchronized Contacts refresh() {
-        Contacts current = source.get();
-        if (!current.all().equals(applied.all())) {
+        Contacts stored = source.get();
+        Contacts current =
+                unstored.map(news -> stored.with(stored.fleet().merge(news))).orElse(stored);
+        if (stored.isComplete() && current.fleet().equals(stored.fleet())) {
+            unstored = Optional.empty();
+        }
+        if (!current.isEquivalent(applied)) {
             offered.values().forEach(one -> one.exposure().allow(one.rule().under(current)));
         }
         applied = current;
         return current;
+    }
+
+    /** Verifies another machine's state of the fleet, and applies it before it is stored, so that a full disk does not delay a removal. */
+    synchronized void anticipate(Membership news) {
+        Optional<Membership> merged = refresh().fleet().merge(news).membership();
+        unstored = merged.or(() -> unstored);
+        refresh();
     }
 
     /** Returns whether any service is offered. Without one, the host does not depend on the contacts. */
@@ -106,6 +120,7 @@ public final class ProfileHost implements TunnelHost {
             tunnels.hideServices(
                     ContactNetwork.INTERNAL_PREFIX,
                     caller -> refresh().nameOf(caller).isPresent());
+            RestartNotices.serve(peer);
         }
         return tunnels;
     }

@@ -28,7 +28,7 @@ public final class ProfileProcess implements AutoCloseable {
 
     private final RunningCommands running;
     private final String command;
-    private final List<Multiaddr> bootstrap;
+    private List<Multiaddr> bootstrap;
     private final Consumer<String> warnings;
     private final ControlServer server;
     private volatile Rank rank;
@@ -82,6 +82,10 @@ public final class ProfileProcess implements AutoCloseable {
     public void resign() {
         rank = Rank.SHORT;
         publish();
+    }
+
+    public Rank rank() {
+        return rank;
     }
 
     /** Returns the profile's other live processes. */
@@ -168,6 +172,27 @@ public final class ProfileProcess implements AutoCloseable {
             // The lock decides.
         }
         return running.claim(hostRole());
+    }
+
+    /** Makes this host that of other bootstrap peers, like {@link #claimHost}. Its clients stay. */
+    public void moveTo(List<Multiaddr> peers) {
+        synchronized (this) {
+            if (!network().isEmpty()) {
+                running.release(hostRole());
+            }
+            bootstrap = peers;
+            network = null;
+        }
+        if (!claimHost()) {
+            warnings.accept(describeHost()
+                    + " uses the new bootstrap peers with the same identity and does not give way; end it");
+        }
+        publish();
+    }
+
+    /** Sets the task that applies the profile's files when another command has changed them. It may block briefly. */
+    public void onReload(Runnable task) {
+        server.onReload(task);
     }
 
     /** Returns whether {@link #claimHost} has succeeded, and the role has not been handed over since. */

@@ -168,7 +168,12 @@ public final class Inbox {
      * @throws PeerException with {@code UNSUPPORTED} if the profile already has an inbox
      */
     public Subscription serveContacts(ContactNetwork network, Supplier<Contacts> contacts) {
-        Subscription service = network.serve(SERVICE, List.of(ContactNetwork.ANY_CONTACT), this::serve);
+        return serveContacts(network, contacts, List.of(ContactNetwork.ANY_CONTACT));
+    }
+
+    /** Like {@link #serveContacts(ContactNetwork, Supplier)}, for the contacts that an allow-list names. */
+    public Subscription serveContacts(ContactNetwork network, Supplier<Contacts> contacts, List<String> allowed) {
+        Subscription service = network.serve(SERVICE, allowed, this::serve);
         Pending<Boolean> closed = world.pending();
         world.spawn("inbox cleanup", () -> {
             // An editor can leave the file empty for a moment, so a removal counts only in its second round.

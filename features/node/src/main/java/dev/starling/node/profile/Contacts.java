@@ -2,6 +2,8 @@ package dev.starling.node.profile;
 
 import dev.starling.encoding.PeerId;
 import dev.starling.net.disk.StagedFile;
+import dev.starling.node.fleet.FleetState;
+import dev.starling.node.fleet.Member;
 import dev.starling.peer.PeerException;
 import dev.starling.reach.Ticket;
 import dev.starling.text.Texts;
@@ -17,15 +19,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 
 /**
  * The user's names for other peers, as they were when the file was read. Names are local, and their case is ignored. A damaged entry
- * names no peer, and does not affect the others.
+ * names no peer, and does not affect the others. The members of the user's fleet are contacts too, and its removed machines are not.
  */
 public final class Contacts {
-    /** A name is shorter than any peer id or ticket, and unlike a wormhole code it begins with a letter. */
-    private static final Pattern NAME = Pattern.compile("\\p{L}[\\p{L}\\p{M}\\p{N}_.-]{0,39}");
+    /** The number of characters from the end of a peer id that make a member's name unique. */
+    private static final int SUFFIX_CHARS = 8;
+
+    private static final int STEM_CHARS_MAX = 31;
 
     private static final String HEADER =
             "# Starling's contacts: name = \"ticket\". See 'starling contacts --help'.\n\n";
@@ -39,10 +42,80 @@ public final class Contacts {
     /** The error message for each damaged entry, by its name. */
     private final Map<String, String> damaged;
 
-    private Contacts(SortedMap<String, Ticket> byName, Map<String, String> damaged) {
-        this.byName = Collections.unmodifiableSortedMap(byName);
+    /** The entries of the contacts file. */
+    private final SortedMap<String, Ticket> paired;
+
+    private final FleetState fleet;
+
+    private Contacts(SortedMap<String, Ticket> paired, Map<String, String> damaged) {
+        this(paired, damaged, FleetState.NONE);
+    }
+
+    private Contacts(SortedMap<String, Ticket> paired, Map<String, String> damaged, FleetState fleet) {
+        this.paired = paired;
         this.damaged = damaged;
+        this.fleet = fleet;
+        SortedMap<String, Ticket> all = new TreeMap<>(paired);
+        List<Member> members = fleet.others();
+        members.forEach(member -> all.putIfAbsent(localName(member, members), member.ticket()));
+        all.values().removeIf(ticket -> isRevoked(ticket.peerId()));
+        byName = Collections.unmodifiableSortedMap(all);
         byName.forEach((name, ticket) -> names.putIfAbsent(ticket.peerId(), name));
+    }
+
+    /** A member never takes the name of another peer, because it would inherit that peer's access. */
+    private String localName(Member member, List<Member> members) {
+        String name = member.name();
+        Ticket contact = paired.get(name);
+        boolean taken = contact == null
+                ? damaged.containsKey(name)
+                        || members.stream().anyMatch(other -> other.name().equals(name) && !other.equals(member))
+                : !contact.peerId().equals(member.id());
+        if (!taken) {
+            return name;
+        }
+        String id = member.id().toString().toLowerCase(Locale.ROOT);
+        return name.substring(0, Math.min(name.length(), STEM_CHARS_MAX)) + "-"
+                + id.substring(id.length() - SUFFIX_CHARS);
+    }
+
+    /** Returns these contacts together with a fleet. */
+    public Contacts with(FleetState state) {
+        return this == UNREADABLE || state.equals(fleet) ? this : new Contacts(paired, damaged, state);
+    }
+
+    public FleetState fleet() {
+        return fleet;
+    }
+
+    /** Returns whether a fleet has removed a peer, which then has no access whatever the rules say. */
+    public boolean isRevoked(PeerId peer) {
+        return fleet.revoked().contains(peer);
+    }
+
+    /** Returns the peers in the contacts file. */
+    public List<PeerId> pairedIds() {
+        return paired.values().stream().map(Ticket::peerId).toList();
+    }
+
+    /** Returns whether a name is in the contacts file. */
+    public boolean isPaired(String name) {
+        return paired.containsKey(normalize(name));
+    }
+
+    /** Returns the other members of the fleet. */
+    public List<PeerId> memberIds() {
+        return fleet.others().stream().map(Member::id).toList();
+    }
+
+    /** Returns whether every name and every rule means the same as under other contacts. */
+    public boolean isEquivalent(Contacts other) {
+        return this == other
+                || (byName.equals(other.byName)
+                        && paired.equals(other.paired)
+                        && memberIds().equals(other.memberIds())
+                        && fleet.revoked().equals(other.fleet.revoked())
+                        && fleet.self().equals(other.fleet.self()));
     }
 
     /**
@@ -51,13 +124,15 @@ public final class Contacts {
      * @throws PeerException with {@code STORAGE} if the file is unreadable
      */
     public static Contacts read(Map<String, String> environment) {
-        return UserFolders.of(environment)
-                .map(UserFolders::contactsFile)
-                .map(Contacts::readFile)
-                .orElse(NONE);
+        return UserFolders.of(environment).map(Contacts::read).orElse(NONE);
     }
 
-    /** Like {@link #read}, with a given file. */
+    /** Reads the contacts and the fleet of a profile. */
+    public static Contacts read(UserFolders folders) {
+        return readFile(folders.contactsFile()).with(new FleetFile(folders).read());
+    }
+
+    /** Reads a contacts file, without a fleet. */
     public static Contacts readFile(Path file) {
         return ProfileFiles.mayExist(file) ? of(TomlContent.read(file, TomlContent.Layout.FLAT)) : NONE;
     }
@@ -131,7 +206,7 @@ public final class Contacts {
 
     /** Returns whether a text has the form of a name. */
     public static boolean isName(String text) {
-        return NAME.matcher(normalize(text)).matches();
+        return Member.NAME.matcher(normalize(text)).matches();
     }
 
     /** Returns a name in its stored form, or throws with {@code BAD_ADDRESS}. */
@@ -180,6 +255,9 @@ public final class Contacts {
         if (this == UNREADABLE) {
             return "the contacts cannot be read, so none of them has access until that file is repaired";
         }
+        if (isRevoked(peer)) {
+            return "it has been removed from your fleet";
+        }
         if (name.isPresent()) {
             return "to admit it, add " + name.get()
                     + " to the key allow in the tunnel's table, or to 'starling expose --allow'";
@@ -195,6 +273,11 @@ public final class Contacts {
         String problem = damaged.get(normalize(name));
         if (problem != null) {
             return problem;
+        }
+        Ticket entry = paired.get(normalize(name));
+        if (entry != null && isRevoked(entry.peerId())) {
+            return name + " has been removed from your fleet; free its name with 'starling contacts remove " + name
+                    + "'";
         }
         return "there is no contact \"" + name + "\""
                 + (byName.isEmpty() || byName.size() > 10
@@ -212,8 +295,14 @@ public final class Contacts {
     public static void add(UserFolders folders, String name, Ticket ticket, boolean replace) {
         change(folders, () -> {
             TomlFile file = TomlFile.readOr(folders.contactsFile(), HEADER);
-            Optional<PeerId> before =
-                    readFile(folders.contactsFile()).named(name).map(Ticket::peerId);
+            Contacts present = read(folders);
+            if (present.isRevoked(ticket.peerId())) {
+                throw new PeerException(
+                        PeerException.Code.STORAGE,
+                        ticket.peerId()
+                                + " has been removed from your fleet, so it cannot be a contact; give that machine a new identity first");
+            }
+            Optional<PeerId> before = present.named(name).map(Ticket::peerId);
             if (!replace && before.isPresent() && !before.get().equals(ticket.peerId())) {
                 throw new PeerException(
                         PeerException.Code.STORAGE,
@@ -224,6 +313,32 @@ public final class Contacts {
             keys.stream().skip(1).forEach(file::remove);
             file.set(keys.isEmpty() ? checkedName(name) : keys.getFirst(), ticket.toString());
             file.write(StagedFile.Access.DEFAULT);
+        });
+    }
+
+    /** Repeats a contact's entry under a second name, in its place and with its comments. Removing the first then completes a renaming. */
+    public static void duplicate(UserFolders folders, String name, String second) {
+        change(folders, () -> {
+            Contacts present = read(folders);
+            Ticket ticket = present.resolve(name);
+            if (!present.isPaired(name)) {
+                throw invalid(name
+                        + " has the same name on all machines of your fleet; to change it, run 'starling fleet add "
+                        + second + "', and join again on that machine");
+            }
+            TomlFile file = TomlFile.read(folders.contactsFile());
+            boolean exists = !keysIn(file, second).isEmpty();
+            // An interrupted renaming leaves both names.
+            if (name.equals(second)
+                    || present.named(second)
+                            .map(other -> !other.peerId().equals(ticket.peerId()))
+                            .orElse(exists)) {
+                throw invalid("there is already a contact " + second + "; choose another name");
+            }
+            if (!exists) {
+                file.duplicate(keysIn(file, name).getFirst(), second);
+                file.write(StagedFile.Access.DEFAULT);
+            }
         });
     }
 

@@ -20,17 +20,30 @@ import java.util.List;
  * that a command never joins the network of another. The addresses are only a fallback, so damage is ignored.
  */
 public final class RememberedPeersFile {
-    private static final long BYTES_MAX = 1 << 16;
+    private static final long BYTES_MAX = 1 << 20;
 
     private final UserFolders folders;
     private final Path folder;
     private final Path file;
 
     public RememberedPeersFile(UserFolders folders, List<Multiaddr> bootstrap) {
+        this(folders, nameOf(bootstrap));
+    }
+
+    private RememberedPeersFile(UserFolders folders, String name) {
         this.folders = folders;
-        String list = bootstrap.stream().map(Multiaddr::toString).sorted().collect(joining(" "));
         folder = folders.data().resolve("bootstrap.d");
-        file = folder.resolve(HexFormat.of().formatHex(Hashes.sha256(list.getBytes(UTF_8)), 0, 8));
+        file = folder.resolve(name);
+    }
+
+    private static String nameOf(List<Multiaddr> bootstrap) {
+        String list = bootstrap.stream().map(Multiaddr::toString).sorted().collect(joining(" "));
+        return HexFormat.of().formatHex(Hashes.sha256(list.getBytes(UTF_8)), 0, 8);
+    }
+
+    /** Returns the file with the addresses of the contacts, which are the same in every network. */
+    public static RememberedPeersFile ofContacts(UserFolders folders) {
+        return new RememberedPeersFile(folders, "contacts");
     }
 
     /** Returns the addresses before the first damaged one. */

@@ -1,9 +1,11 @@
 package dev.starling.node.profile;
 
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * One value of the configuration, as the text that a command line would have.
@@ -47,5 +49,21 @@ public record Setting(List<String> path, List<String> values, Source source, Str
 
     public Setting withValues(List<String> others) {
         return new Setting(path, others, source, origin, folder);
+    }
+
+    /** Returns the values with one contact's name replaced, if this key names contacts. */
+    public List<String> valuesAfterRenaming(String name, String replacement) {
+        if (!List.of("allow", "inbox-allow", "relay-allow", "peer", "bootstrap", "to", "from", "with")
+                .contains(key())) {
+            return values;
+        }
+        return values.stream()
+                .map(value -> Arrays.stream(value.split(",", -1))
+                        .map(entry -> Contacts.isName(entry)
+                                        && Contacts.checkedName(entry).equals(name)
+                                ? replacement
+                                : entry)
+                        .collect(Collectors.joining(",")))
+                .toList();
     }
 }

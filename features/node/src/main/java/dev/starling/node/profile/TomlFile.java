@@ -15,11 +15,14 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.tomlj.MutableTomlArray;
 import org.tomlj.Toml;
 import org.tomlj.TomlArray;
 import org.tomlj.TomlComment;
+import org.tomlj.TomlInvalidTypeException;
 import org.tomlj.TomlKeyValue;
 import org.tomlj.TomlParseError;
 import org.tomlj.TomlParseResult;
@@ -171,18 +174,63 @@ public final class TomlFile {
 
     /** Sets a top-level key to a text, a boolean or a list of texts. */
     public void set(String key, Object value) {
-        root.set(List.of(key), value);
+        set(List.of(key), value);
+    }
+
+    /** Sets a key, and creates its tables if necessary. */
+    public void set(List<String> path, Object value) {
+        try {
+            if (root.isTable(path)) {
+                throw problem(String.join(".", path) + " is a table; name one of its keys");
+            }
+            root.set(path, value);
+        } catch (TomlInvalidTypeException e) {
+            throw problem("cannot set " + String.join(".", path) + " in " + file + ": " + e.getMessage());
+        }
+    }
+
+    /** Replaces a text, or each element of a list, so that the comments within the list stay. */
+    public void replaceValues(List<String> path, List<String> values) {
+        if (root.get(path) instanceof MutableTomlArray list) {
+            for (int i = 0; i < values.size(); i++) {
+                list.set(i, values.get(i));
+            }
+        } else {
+            root.set(path, values.getFirst());
+        }
+    }
+
+    /** Divides a name such as {@code expose.ssh.allow}, or throws {@link IllegalArgumentException}. */
+    public static List<String> pathOf(String dottedName) {
+        return Toml.parseDottedKey(dottedName);
+    }
+
+    /** Repeats a top-level key under another name on the next line, with the comment at its end. */
+    void duplicate(String key, String copy) {
+        List<String> path = List.of(key);
+        root.insertAfter(path, copy, Objects.requireNonNull(root.get(path)));
+        Optional.ofNullable(root.entry(path))
+                .map(entry -> entry.comment(TomlComment.Placement.AFTER))
+                .ifPresent(comment -> root.setComment(List.of(copy), comment));
     }
 
     /** Removes a top-level key with its line. The comment above it stays, because it may be a heading for further keys. */
     public void remove(String key) {
-        List<String> path = List.of(key);
+        remove(List.of(key));
+    }
+
+    /** Removes a key or a table like {@link #remove(String)}. */
+    public void remove(List<String> path) {
         TomlKeyValue entry = root.entry(path);
         TomlComment above = entry == null ? null : entry.comment(TomlComment.Placement.ABOVE);
         if (above != null) {
             root.insertCommentBefore(path, above.lines());
         }
         root.remove(path);
+        List<String> table = path.subList(0, path.size() - 1);
+        if (!table.isEmpty() && root.getTableOrEmpty(table).toToml().isBlank()) {
+            remove(table);
+        }
     }
 
     /** Replaces the file atomically. */

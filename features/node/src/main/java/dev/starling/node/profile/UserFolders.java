@@ -132,11 +132,14 @@ public record UserFolders(Path config, Path data) {
 
     /** Runs a short change while no other process changes the named part of the profile. */
     public void whileLocked(String part, Runnable change) {
-        create(running());
-        LockFile lock = LockFile.lock(running().resolve(part + ".lock"));
-        try (lock) {
+        try (LockFile _ = lock(part)) {
             change.run();
         }
+    }
+
+    LockFile lock(String part) {
+        create(running());
+        return LockFile.lock(running().resolve(part + ".lock"));
     }
 
     /** Creates a folder that only its owner can use, unless it exists. It first checks the profile like {@link #owned}. */

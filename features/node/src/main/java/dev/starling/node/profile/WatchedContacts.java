@@ -19,14 +19,14 @@ public final class WatchedContacts {
     /** How often a command that admits peers by name calls {@link #current}. */
     public static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-    private final Optional<Path> file;
+    private final List<Path> files;
     private final Supplier<Contacts> reader;
     private final Consumer<String> notes;
     private volatile Contacts last = Contacts.NONE;
     private List<String> reported = List.of();
 
-    /** The version of the file that {@link #last} reflects, or null if the file must be read. */
-    private ProfileFiles.@Nullable Version version;
+    /** The versions of the files that {@link #last} reflects, or null if they must be read. */
+    private @Nullable List<Optional<ProfileFiles.Version>> version;
 
     /**
      * Creates an instance without reading the file.
@@ -34,11 +34,20 @@ public final class WatchedContacts {
      * @param notes receives each problem once, and its end; it must not block
      */
     public WatchedContacts(Map<String, String> environment, Consumer<String> notes) {
-        this(UserFolders.of(environment).map(UserFolders::contactsFile), () -> Contacts.read(environment), notes);
+        this(
+                UserFolders.of(environment)
+                        .map(folders -> List.of(folders.contactsFile(), new FleetFile(folders).path()))
+                        .orElse(List.of()),
+                () -> Contacts.read(environment),
+                notes);
     }
 
     public WatchedContacts(Optional<Path> file, Supplier<Contacts> reader, Consumer<String> notes) {
-        this.file = file;
+        this(file.stream().toList(), reader, notes);
+    }
+
+    private WatchedContacts(List<Path> files, Supplier<Contacts> reader, Consumer<String> notes) {
+        this.files = files;
         this.reader = reader;
         this.notes = notes;
     }
@@ -50,8 +59,9 @@ public final class WatchedContacts {
 
     /** Returns the contacts that the file has now. */
     public synchronized Contacts current() {
-        ProfileFiles.Version now = file.flatMap(ProfileFiles::version).orElse(null);
-        if (now != null && now.equals(version)) {
+        List<Optional<ProfileFiles.Version>> now =
+                files.stream().map(ProfileFiles::version).toList();
+        if (now.equals(version) && now.stream().anyMatch(Optional::isPresent)) {
             return last;
         }
         try {

@@ -6,6 +6,7 @@ import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
+import dev.starling.peer.Subscription;
 import java.time.Duration;
 import java.util.function.Supplier;
 
@@ -24,8 +25,8 @@ public record ServiceDirectory(int mailboxPort, int transitPort, int stunPort, S
     private static final int PORT_MAX = 65_535;
 
     /** Answers each query of another peer with the current services. */
-    public static void serve(Peer peer, Supplier<ServiceDirectory> services) {
-        peer.handle(PROTOCOL, stream -> stream.write(services.get().encode()));
+    public static Subscription serve(Peer peer, Supplier<ServiceDirectory> services) {
+        return peer.handle(PROTOCOL, stream -> stream.write(services.get().encode()));
     }
 
     private byte[] encode() {

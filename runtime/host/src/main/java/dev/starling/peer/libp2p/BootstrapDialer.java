@@ -24,6 +24,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
@@ -54,9 +56,9 @@ final class BootstrapDialer {
     private static final String RETRYING = "; retrying periodically";
     private static final String DNS_REMEDY = "check the name and this machine's DNS settings";
 
-    private final List<Multiaddr> addresses;
+    private volatile List<Multiaddr> addresses;
     private final List<Multiaddr> remembered;
-    private final int minConnections;
+    private int minConnections;
     private final IntSupplier connections;
     private final Predicate<PeerId> connected;
     private final NameResolver resolver;
@@ -83,7 +85,7 @@ final class BootstrapDialer {
 
     private final Consumer<? super String> onWrongPeer;
     private final ProblemLog log;
-    private final BootstrapProblems problems;
+    private BootstrapProblems problems;
     /** The configured name of each address that the latest lookup has returned. */
     private final Map<Multiaddr, Multiaddr> namesByAddress = new HashMap<>();
 
@@ -165,6 +167,47 @@ final class BootstrapDialer {
         }
     }
 
+    /** Returns the configured addresses. Any thread may call this. */
+    List<Multiaddr> addresses() {
+        return addresses;
+    }
+
+    /**
+     * Replaces the addresses, and dials the new ones. Any thread may call this.
+     *
+     * @param dismissed receives each peer that is no longer a bootstrap peer, on the host's event loop
+     */
+    void replace(List<Multiaddr> next, int threshold, Consumer<PeerId> dismissed) {
+        boolean changed = !next.equals(addresses);
+        addresses = List.copyOf(next);
+        home.execute(() -> {
+            minConnections = threshold;
+            if (changed) {
+                restart(dismissed);
+            } else {
+                reschedule();
+            }
+        });
+    }
+
+    private void restart(Consumer<PeerId> dismissed) {
+        stop();
+        SortedSet<PeerId> former = new TreeSet<>();
+        reachedAt.forEach(address -> address.peerId().ifPresent(former::add));
+        peersByAddress.keySet().removeIf(address -> !addresses.contains(configured(address)));
+        reachedAt.removeIf(address ->
+                address.peerId().filter(this::includes).isEmpty() && !addresses.contains(configured(address)));
+        reachedAt.forEach(address -> address.peerId().ifPresent(former::remove));
+        former.forEach(dismissed);
+        wrongPeerWarnings.clear();
+        problem = null;
+        dnsProblem = null;
+        waiting = false;
+        problems = new BootstrapProblems(log, home, addresses, connected, () -> connections.getAsInt() == 0);
+        schedule.restart();
+        begin();
+    }
+
     /** Starts no further round until {@link #resume} is called. */
     void pause() {
         paused = true;
@@ -225,14 +268,15 @@ final class BootstrapDialer {
 
     /** Returns a human-readable diagnosis if the host has bootstrap addresses but no connection. Any thread may call this. */
     Optional<String> diagnosis() {
-        if (addresses.isEmpty() || connections.getAsInt() > 0) {
+        List<Multiaddr> configured = addresses;
+        if (configured.isEmpty() || connections.getAsInt() > 0) {
             return Optional.empty();
         }
         String dial = problem;
         String dns = dnsProblem;
         String cause;
         if (dns == null) {
-            cause = dial == null ? unanswered(addresses.getFirst() + ": no answer yet") : dial;
+            cause = dial == null ? unanswered(configured.getFirst() + ": no answer yet") : dial;
         } else {
             cause = (dial == null ? "" : dial + "; a name has no address") + unresolved(dns);
         }
@@ -285,7 +329,7 @@ final class BootstrapDialer {
 
     private void round() {
         rounds++;
-        open = 1;
+        open++;
         List<Multiaddr> named =
                 addresses.stream().filter(NameResolver::hasDnsName).toList();
         List<Multiaddr> plain = addresses.stream()

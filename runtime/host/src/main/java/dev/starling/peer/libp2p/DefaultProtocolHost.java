@@ -31,6 +31,7 @@ import dev.starling.peer.link.Listening;
 import dev.starling.peer.link.Resolving;
 import dev.starling.peer.link.TextLink;
 import dev.starling.peer.listen.HiddenProtocols;
+import dev.starling.peer.listen.LiveOptions;
 import dev.starling.peer.listen.ProtocolWithdrawal;
 import dev.starling.peer.names.NameService;
 import dev.starling.peer.names.RepeatedLookup;
@@ -80,6 +81,7 @@ record DefaultProtocolHost(
                 HeapBudgets.Source,
                 HiddenProtocols,
                 InFlight.Source,
+                LiveOptions,
                 PeerObservers.Source,
                 ProblemLog.Source,
                 ProtocolWithdrawal {
@@ -224,7 +226,53 @@ record DefaultProtocolHost(
 
     @Override
     public List<Multiaddr> bootstrap() {
-        return host.bootstrap();
+        return swarm.bootstrap().addresses();
+    }
+
+    @Override
+    public void setBootstrap(List<Multiaddr> addresses, int redialThreshold) {
+        swarm.bootstrap().replace(addresses, redialThreshold, this::dismiss);
+    }
+
+    /** The connection to a former bootstrap peer stays while it carries a circuit, which may be the only path to a peer. */
+    private void dismiss(PeerId former) {
+        findProtocol(Traversal.class).ifPresent(traversal -> traversal.release(former));
+        if (connections().stream()
+                .noneMatch(one -> one.remoteAddress().toString().contains(former + "/p2p-circuit"))) {
+            connections().stream().filter(one -> one.remote().equals(former)).forEach(HostConnection::close);
+        }
+    }
+
+    @Override
+    public void setSecurity(List<String> protocols) {
+        host.security.setOurs(protocols);
+    }
+
+    @Override
+    public void setMdns(boolean enabled) {
+        host.setMdns(enabled);
+    }
+
+    @Override
+    public List<Multiaddr> listeners() {
+        return host.hostAddresses().requested();
+    }
+
+    @Override
+    public void addListener(Multiaddr address) {
+        host.bind(address);
+        eventLoop.execute(host.hostAddresses()::rebind);
+    }
+
+    @Override
+    public void removeListener(Multiaddr address) {
+        host.hostAddresses().close(address);
+        eventLoop.execute(host.hostAddresses()::rebind);
+    }
+
+    @Override
+    public boolean isStopping() {
+        return host.closed || host.inFlight().isDraining();
     }
 
     @Deprecated

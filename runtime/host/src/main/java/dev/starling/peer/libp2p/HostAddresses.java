@@ -21,10 +21,12 @@ final class HostAddresses {
      */
     private static final long POLL_INTERVAL_NS = 2_000_000_000L;
 
+    private record Listener(Multiaddr requested, Listening socket) {}
+
     private final LinkLoop home;
     private final List<Multiaddr> announced;
     private final Runnable changed;
-    private final List<Listening> listeners = new CopyOnWriteArrayList<>();
+    private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final Map<String, List<Multiaddr>> addressesBySource = new TreeMap<>();
     private final DeadlineTimer pollTimer;
     private long nextPollNs = Env.NEVER;
@@ -45,13 +47,33 @@ final class HostAddresses {
     }
 
     /** Adds a listener, whose addresses {@link #begin} publishes. May be called from any thread. */
-    void add(Listening listening) {
-        listeners.add(listening);
+    void add(Multiaddr requested, Listening listening) {
+        listeners.add(new Listener(requested, listening));
+    }
+
+    /** Closes the listeners for a requested address. May be called from any thread. */
+    void close(Multiaddr requested) {
+        for (Listener listener : listeners) {
+            if (listener.requested.equals(requested) && listeners.remove(listener)) {
+                listener.socket.close();
+            }
+        }
+    }
+
+    /** Returns the addresses as they were requested. May be called from any thread. */
+    List<Multiaddr> requested() {
+        return listeners.stream().map(Listener::requested).toList();
+    }
+
+    /** Publishes the addresses after a listener was added or closed. */
+    void rebind() {
+        bound = listened();
+        begin();
     }
 
     /** Returns the listeners. May be called from any thread. */
     List<Listening> listeners() {
-        return listeners;
+        return listeners.stream().map(Listener::socket).toList();
     }
 
     /** Returns the addresses of the listening sockets. May be called from any thread. */
@@ -75,7 +97,7 @@ final class HostAddresses {
     }
 
     private List<Multiaddr> listened() {
-        return listeners.stream()
+        return listeners().stream()
                 .flatMap(listening -> listening.addresses().stream())
                 .distinct()
                 .toList();
@@ -91,7 +113,7 @@ final class HostAddresses {
     void begin() {
         update();
         changed.run();
-        if (listeners.stream().anyMatch(Listening::changes)) {
+        if (listeners().stream().anyMatch(Listening::changes)) {
             nextPollNs = home.nowNs() + POLL_INTERVAL_NS;
             pollTimer.update();
         }

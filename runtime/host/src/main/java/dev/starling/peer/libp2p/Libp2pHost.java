@@ -20,6 +20,7 @@ import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.host.WorldDriver;
 import dev.starling.peer.libp2p.cache.CachingProofVerifier;
 import dev.starling.peer.libp2p.cache.PeerRecordCache;
+import dev.starling.peer.libp2p.cache.SecurityProtocolCache;
 import dev.starling.peer.libp2p.delay.DelayedLinkDriver;
 import dev.starling.peer.libp2p.identify.LocalIdentifyInfo;
 import dev.starling.peer.libp2p.stream.ApplicationStream;
@@ -84,7 +85,8 @@ public final class Libp2pHost implements AutoCloseable {
     private final PeerRecordCache records = new PeerRecordCache();
     private final HandshakeCredentials credentials;
     private volatile @Nullable LocalDiscovery discovery;
-    private volatile boolean closed;
+    volatile boolean closed;
+    final SecurityProtocolCache security;
 
     /** Creates the host without listening or dialing. */
     public Libp2pHost(HostOptions options, WorldDriver driver) {
@@ -96,6 +98,7 @@ public final class Libp2pHost implements AutoCloseable {
                             + options.peerOptions().security());
         }
         this.options = options;
+        security = new SecurityProtocolCache(options.peerOptions().security());
         this.driver = ObservedDriver.of(driver);
         PathDelay delay = options.peerOptions().pathDelay();
         LinkDriver world = driver.links();
@@ -173,9 +176,7 @@ public final class Libp2pHost implements AutoCloseable {
      * @throws PeerException if an address cannot be bound; earlier addresses stay bound until {@link #close}
      */
     public void listen() {
-        for (Multiaddr address : options.peerOptions().libp2pListenAddresses()) {
-            hostAddresses.add(links.listen(address, swarm::incoming));
-        }
+        options.peerOptions().libp2pListenAddresses().forEach(this::bind);
         if (driver.links() instanceof ListenerEnvironment world && world.opensOptionalListeners()) {
             ListenerSetup.of(options.peerOptions(), world).forEach(optional -> listenIfPossible(optional, world));
         } else {
@@ -187,15 +188,27 @@ public final class Libp2pHost implements AutoCloseable {
             hostAddresses.begin();
             swarm.begin(bound);
         });
-        if (options.peerOptions().mdns()) {
-            LocalDiscovery activeDiscovery = links.discover(options.identity().peerId(), swarm::onMdnsEvent);
-            activeDiscovery.addresses(bound);
-            discovery = activeDiscovery;
+        setMdns(options.peerOptions().mdns());
+    }
+
+    void bind(Multiaddr address) {
+        hostAddresses.add(address, links.listen(address, swarm::incoming));
+    }
+
+    void setMdns(boolean enabled) {
+        LocalDiscovery active = discovery;
+        if (enabled && active == null) {
+            active = links.discover(options.identity().peerId(), swarm::onMdnsEvent);
+            discovery = active;
+            active.addresses(hostAddresses.bound());
+        } else if (!enabled && active != null) {
+            discovery = null;
+            active.close();
         }
     }
 
     private void listenIfPossible(OptionalListeners optional, ListenerEnvironment world) {
-        int failed = optional.open(world, address -> hostAddresses.add(links.listen(address, swarm::incoming)));
+        int failed = optional.open(world, this::bind);
         for (int i = 0; i < failed; i++) {
             count("default-listener-failed");
         }
@@ -204,7 +217,7 @@ public final class Libp2pHost implements AutoCloseable {
     /** The application has not asked for this listener, so a failure, such as a missing IP family, does not stop the peer. */
     private void listenIfPossible(Multiaddr address) {
         try {
-            hostAddresses.add(links.listen(address, swarm::incoming));
+            bind(address);
         } catch (PeerException e) {
             count("default-listener-failed");
             driver.warn("other peers cannot connect at " + address, e);
@@ -471,7 +484,7 @@ public final class Libp2pHost implements AutoCloseable {
             Optional<PeerId> expected,
             long timeoutNs) {
         List<ConnectionSetup.Security> security = new ArrayList<>();
-        for (String name : only.map(List::of).orElse(options.peerOptions().security())) {
+        for (String name : only.map(List::of).orElse(this.security.ours())) {
             security.add(as.security(name, loop, dialer, expected, timeoutNs));
         }
         return new ConnectionSetup(
@@ -579,9 +592,5 @@ public final class Libp2pHost implements AutoCloseable {
     /** Wakes the threads that wait for the set of connections to change. */
     void connectionsChanged() {
         changed.signal();
-    }
-
-    List<Multiaddr> bootstrap() {
-        return options.peerOptions().libp2pBootstrap();
     }
 }

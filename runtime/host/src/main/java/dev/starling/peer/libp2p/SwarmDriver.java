@@ -97,7 +97,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
                 options.identity().peerId(), options.peerOptions().swarm(), book, links::dials);
         gate = host::gatePermits;
         connectionResources = new ConnectionResources(options.peerOptions().resources());
-        securityCache = new SecurityProtocolCache(options.peerOptions().security());
+        securityCache = host.security;
         requests = new ConnectRequests(
                 links,
                 book,

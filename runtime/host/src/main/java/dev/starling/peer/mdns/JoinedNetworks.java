@@ -15,9 +15,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Tracks the networks on which the mDNS group has been joined, with one socket for each. Confined to one event loop.
+ * Tracks the networks on which a multicast group has been joined, with one socket for each. Confined to one event loop.
  */
-final class JoinedNetworks {
+public final class JoinedNetworks {
     /**
      * The changes found by one poll, by socket number.
      *
@@ -25,7 +25,7 @@ final class JoinedNetworks {
      * @param renumbered the joined networks whose addresses have changed
      * @param removedSockets the sockets of networks that have disappeared
      */
-    record Changes(
+    public record Changes(
             Map<Integer, LocalNetwork> added, Map<Integer, LocalNetwork> renumbered, List<Integer> removedSockets) {
         boolean any() {
             return !added.isEmpty() || !renumbered.isEmpty() || !removedSockets.isEmpty();
@@ -39,7 +39,9 @@ final class JoinedNetworks {
 
     private int sockets;
 
-    Changes update(List<LocalNetwork> now) {
+    public JoinedNetworks() {}
+
+    public Changes update(List<LocalNetwork> now) {
         Changes changes = new Changes(new LinkedHashMap<>(), new LinkedHashMap<>(), new ArrayList<>());
         Map<String, Integer> known = new LinkedHashMap<>();
         joined.forEach((socket, network) -> known.put(network.toString(), socket));
@@ -65,7 +67,7 @@ final class JoinedNetworks {
      * Records that a socket has joined its group. Returns its network, or empty if that has disappeared in the
      * meantime.
      */
-    Optional<LocalNetwork> opened(int socket) {
+    public Optional<LocalNetwork> opened(int socket) {
         LocalNetwork network = joined.get(socket);
         if (network != null) {
             open.add(socket);
@@ -78,7 +80,7 @@ final class JoinedNetworks {
      * Records a failed join, which the next poll retries. Returns the network, or empty if its failure was already
      * reported.
      */
-    Optional<LocalNetwork> joinFailed(int socket) {
+    public Optional<LocalNetwork> joinFailed(int socket) {
         LocalNetwork network = joined.remove(socket);
         open.remove(socket);
         return network != null && failedNetworks.add(network.toString()) ? Optional.of(network) : Optional.empty();

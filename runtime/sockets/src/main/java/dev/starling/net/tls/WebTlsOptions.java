@@ -22,7 +22,7 @@ public record WebTlsOptions(
     }
 
     /** Returns a copy with these additional trusted certificates. */
-    public WebTlsOptions trusted(Path certificates) {
+    public WebTlsOptions trusted(@Nullable Path certificates) {
         return new WebTlsOptions(certificate, key, certificates);
     }
 }

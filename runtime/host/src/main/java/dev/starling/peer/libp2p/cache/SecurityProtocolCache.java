@@ -17,12 +17,20 @@ public final class SecurityProtocolCache {
     private static final int CAPACITY = 512;
     private static final String NOISE = "noise";
 
-    private final List<String> ours;
+    private volatile List<String> ours;
     private final LruCache<Object, String> known = new LruCache<>(CAPACITY);
 
     /** @param ours the names of the locally enabled protocols, most preferred first */
     public SecurityProtocolCache(List<String> ours) {
         this.ours = List.copyOf(ours);
+    }
+
+    public List<String> ours() {
+        return ours;
+    }
+
+    public void setOurs(List<String> protocols) {
+        ours = List.copyOf(protocols);
     }
 
     public boolean several() {

@@ -18,6 +18,9 @@ import java.util.List;
 public interface CarrierHost {
     WaitPoint waitPoint();
 
+    /** Returns whether the host is draining or closing. */
+    boolean isStopping();
+
     /** Returns the limits of ordinary streams. */
     YamuxConfig yamux();
 

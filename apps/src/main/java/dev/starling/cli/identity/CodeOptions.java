@@ -1,0 +1,129 @@
+package dev.starling.cli.identity;
+
+import dev.starling.cli.address.StreamAddressConverter;
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.OpenDefault;
+import dev.starling.cli.session.HostSession;
+import dev.starling.cli.session.HostSettings;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.node.profile.IdentityUse;
+import dev.starling.peer.PeerException;
+import dev.starling.transfer.TransferOptions;
+import dev.starling.transfer.Transfers;
+import dev.starling.transfer.address.MailboxUrl;
+import dev.starling.wormhole.Code;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options and the session with which two machines meet by a one-time code. */
+final class CodeOptions {
+    private static final Duration MAILBOX_TIMEOUT = Duration.ofSeconds(20);
+
+    /** An exchange that blocks until both sides have finished. */
+    interface Exchange<T> {
+        T run(Transfers transfers, Consumer<Code> named, Consumer<TransferOptions> options);
+    }
+
+    @Option(
+            names = "--relay-url",
+            paramLabel = "URL",
+            order = 10,
+            description =
+                    "Server through which the two machines find each other (a magic-wormhole mailbox server), as ws://HOST:PORT/v1. Default: the server that 'starling init' configured, or magic-wormhole's public server.")
+    private @Nullable String server;
+
+    @Option(
+            names = "--bootstrap",
+            paramLabel = "MULTIADDR",
+            converter = StreamAddressConverter.class,
+            order = 11,
+            description =
+                    "Address of a server ('starling seed' or a DHT node) through which the other machine can later find this one; may be repeated. Default: the server that 'starling init' configured.")
+    private List<Multiaddr> bootstrap = new ArrayList<>();
+
+    List<Multiaddr> bootstrap() {
+        return bootstrap;
+    }
+
+    /** Returns the mailbox server, or throws a usage error. */
+    Optional<URI> mailbox(CliCommand command) {
+        return Optional.ofNullable(server)
+                .map(url -> MailboxUrl.parse(url)
+                        .orElseThrow(() -> command.usage("\"" + url
+                                + "\" is not a valid mailbox server; expected e.g. ws://192.0.2.7:4000/v1")));
+    }
+
+    static Optional<Code> parse(List<String> code, CliCommand command) {
+        if (code.isEmpty()) {
+            return Optional.empty();
+        }
+        Code typed;
+        try {
+            typed = Code.typed(String.join(" ", code));
+        } catch (IllegalArgumentException e) {
+            throw command.usage(String.valueOf(e.getMessage()));
+        }
+        typed.meant().ifPresent(meant -> {
+            throw command.usage("\"" + typed + "\" looks mistyped, and each code allows only one attempt; did you mean "
+                    + meant + "?");
+        });
+        return Optional.of(typed);
+    }
+
+    /**
+     * Runs an exchange. Without a given code, it prints a new one.
+     *
+     * @param instruction what to run on the other machine, up to the code
+     * @param alternative further advice for an unreachable server
+     */
+    <T> T meet(
+            CliCommand command,
+            Console console,
+            Optional<Code> given,
+            String instruction,
+            String alternative,
+            Exchange<T> exchange) {
+        Optional<URI> mailbox = mailbox(command);
+        Consumer<Code> named = code -> console.result(
+                () -> JsonLine.event("code").with("code", code.text()),
+                () -> "code: " + console.paint().strong(code.text()) + "\non the other machine, " + instruction + code
+                        + mailbox.map(url -> " --relay-url " + url).orElse(""));
+        try (HostSession session =
+                HostSession.open(command.shell(), console, new HostSettings().as(IdentityUse.NONE), options -> {})) {
+            Transfers transfers = Transfers.on(session.peer());
+            return session.await(
+                    "the other side",
+                    () -> exchange.run(
+                            transfers,
+                            given.isPresent() ? _ -> {} : named,
+                            options -> apply(options, given, mailbox, console)));
+        } catch (PeerException e) {
+            throw new CommandFailed(e.getMessage()
+                    + (e.code() == PeerException.Code.UNREACHABLE
+                            ? "; name another mailbox server with --relay-url" + alternative
+                            : ""));
+        }
+    }
+
+    void warnIfPublic(CliCommand command, Console console) {
+        if (mailbox(command).isEmpty()) {
+            OpenDefault.checkPublicMailbox(command).ifPresent(console::note);
+        }
+    }
+
+    private static void apply(TransferOptions options, Optional<Code> given, Optional<URI> mailbox, Console console) {
+        given.ifPresent(options::code);
+        mailbox.ifPresent(options::server);
+        options.connectTimeout(MAILBOX_TIMEOUT);
+        options.onStatus(note -> console.note(note.replace("the sender", "the other side")));
+    }
+}

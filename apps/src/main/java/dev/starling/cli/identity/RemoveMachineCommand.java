@@ -1,0 +1,143 @@
+package dev.starling.cli.identity;
+
+import dev.starling.cli.address.StreamAddressConverter;
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.Durations;
+import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.profile.Strictness;
+import dev.starling.cli.session.HostSettings;
+import dev.starling.cli.session.ProfileSession;
+import dev.starling.cli.session.TunnelHostOptions;
+import dev.starling.cli.status.Notices;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.PeerId;
+import dev.starling.node.fleet.Member;
+import dev.starling.node.fleet.Membership;
+import dev.starling.node.profile.Contacts;
+import dev.starling.node.profile.FleetFile;
+import dev.starling.node.profile.RunningCommand;
+import dev.starling.reach.Ticket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code starling fleet remove}. */
+@Command(
+        header = "Remove a machine from the fleet, permanently and everywhere.",
+        description = {
+            "Each member then refuses that identity, even if it is also a paired contact. Offline members learn of it from any other member."
+                    + " Exits with 1 if a member has not confirmed in time; the removal still stands, and 'starling status' shows the rest.",
+            "",
+            "With --json one line {\"event\":\"removal\",\"name\",\"peerId\",\"unconfirmed\"}."
+        },
+        footer = "  starling fleet remove laptop")
+final class RemoveMachineCommand extends CliCommand {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+    @Parameters(arity = "0..1", paramLabel = "NAME", description = "The name or the peer id of the machine.")
+    private @Nullable String name;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "TIME",
+            order = 1,
+            converter = Durations.class,
+            description = "Time to wait for the confirmations, e.g. 30s. Default: 10s.")
+    private Duration timeout = Duration.ofSeconds(10);
+
+    @Option(
+            names = "--bootstrap",
+            paramLabel = "MULTIADDR",
+            converter = StreamAddressConverter.class,
+            order = 11,
+            description =
+                    "Server ('starling seed' or a DHT node) through which the machines find each other; may be repeated. Default: the server that 'starling init' configured.")
+    private List<Multiaddr> bootstrap = new ArrayList<>();
+
+    RemoveMachineCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    public Strictness strictness() {
+        return Strictness.IDENTITY_ONLY;
+    }
+
+    @Override
+    public int run(Console console) {
+        if (name == null) {
+            throw usage("missing argument NAME: specify the machine to remove, such as laptop");
+        }
+        FleetKey key = FleetKey.require(shell());
+        Member machine = find(name, FleetKey.activeIn(key.file().read()));
+        key.remove(machine.id());
+        console.note(machine.name() + " is removed on this machine; waiting for the others");
+        if (machine.heldKey()) {
+            console.note(
+                    machine.name()
+                            + " has had the fleet key. If it was stolen, the thief can add machines, so move your machines to a new fleet; docs/how-to/fleet.md has the steps");
+        }
+        List<String> unconfirmed = awaitConfirmations(key.file(), machine, console);
+        console.result(
+                () -> Notices.removal(machine, unconfirmed),
+                () -> unconfirmed.isEmpty()
+                        ? "all machines have removed " + machine.name()
+                        : "not confirmed yet: " + String.join(", ", unconfirmed)
+                                + "\nthey apply the removal when they reach a member that knows it, so keep 'starling up' running");
+        return unconfirmed.isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
+    }
+
+    /** A removed machine can be named again, to wait for its confirmations. */
+    private Member find(String text, Membership fleet) {
+        Optional<PeerId> contact =
+                Contacts.readOrNone(shell().environment()).named(text).map(Ticket::peerId);
+        String wanted = Contacts.isName(text) ? Contacts.checkedName(text) : text.strip();
+        Predicate<Member> matches = one -> one.name().equals(wanted)
+                || one.id().toString().equals(wanted)
+                || contact.equals(Optional.of(one.id()));
+        List<Member> found = fleet.members().stream().filter(matches).toList();
+        if (found.size() > 1) {
+            throw usage(text + " names several machines; give one of the peer ids "
+                    + found.stream().map(Member::id).toList());
+        }
+        return found.stream()
+                .findFirst()
+                .or(() -> fleet.removed().stream()
+                        .filter(matches)
+                        .max(Comparator.comparingInt(
+                                one -> fleet.unconfirmed(one.id()).size())))
+                .orElseThrow(() -> usage("the fleet has no machine \"" + text + "\"; its machines are "
+                        + fleet.members().stream().map(Member::name).sorted().collect(Collectors.joining(", "))));
+    }
+
+    /** The profile's host spreads the removal. If there is none, this command opens one. */
+    private List<String> awaitConfirmations(FleetFile file, Member machine, Console console) {
+        HostSettings settings = new HostSettings();
+        settings.check(this);
+        TunnelHostOptions network =
+                TunnelHostOptions.of(bootstrap, List.of(), /* mdns= */ false, /* privateAddresses= */ false);
+        try (ProfileSession session = new ProfileSession(this, console, settings, network, RunningCommand.Rank.SHORT)) {
+            session.connect();
+            long beganNs = System.nanoTime();
+            while (true) {
+                List<String> names = FleetKey.activeIn(file.read()).unconfirmed(machine.id());
+                if (names.isEmpty()
+                        || Duration.ofNanos(System.nanoTime() - beganNs).compareTo(timeout) >= 0) {
+                    return names;
+                }
+                session.stop().within(POLL_INTERVAL);
+                session.stop().check();
+            }
+        }
+    }
+}

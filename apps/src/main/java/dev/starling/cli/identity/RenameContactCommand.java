@@ -1,0 +1,65 @@
+package dev.starling.cli.identity;
+
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.session.ProfileEdit;
+import dev.starling.net.disk.StagedFile;
+import dev.starling.node.profile.Contacts;
+import dev.starling.node.profile.Setting;
+import dev.starling.node.profile.UserFolders;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code starling contacts rename}. */
+@Command(
+        header = "Rename a contact, also in the configuration file.",
+        description =
+                "Its connections through 'starling up' stay open. With --json one line {\"event\":\"renamed\",\"name\",\"from\"}.",
+        footer = "  starling contacts rename laptop travel")
+final class RenameContactCommand extends CliCommand {
+    @Parameters(index = "0", arity = "0..1", paramLabel = "NAME", description = "The present name of the contact.")
+    private @Nullable String name;
+
+    @Parameters(index = "1", arity = "0..1", paramLabel = "NEW", description = "The new name of the contact.")
+    private @Nullable String newName;
+
+    RenameContactCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    public int run(Console console) {
+        String from = ContactsCommand.name(name, this);
+        if (newName == null) {
+            throw usage("missing argument NEW: specify the new name for " + from);
+        }
+        String to = ContactsCommand.name(newName, this);
+        UserFolders folders = UserFolders.required(shell().environment());
+        // The contact has both names while the rules change, so it never loses its access.
+        ProfileEdit.edit(this, StagedFile.Access.DEFAULT, file -> {
+            boolean unused = Contacts.read(folders).named(to).isEmpty();
+            for (Setting setting : file.settings()) {
+                if (unused && !setting.valuesAfterRenaming(to, from).equals(setting.values())) {
+                    throw new CommandFailed(setting.origin() + " already names " + to + ", so " + from
+                            + " would gain that access; remove the name there first");
+                }
+                List<String> values = setting.valuesAfterRenaming(from, to);
+                if (!values.equals(setting.values())) {
+                    file.replaceValues(setting.path(), values);
+                }
+            }
+            Contacts.duplicate(folders, from, to);
+        });
+        ProfileEdit.reloadUp(this, console);
+        Contacts.remove(folders, from);
+        console.result(
+                () -> JsonLine.event("renamed").with("name", to).with("from", from), () -> from + " is now " + to);
+        return ExitCode.DONE;
+    }
+}

@@ -1,0 +1,58 @@
+package dev.starling.cli.identity;
+
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.session.ProfileEdit;
+import dev.starling.node.profile.Contacts;
+import dev.starling.node.profile.SshConfig;
+import dev.starling.node.profile.UserFolders;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code starling contacts ssh}. */
+@Command(
+        header = "Make ssh, scp and rsync reach your contacts by name.",
+        description = {
+            "Writes an SSH configuration into the profile, and prints the line that includes it. 'starling up' keeps it current, and opens a port on 127.0.0.1 for each contact, so a login starts no JVM."
+                    + " The other machine must expose its SSH server under the name ssh.",
+            "",
+            "With --json one line {\"event\":\"ssh\",\"file\",\"include\",\"installed\"}."
+        },
+        footer = {"  starling contacts ssh --install", "  starling contacts ssh"})
+final class SshCommand extends CliCommand {
+    @Option(names = "--install", order = 1, description = "Add that line to the top of ~/.ssh/config.")
+    private boolean install;
+
+    SshCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    public int run(Console console) {
+        UserFolders folders = UserFolders.required(shell().environment());
+        SshConfig config = new SshConfig(folders);
+        String line = config.includeLine();
+        config.write(Contacts.read(folders), Map.of());
+        boolean running = ProfileEdit.reloadUp(this, console);
+        if (install) {
+            config.install(shell().path("~/.ssh/config"));
+        }
+        console.result(
+                () -> JsonLine.event("ssh")
+                        .with("file", config.path().toString())
+                        .with("include", line)
+                        .with("installed", install),
+                () -> install ? "~/.ssh/config includes " + config.path() + ", so 'ssh NAME' reaches a contact" : line);
+        if (!install) {
+            console.note("put this line at the top of ~/.ssh/config, or add --install");
+        }
+        if (!running) {
+            console.note("until 'starling up' runs, logins are slower and new contacts are not added");
+        }
+        return ExitCode.DONE;
+    }
+}

@@ -1,0 +1,72 @@
+package dev.starling.cli.session;
+
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.TerminalText;
+import dev.starling.net.disk.StagedFile;
+import dev.starling.node.host.ControlClient;
+import dev.starling.node.host.ProfileProcess;
+import dev.starling.node.profile.RunningCommand;
+import dev.starling.node.profile.TomlFile;
+import dev.starling.node.profile.UserFolders;
+import dev.starling.peer.PeerException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Changes the configuration file for a command, and lets a running {@code starling up} apply the change. */
+public final class ProfileEdit {
+    private static final String HEADER = "# Starling's configuration. 'starling config' shows the values in use.\n\n";
+
+    private ProfileEdit() {}
+
+    /**
+     * Edits the file under a lock, and returns its path. If the edit throws, the file stays as it was.
+     *
+     * @param access the access of the file, unless it is stricter already
+     */
+    public static Path edit(CliCommand command, StagedFile.Access access, Consumer<TomlFile> edit) {
+        UserFolders folders = UserFolders.required(command.shell().environment());
+        Path file = command.namedConfigurationFile().orElse(folders.configFile());
+        folders.create(folders.config());
+        folders.whileLocked("config", () -> {
+            TomlFile content = TomlFile.readOr(file, HEADER);
+            edit.accept(content);
+            content.write(access);
+        });
+        return file;
+    }
+
+    /** Stores a tunnel's table, and reports it. */
+    public static void saveTunnel(CliCommand command, Console console, List<String> table, Consumer<TomlFile> edit) {
+        Path file = edit(command, StagedFile.Access.DEFAULT, edit);
+        boolean running = reloadUp(command, console);
+        String name = String.join(".", table);
+        console.result(
+                () -> JsonLine.event("saved").with("name", name).with("config", file.toString()),
+                () -> TerminalText.inline("saved [" + name + "] in " + file));
+        if (!running) {
+            console.note("to run it, start 'starling up' or 'starling service install'");
+        }
+    }
+
+    /** Blocks until {@code up} has applied the profile's files, and returns false if it does not run. */
+    public static boolean reloadUp(CliCommand command, Console console) {
+        try (ProfileProcess self = new ProfileProcess(
+                UserFolders.required(command.shell().environment()),
+                command.fullName(),
+                RunningCommand.Rank.CLIENT,
+                List.of(),
+                console::note)) {
+            Optional<ControlClient> up = self.findUp(/* anyNetwork= */ true).flatMap(self::clientOf);
+            try {
+                up.ifPresent(ControlClient::reload);
+            } catch (PeerException e) {
+                console.note("'starling up' has not confirmed the change: " + e.getMessage());
+            }
+            return up.isPresent();
+        }
+    }
+}

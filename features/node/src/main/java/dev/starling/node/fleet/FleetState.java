@@ -1,0 +1,112 @@
+package dev.starling.node.fleet;
+
+import dev.starling.core.Bytes;
+import dev.starling.encoding.PeerId;
+import dev.starling.encoding.ProtoReader;
+import dev.starling.encoding.ProtoWriter;
+import dev.starling.identity.Identity;
+import dev.starling.peer.PeerException;
+import dev.starling.reach.Ticket;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+
+/**
+ * What one machine stores about fleets.
+ *
+ * @param self the identity with which this machine has joined
+ * @param revoked the machines that this fleet or an earlier one has removed. They stay excluded after this machine has left
+ */
+public record FleetState(Optional<PeerId> self, Optional<Membership> membership, SortedSet<PeerId> revoked) {
+    public static final FleetState NONE =
+            new FleetState(Optional.empty(), Optional.empty(), Collections.emptySortedSet());
+
+    private static final int ID_BYTES_MAX = 64;
+
+    /** Stores the state of a machine. Implementations are thread-safe. */
+    public interface Store {
+        /** Applies a change atomically and durably, and returns the result, or throws with {@code STORAGE}. */
+        FleetState update(UnaryOperator<FleetState> change);
+    }
+
+    /** Returns the membership if this machine is a member. */
+    public Optional<Membership> active() {
+        return membership.filter(known -> self.filter(known::isMember).isPresent());
+    }
+
+    /** Returns the other members. A removed machine has none. */
+    public List<Member> others() {
+        return active().stream()
+                .flatMap(known -> known.members().stream())
+                .filter(one -> !self.equals(Optional.of(one.id())) && !revoked.contains(one.id()))
+                .toList();
+    }
+
+    /** Replaces this machine's fleet. Joining the same one again loses no removal. */
+    public FleetState join(PeerId as, Membership joined) {
+        return with(as, sameFleet(joined).map(known -> known.merge(joined)).orElseGet(joined::verified));
+    }
+
+    /** Merges another state, unless this machine has left that fleet meanwhile. */
+    public FleetState merge(Membership other) {
+        return sameFleet(other)
+                .map(known -> with(self.orElseThrow(), known.merge(other)))
+                .orElse(this);
+    }
+
+    private Optional<Membership> sameFleet(Membership other) {
+        return membership.filter(known -> known.fleet().equals(other.fleet()));
+    }
+
+    private FleetState with(PeerId as, Membership next) {
+        SortedSet<PeerId> all = new TreeSet<>(revoked);
+        next.removed().forEach(member -> all.add(member.id()));
+        return new FleetState(Optional.of(as), Optional.of(next), Collections.unmodifiableSortedSet(all));
+    }
+
+    /** Signs a list that admits another machine, or throws like {@link Membership#add}. */
+    public FleetState add(Identity fleetKey, String name, Ticket machine) {
+        PeerId id = machine.peerId();
+        if (revoked.contains(id) || self.equals(Optional.of(id))) {
+            throw new PeerException(
+                    PeerException.Code.UNSUPPORTED,
+                    "the identity " + id
+                            + (revoked.contains(id)
+                                    ? " has been removed, which is permanent"
+                                    : " is the same on both machines")
+                            + "; on the joining machine, delete identity.key, run 'starling init', and join again");
+        }
+        return merge(membership.orElseThrow().add(fleetKey, self.orElseThrow(), name, machine));
+    }
+
+    public FleetState leave() {
+        return new FleetState(Optional.empty(), Optional.empty(), revoked);
+    }
+
+    public Bytes encode() {
+        ProtoWriter out = new ProtoWriter();
+        self.ifPresent(id -> out.bytes(1, id.bytes()));
+        membership.ifPresent(known -> out.bytes(2, known.encode()));
+        revoked.forEach(id -> out.bytes(3, id.bytes()));
+        return out.toBytes();
+    }
+
+    /** Decodes this machine's own state, whose signatures it has verified earlier, or throws {@link IllegalArgumentException}. */
+    public static FleetState decode(Bytes encoded) {
+        Optional<PeerId> self = Optional.empty();
+        Optional<Membership> membership = Optional.empty();
+        SortedSet<PeerId> revoked = new TreeSet<>();
+        for (ProtoReader in = ProtoReader.of(encoded); in.next(); ) {
+            switch (in.field()) {
+                case 1 -> self = Optional.of(PeerId.of(in.bytes(ID_BYTES_MAX)));
+                case 2 -> membership = Optional.of(Membership.decode(in.bytes(encoded.length())));
+                case 3 -> revoked.add(PeerId.of(in.bytes(ID_BYTES_MAX)));
+                default -> in.skip();
+            }
+        }
+        return new FleetState(self, membership, Collections.unmodifiableSortedSet(revoked));
+    }
+}

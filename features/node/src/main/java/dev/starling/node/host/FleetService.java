@@ -1,0 +1,230 @@
+package dev.starling.node.host;
+
+import dev.starling.core.Bytes;
+import dev.starling.encoding.PeerId;
+import dev.starling.identity.Hashes;
+import dev.starling.identity.Identity;
+import dev.starling.node.fleet.FleetState;
+import dev.starling.node.fleet.Membership;
+import dev.starling.peer.Connection;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Stream;
+import dev.starling.peer.protocol.HostConnection;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.serving.StreamRetirement;
+import dev.starling.retry.Backoff;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * Exchanges the fleet's state with each connected member, and excludes the removed machines from a host. It dials no peer, and works in
+ * either world. This class is thread-safe.
+ */
+public final class FleetService {
+    public static final String PROTOCOL = "/starling/fleet/1.0.0";
+
+    private static final int HASH_BYTES = 32;
+    private static final byte EQUAL = 0;
+    private static final byte DIFFERENT = 1;
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration FOREVER = Duration.ofDays(3650);
+    private static final Backoff RETRIES = Backoff.exponential(
+            Duration.ofMillis(500).toNanos(), Duration.ofSeconds(30).toNanos());
+
+    /** The exchanges on one connection. Each connection has its own, so that a failed path does not delay a working one. */
+    private static final class Progress {
+        Optional<Membership> delivered = Optional.empty();
+        boolean running;
+        int failures;
+        long retryNs;
+    }
+
+    private final ProfileHost profile;
+    private final ProtocolHost host;
+    private final FleetState.Store store;
+    private final Consumer<String> notes;
+    private final Map<Long, Progress> byConnection = new HashMap<>();
+    private final Set<PeerId> excluded = new HashSet<>();
+
+    /** Limits the memory for states from unlisted peers, each of which may be a new member or a removed one under a new identity. */
+    private final Semaphore unlistedCallers = new Semaphore(2);
+
+    private Optional<Membership> stored = Optional.empty();
+    private boolean storing;
+    private boolean serving;
+    private volatile Optional<String> problem = Optional.empty();
+
+    /** @param notes receives each problem once, and must not block */
+    public FleetService(ProfileHost profile, FleetState.Store store, Consumer<String> notes) {
+        this.profile = profile;
+        this.store = store;
+        this.notes = notes;
+        host = ProtocolHost.of(profile.peer());
+    }
+
+    /** Applies the current state, and starts the exchanges that are due. Call this about twice a second. */
+    public synchronized void poll() {
+        FleetState state = profile.refresh().fleet();
+        state.revoked().stream().filter(excluded::add).forEach(this::exclude);
+        if (state.self().filter(id -> !id.equals(profile.peer().peerId())).isPresent()) {
+            report(
+                    "this host does not have the identity that has joined the fleet, so it does not learn of removals; use the profile's identity, or join again");
+            return;
+        }
+        state.membership().ifPresent(this::storeIfChanged);
+        state.active().ifPresent(this::spread);
+    }
+
+    /** Returns why this host may miss or forget a removal. */
+    public Optional<String> problem() {
+        return problem;
+    }
+
+    private synchronized void report(String sentence) {
+        if (!problem.equals(Optional.of(sentence))) {
+            problem = Optional.of(sentence);
+            notes.accept(sentence);
+        }
+    }
+
+    private void exclude(PeerId removed) {
+        host.findProtocol(StreamRetirement.class)
+                .ifPresent(streams -> streams.endAll(removed, "the other side has been removed from the fleet"));
+        profile.peer().ban(removed, FOREVER);
+    }
+
+    private void storeIfChanged(Membership applied) {
+        if (!storing && !stored.equals(Optional.of(applied))) {
+            storing = true;
+            host.spawn("fleet storage", () -> store(applied));
+        }
+    }
+
+    /** The confirmation is published only through the store, so a member never confirms what a restart would undo. */
+    private void store(Membership applied) {
+        Identity self = host.identity();
+        try {
+            store.update(state -> state.merge(applied.hasConfirmed(self.peerId()) ? applied : applied.confirm(self)));
+            synchronized (this) {
+                stored = Optional.of(applied);
+                problem = Optional.empty();
+            }
+        } catch (PeerException e) {
+            report("changes of the fleet apply only until this command ends: " + e.getMessage());
+        } finally {
+            synchronized (this) {
+                storing = false;
+            }
+        }
+    }
+
+    private void spread(Membership known) {
+        if (!serving) {
+            serving = true;
+            profile.peer().handle(PROTOCOL, this::respond);
+        }
+        List<HostConnection> members = host.connections().stream()
+                .filter(one -> known.isMember(one.remote()) && one.supportsProtocol(PROTOCOL))
+                .toList();
+        byConnection.keySet().retainAll(members.stream().map(Connection::number).collect(Collectors.toSet()));
+        for (Connection connection : members) {
+            Progress progress = byConnection.computeIfAbsent(connection.number(), _ -> new Progress());
+            boolean due = progress.failures == 0 || host.eventLoop().nowNs() >= progress.retryNs;
+            if (due && !progress.running && !progress.delivered.equals(Optional.of(known))) {
+                progress.running = true;
+                host.spawn("fleet", () -> finish(progress, request(connection, known)));
+            }
+        }
+    }
+
+    private synchronized void finish(Progress progress, Optional<Membership> delivered) {
+        progress.running = false;
+        progress.delivered = delivered;
+        progress.failures = delivered.isPresent() ? 0 : progress.failures + 1;
+        progress.retryNs = host.eventLoop().nowNs() + RETRIES.delayNs(Math.max(1, progress.failures));
+    }
+
+    /** Returns the state that the other side now includes, or empty after a failure. */
+    private Optional<Membership> request(Connection connection, Membership known) {
+        try (Stream stream = connection.open(TIMEOUT, PROTOCOL)) {
+            stream.timeout(TIMEOUT);
+            byte[] encoded = known.encode().toArray();
+            stream.write(tag(known, profile.peer().peerId()));
+            stream.write(Hashes.sha256(encoded));
+            if (stream.readExactly(1)[0] != EQUAL) {
+                stream.write(encoded);
+                stream.closeWrite();
+                receive(stream);
+            }
+            return Optional.of(known);
+        } catch (PeerException e) {
+            host.incrementCounter("fleet-exchange-failed");
+            return Optional.empty();
+        }
+    }
+
+    private static byte[] tag(Membership known, PeerId caller) {
+        return Hashes.hmacSha256(known.fleet().toArray(), caller.bytes().toArray());
+    }
+
+    private void respond(Stream stream) {
+        PeerId caller = stream.connection().remote();
+        stream.timeout(TIMEOUT);
+        byte[] tag = stream.readExactly(HASH_BYTES);
+        Membership known = profile.refresh().fleet().active().orElse(null);
+        if (known == null || !MessageDigest.isEqual(tag, tag(known, caller))) {
+            refuse(stream);
+        } else if (known.isMember(caller)) {
+            exchange(stream, known);
+        } else if (unlistedCallers.tryAcquire()) {
+            try {
+                exchange(stream, known);
+            } finally {
+                unlistedCallers.release();
+            }
+        } else {
+            refuse(stream);
+        }
+    }
+
+    /** The caller's state comes first, because it may hold the list that admits the caller. */
+    private void exchange(Stream stream, Membership known) {
+        boolean equal = Arrays.equals(
+                stream.readExactly(HASH_BYTES), Hashes.sha256(known.encode().toArray()));
+        stream.write(new byte[] {equal ? EQUAL : DIFFERENT});
+        if (!equal) {
+            receive(stream);
+            profile.refresh()
+                    .fleet()
+                    .active()
+                    .filter(merged -> merged.isMember(stream.connection().remote()))
+                    .ifPresentOrElse(merged -> stream.write(merged.encode().toArray()), () -> refuse(stream));
+        }
+    }
+
+    private void refuse(Stream stream) {
+        host.incrementCounter("fleet-caller-refused");
+        stream.reset();
+    }
+
+    private void receive(Stream stream) {
+        try {
+            profile.anticipate(Membership.decode(Bytes.wrap(stream.readAll(Membership.ENCODED_BYTES_MAX))));
+        } catch (IllegalArgumentException e) {
+            host.incrementCounter("fleet-state-invalid");
+            stream.reset();
+            throw new PeerException(PeerException.Code.RESET, "a peer has sent an invalid state of the fleet", e);
+        }
+        poll();
+    }
+}
