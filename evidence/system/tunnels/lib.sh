@@ -34,13 +34,19 @@ two_homes() {
     || abort 'the profiles cannot be created' setup
 }
 
-# start_sshd HOST: starts OpenSSH on the host's loopback, for the key in the file user-key.
+# start_sshd HOST [OPTION…]: starts OpenSSH on the host's loopback, for the key in the file user-key.
 start_sshd() {
   ssh-keygen -q -t ed25519 -N '' -f host-key && ssh-keygen -q -t ed25519 -N '' -f user-key || abort 'ssh-keygen failed'
   mkdir -p /run/sshd
   start sshd ip netns exec "$1" "$(type -P sshd)" -D -e -f /dev/null -h "$WORK/host-key" -o ListenAddress=127.0.0.1:22 \
-    -o "AuthorizedKeysFile=$WORK/user-key.pub" -o StrictModes=no -o PidFile=none
+    -o "AuthorizedKeysFile=$WORK/user-key.pub" -o StrictModes=no -o PidFile=none "${@:2}"
   await_log sshd 'Server listening'
+}
+
+# ssh_through_up HOST: prints an SSH configuration for that key, which reaches the host's contacts.
+ssh_through_up() {
+  as "$1" contacts ssh 2>/dev/null
+  printf '%s\n' "IdentityFile $WORK/user-key" 'BatchMode yes' 'StrictHostKeyChecking no' 'UserKnownHostsFile /dev/null' 'LogLevel error'
 }
 
 # shows HOST PATTERN: whether the output of `starling status` on a host matches.

@@ -122,8 +122,8 @@ class AdviceTest {
 
     @Test
     void wrong_names_are_recognized() {
-        assertThat(unknownNames("run 'starling up --allow X', 'starling uo' or 'starling contacts rename'"))
-                .containsExactly("--allow", "uo", "rename");
+        assertThat(unknownNames("run 'starling up --allow X', 'starling uo' or 'starling contacts alias'"))
+                .containsExactly("--allow", "uo", "alias");
         assertThat(unknownNames("add alow = [\"a\"] to [expse.ssh], or change the key listen in [expose.X]"))
                 .containsExactly("expse", "listen", "alow");
         assertThat(ownOptions("add --allow, or run 'starling seed --relay'")).containsExactly("--allow");

@@ -177,6 +177,11 @@ public final class ContactsCommand extends ActionsCommand {
             }
             Contacts.remove(UserFolders.required(shell().environment()), stored);
             console.result(() -> JsonLine.event("removed").with("name", stored), () -> "removed " + stored);
+            if (Contacts.readOrNone(shell().environment()).named(stored).isPresent()) {
+                console.note("every rule for " + stored
+                        + " now admits the machine of your fleet with that name; 'starling config' shows the rules");
+                return ExitCode.DONE;
+            }
             for (Setting setting : configuration().inFile()) {
                 if (!setting.valuesAfterRenaming(stored, "").equals(setting.values())) {
                     boolean exposeTable = setting.key().equals("inbox-allow")

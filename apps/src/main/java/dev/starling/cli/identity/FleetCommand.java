@@ -97,8 +97,7 @@ public final class FleetCommand extends ActionsCommand {
                     throw new CommandFailed(
                             "this machine is already in a fleet; to create another, run 'starling fleet leave' first");
                 }
-                return state.join(
-                        own.peerId(), Membership.create(FleetKey.create(shell(), file, console), stored, own));
+                return state.create(FleetKey.create(shell(), file, console), stored, own);
             });
             console.result(
                     () -> ContactsCommand.json("created", stored, own)

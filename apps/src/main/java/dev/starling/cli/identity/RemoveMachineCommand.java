@@ -21,7 +21,6 @@ import dev.starling.node.profile.RunningCommand;
 import dev.starling.reach.Ticket;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -105,17 +104,20 @@ final class RemoveMachineCommand extends CliCommand {
         Predicate<Member> matches = one -> one.name().equals(wanted)
                 || one.id().toString().equals(wanted)
                 || contact.equals(Optional.of(one.id()));
-        List<Member> found = fleet.members().stream().filter(matches).toList();
+        List<Member> found =
+                new ArrayList<>(fleet.members().stream().filter(matches).toList());
+        fleet.removed().stream()
+                .filter(matches.and(one -> !fleet.unconfirmed(one.id()).isEmpty()))
+                .forEach(found::add);
         if (found.size() > 1) {
-            throw usage(text + " names several machines; give one of the peer ids "
-                    + found.stream().map(Member::id).toList());
+            throw usage(text + " names several machines; give one of these peer ids: "
+                    + found.stream()
+                            .map(one -> one.id() + (one.removed() ? " (already removed)" : ""))
+                            .collect(Collectors.joining(", ")));
         }
         return found.stream()
                 .findFirst()
-                .or(() -> fleet.removed().stream()
-                        .filter(matches)
-                        .max(Comparator.comparingInt(
-                                one -> fleet.unconfirmed(one.id()).size())))
+                .or(() -> fleet.removed().stream().filter(matches).findFirst())
                 .orElseThrow(() -> usage("the fleet has no machine \"" + text + "\"; its machines are "
                         + fleet.members().stream().map(Member::name).sorted().collect(Collectors.joining(", "))));
     }
@@ -123,7 +125,7 @@ final class RemoveMachineCommand extends CliCommand {
     /** The profile's host spreads the removal. If there is none, this command opens one. */
     private List<String> awaitConfirmations(FleetFile file, Member machine, Console console) {
         HostSettings settings = new HostSettings();
-        settings.check(this);
+        settings.describe(this);
         TunnelHostOptions network =
                 TunnelHostOptions.of(bootstrap, List.of(), /* mdns= */ false, /* privateAddresses= */ false);
         try (ProfileSession session = new ProfileSession(this, console, settings, network, RunningCommand.Rank.SHORT)) {

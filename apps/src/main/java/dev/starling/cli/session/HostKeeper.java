@@ -80,8 +80,7 @@ final class HostKeeper {
     synchronized ProfileHost add(
             Peer peer, boolean listens, @Nullable ProfileProcess publisher, Consumer<TunnelNotice> notices) {
         ProfileHost host = new ProfileHost(peer, contacts::current, notices);
-        hosts.add(new Kept(
-                host, listens, fleetFile.filter(_ -> listens).map(file -> new FleetService(host, file, this::note))));
+        hosts.add(new Kept(host, listens, fleetFile.map(file -> new FleetService(host, file, this::note))));
         process = publisher;
         polls = 0;
         refresh();
@@ -163,7 +162,11 @@ final class HostKeeper {
                 kept.host().refresh();
             }
             if (fleetFile.filter(file -> Files.exists(file.path())).isPresent()) {
-                kept.fleet().ifPresent(fleet -> followFleet(kept.host(), fleet));
+                kept.fleet()
+                        .ifPresent(
+                                kept.listens()
+                                        ? fleet -> followFleet(kept.host(), fleet)
+                                        : FleetService::excludeRemoved);
             }
         }
         if (process == null || draining) {

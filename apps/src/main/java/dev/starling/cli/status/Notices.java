@@ -63,6 +63,13 @@ public final class Notices {
     }
 
     private void addFleet(FleetState state) {
+        state.active().stream()
+                .flatMap(fleet -> fleet.members().stream())
+                .filter(one -> state.revoked().contains(one.id()))
+                .forEach(
+                        one -> addProblem(
+                                one.name()
+                                        + " is refused, because an earlier fleet has removed it; to admit it, delete fleet.list and join again"));
         if (state.membership().isPresent() && state.active().isEmpty()) {
             addProblem("this machine has been removed from its fleet; run 'starling fleet leave'");
         }

@@ -18,6 +18,7 @@ import dev.starling.node.host.AppliedSettings;
 import dev.starling.node.host.ProfileProcess;
 import dev.starling.node.network.FleetRelay;
 import dev.starling.node.network.HostNetwork;
+import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.FolderLocation;
 import dev.starling.node.profile.RunningCommand;
 import dev.starling.node.profile.UserFolders;
@@ -124,7 +125,7 @@ public final class UpCommand extends CliCommand {
         if (tryToConnect(session)) {
             return;
         }
-        network.listenByDefault(0, relay);
+        network.listenByDefault(0, !network.staysOnLoopback(network.bootstrap()));
         network.listenInstead(network.listenAtFreePorts());
         if (tryToConnect(session)) {
             session.log()
@@ -166,7 +167,9 @@ public final class UpCommand extends CliCommand {
         if (mayHaveLostBootstrap()) {
             network.bootstrap(earlierBootstrap);
         }
-        network.listenByDefault(relay ? FleetRelay.PORT : keptPort, relay || everywhere);
+        boolean fleetWithoutSeed = network.bootstrap().isEmpty()
+                && Contacts.readOrNone(shell().environment()).fleet().active().isPresent();
+        network.listenByDefault(relay ? FleetRelay.PORT : keptPort, relay || everywhere || fleetWithoutSeed);
         settings.describe(this);
         settings.dials(network.bootstrap(), List.of());
         UpSettings.Host host = new UpSettings.Host(

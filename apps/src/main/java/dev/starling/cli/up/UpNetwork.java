@@ -32,6 +32,7 @@ final class UpNetwork {
     private UpSettings.Host settings;
     private Set<Multiaddr> savedAddresses;
     private boolean reporting;
+    private volatile Contacts known = Contacts.NONE;
 
     /** @param profile empty if the host has another identity than the profile's */
     UpNetwork(Shell shell, ProfileSession session, Optional<UserFolders> profile, UpSettings.Host initial) {
@@ -39,7 +40,8 @@ final class UpNetwork {
         this.session = session;
         settings = initial;
         host = session.ownHosts().getFirst();
-        network = new HostNetwork(host.peer(), initial.network());
+        network = new HostNetwork(
+                host.peer(), initial.network(), id -> known.nameOf(id).isPresent());
         relay = new FleetRelay(host.peer());
         neighbours = new LocalContacts(host.peer(), session.log()::note);
         addressFile = profile.map(RememberedPeersFile::ofContacts);
@@ -58,6 +60,7 @@ final class UpNetwork {
     List<String> apply(UpSettings.Host next, Contacts contacts, Set<PeerId> kept) {
         UpSettings.Host before = settings;
         settings = next;
+        known = contacts;
         relay.update(next.relay(), contacts.memberIds());
         addresses.update(contacts);
         if (!next.trust().equals(before.trust())) {
@@ -78,11 +81,11 @@ final class UpNetwork {
             reporting = true;
             ReachabilityReport.start(host, settings.network().bootstrap(), session.log());
         }
-        List<Multiaddr> known = addresses.all();
-        if (!Set.copyOf(known).equals(savedAddresses)) {
-            savedAddresses = Set.copyOf(known);
+        List<Multiaddr> all = addresses.all();
+        if (!Set.copyOf(all).equals(savedAddresses)) {
+            savedAddresses = Set.copyOf(all);
             OptionalParts.attempt(
-                    () -> addressFile.ifPresent(file -> file.write(known)),
+                    () -> addressFile.ifPresent(file -> file.write(all)),
                     reason -> session.log().note("the addresses of contacts are not remembered: " + reason));
         }
     }

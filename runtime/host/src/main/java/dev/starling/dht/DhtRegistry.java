@@ -38,6 +38,7 @@ final class DhtRegistry implements LiveOptions.Dhts {
     public synchronized void leaveAll() {
         registrations.forEach(Subscription::close);
         registrations.clear();
+        all.forEach(DhtService::forgetNodes);
         all.clear();
     }
 }

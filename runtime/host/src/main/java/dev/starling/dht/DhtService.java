@@ -403,6 +403,11 @@ final class DhtService implements HostProtocol {
         updateStatus();
     }
 
+    /** Erases the stored routing table after this service has ended, because its successor may belong to another network. */
+    void forgetNodes() {
+        host.eventLoop().execute(() -> store.writeBlob(RoutingTableCodec.write(List.of())));
+    }
+
     private void persistRoutingTable() {
         List<KadPeer> known = machine.known();
         if (!known.isEmpty()) {

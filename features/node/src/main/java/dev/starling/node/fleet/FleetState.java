@@ -45,6 +45,16 @@ public record FleetState(Optional<PeerId> self, Optional<Membership> membership,
                 .toList();
     }
 
+    /** Replaces this machine's fleet with a new one, whose list has the earlier removals. */
+    public FleetState create(Identity fleetKey, String name, Ticket own) {
+        if (revoked.contains(own.peerId())) {
+            throw new PeerException(
+                    PeerException.Code.UNSUPPORTED,
+                    "an earlier fleet has removed this machine; delete fleet.list to forget that fleet and its removals");
+        }
+        return join(own.peerId(), Membership.create(fleetKey, name, own).inherit(fleetKey, own.peerId(), revoked));
+    }
+
     /** Replaces this machine's fleet. Joining the same one again loses no removal. */
     public FleetState join(PeerId as, Membership joined) {
         return with(as, sameFleet(joined).map(known -> known.merge(joined)).orElseGet(joined::verified));

@@ -114,7 +114,7 @@ public final class Membership {
         }
         if (!isMember(id) && (members().size() >= MEMBERS_MAX || entries.size() >= ENTRIES_MAX)) {
             throw refused("a fleet has at most " + MEMBERS_MAX + " machines, and " + ENTRIES_MAX
-                    + " including the removed ones; remove a machine, or create a new fleet");
+                    + " including the removed ones; remove a machine, or delete fleet.list and create a new fleet");
         }
         if (ticket.toString().length() > Member.TEXT_BYTES_MAX) {
             throw refused("the ticket of " + name + " exceeds " + Member.TEXT_BYTES_MAX
@@ -142,12 +142,28 @@ public final class Membership {
                                 member.heldKey()));
     }
 
-    private Membership sign(Identity fleetKey, PeerId signer, Member changed) {
+    /** Repeats the removals of earlier fleets, which a member may have missed.  */
+    Membership inherit(Identity fleetKey, PeerId signer, Set<PeerId> removed) {
+        return sign(
+                fleetKey,
+                signer,
+                removed.stream()
+                        .map(id -> new Member(
+                                "former-member",
+                                Ticket.of(id, List.of(), List.of()),
+                                /* removed= */ true,
+                                /* heldKey= */ false))
+                        .toArray(Member[]::new));
+    }
+
+    private Membership sign(Identity fleetKey, PeerId signer, Member... changes) {
         if (!fleetKey.publicKey().equals(fleet)) {
             throw refused("the key is that of another fleet; restore this fleet's key from its backup");
         }
         SortedMap<PeerId, Member> next = new TreeMap<>(entries);
-        next.merge(changed.id(), changed, Member::then);
+        for (Member changed : changes) {
+            next.merge(changed.id(), changed, Member::then);
+        }
         next.computeIfPresent(
                 signer, (_, own) -> new Member(own.name(), own.ticket(), own.removed(), /* heldKey= */ true));
         return new Membership(fleet, List.of(MemberList.sign(fleetKey, version() + 1, next)), confirmations.values());

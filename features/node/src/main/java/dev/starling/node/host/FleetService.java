@@ -15,14 +15,15 @@ import dev.starling.peer.serving.StreamRetirement;
 import dev.starling.retry.Backoff;
 import java.security.MessageDigest;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -37,7 +38,8 @@ public final class FleetService {
     private static final byte EQUAL = 0;
     private static final byte DIFFERENT = 1;
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
-    private static final Duration FOREVER = Duration.ofDays(3650);
+    private static final Duration BAN = Duration.ofMinutes(10);
+    private static final int UNLISTED_CALLERS_MAX = 4;
     private static final Backoff RETRIES = Backoff.exponential(
             Duration.ofMillis(500).toNanos(), Duration.ofSeconds(30).toNanos());
 
@@ -56,8 +58,8 @@ public final class FleetService {
     private final Map<Long, Progress> byConnection = new HashMap<>();
     private final Set<PeerId> excluded = new HashSet<>();
 
-    /** Limits the memory for states from unlisted peers, each of which may be a new member or a removed one under a new identity. */
-    private final Semaphore unlistedCallers = new Semaphore(2);
+    /** The exchanges with unlisted peers, the oldest first. Each is a new member, or a removed one under a new identity. */
+    private final Deque<Stream> unlisted = new ArrayDeque<>();
 
     private Optional<Membership> stored = Optional.empty();
     private boolean storing;
@@ -74,8 +76,7 @@ public final class FleetService {
 
     /** Applies the current state, and starts the exchanges that are due. Call this about twice a second. */
     public synchronized void poll() {
-        FleetState state = profile.refresh().fleet();
-        state.revoked().stream().filter(excluded::add).forEach(this::exclude);
+        FleetState state = excludeRemoved();
         if (state.self().filter(id -> !id.equals(profile.peer().peerId())).isPresent()) {
             report(
                     "this host does not have the identity that has joined the fleet, so it does not learn of removals; use the profile's identity, or join again");
@@ -97,10 +98,32 @@ public final class FleetService {
         }
     }
 
-    private void exclude(PeerId removed) {
+    /** Applies the current state without spreading it, which suits a host that only dials, and returns that state. */
+    public synchronized FleetState excludeRemoved() {
+        FleetState state = profile.refresh().fleet();
+        for (PeerId removed : state.revoked()) {
+            if (excluded.add(removed)) {
+                endStreams(removed);
+            }
+        }
+        host.connections().stream()
+                .map(Connection::remote)
+                .filter(state.revoked()::contains)
+                .forEach(removed -> host.eventLoop().execute(() -> disconnect(removed)));
+        return state;
+    }
+
+    private void endStreams(PeerId removed) {
         host.findProtocol(StreamRetirement.class)
                 .ifPresent(streams -> streams.endAll(removed, "the other side has been removed from the fleet"));
-        profile.peer().ban(removed, FOREVER);
+    }
+
+    /** The rules already refuse the peer. If it is the seed, its circuits may be the only means to spread its own removal. */
+    private void disconnect(PeerId removed) {
+        endStreams(removed);
+        if (!host.isBootstrapPeer(removed)) {
+            profile.peer().ban(removed, BAN);
+        }
     }
 
     private void storeIfChanged(Membership applied) {
@@ -186,14 +209,23 @@ public final class FleetService {
             refuse(stream);
         } else if (known.isMember(caller)) {
             exchange(stream, known);
-        } else if (unlistedCallers.tryAcquire()) {
+        } else {
+            admitUnlisted(stream);
             try {
                 exchange(stream, known);
             } finally {
-                unlistedCallers.release();
+                synchronized (this) {
+                    unlisted.remove(stream);
+                }
             }
-        } else {
-            refuse(stream);
+        }
+    }
+
+    /** The oldest exchange gives way, so that stalled ones can neither fill the memory nor keep a new member out. */
+    private synchronized void admitUnlisted(Stream stream) {
+        unlisted.add(stream);
+        if (unlisted.size() > UNLISTED_CALLERS_MAX) {
+            refuse(unlisted.remove());
         }
     }
 

@@ -25,10 +25,7 @@ public final class SharedIdentity {
             case MEMBER -> others.isEmpty() && process.claim("member");
             // A contact's host would send its streams over this command's connection, and DHT nodes would store its
             // addresses.
-            case CLIENT ->
-                others.stream()
-                        .noneMatch(other -> other.rank() == RunningCommand.Rank.UP
-                                || (other.primary() && !other.network().isEmpty()));
+            case CLIENT -> others.isEmpty();
             case SERVER, SHORT_SERVER, AUTHENTICATED_CLIENT -> true;
             case NONE -> false;
         };

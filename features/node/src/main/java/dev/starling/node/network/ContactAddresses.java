@@ -77,14 +77,12 @@ public final class ContactAddresses implements HostProtocol {
                 || contacts.nameOf(connection.remote()).isEmpty()) {
             return;
         }
-        if (path == PathKind.DIALED || path == PathKind.MAPPED || ip.get().isPrivate()) {
-            List<Multiaddr> found = connection.outbound()
-                    ? List.of(connection.remoteAddress())
-                    : identified.message().listenAddresses();
-            found.stream()
-                    .filter(address -> !address.has(MultiaddrProtocol.P2P_CIRCUIT)
-                            && address.endpoint().map(Endpoint::ip).equals(ip))
-                    .forEach(address -> add(connection.remote(), address));
+        identified.message().listenAddresses().stream()
+                .filter(address -> !address.has(MultiaddrProtocol.P2P_CIRCUIT)
+                        && address.endpoint().map(Endpoint::ip).equals(ip))
+                .forEach(address -> add(connection.remote(), address));
+        if (connection.outbound() && (path == PathKind.DIALED || path == PathKind.MAPPED)) {
+            add(connection.remote(), connection.remoteAddress());
         }
     }
 

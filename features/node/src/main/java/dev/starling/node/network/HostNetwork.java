@@ -6,14 +6,17 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Hashes;
+import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.listen.LiveOptions;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Keeps a running host equal to its {@link NetworkSettings}. This class is not thread-safe. */
 public final class HostNetwork {
@@ -26,14 +29,20 @@ public final class HostNetwork {
     private static final int KEPT_PORT_MIN = 20_000;
 
     private static final int KEPT_PORTS = 10_000;
+    private static final Duration CLOSE_WAIT = Duration.ofSeconds(1);
 
     private final Peer peer;
     private final ProtocolHost host;
     private final LiveOptions live;
+    private final Predicate<PeerId> contacts;
     private NetworkSettings current;
 
-    /** @param initial the settings with which the peer was opened */
-    public HostNetwork(Peer peer, NetworkSettings initial) {
+    /**
+     * @param initial the settings with which the peer was opened
+     * @param contacts the peers that stay connected when a bootstrap peer is removed; it must not block
+     */
+    public HostNetwork(Peer peer, NetworkSettings initial, Predicate<PeerId> contacts) {
+        this.contacts = contacts;
         this.peer = peer;
         host = ProtocolHost.of(peer);
         live = (LiveOptions) host;
@@ -61,8 +70,15 @@ public final class HostNetwork {
         // peers.
         boolean listed = next.bootstrap().stream().anyMatch(address -> address.has(MultiaddrProtocol.DNSADDR));
         live.setBootstrap(next.bootstrap(), listed ? PUBLIC_REDIAL_THRESHOLD : Integer.MAX_VALUE);
-        if (!next.bootstrap().equals(before.bootstrap()) || next.privateDht() != before.privateDht()) {
-            rejoinDht();
+        boolean lostPeer = !next.bootstrap().containsAll(before.bootstrap());
+        if (lostPeer
+                || next.privateDht() != before.privateDht()
+                || before.bootstrap().isEmpty() != next.bootstrap().isEmpty()) {
+            host.findProtocol(LiveOptions.Dhts.class).ifPresent(LiveOptions.Dhts::leaveAll);
+            if (lostPeer) {
+                leaveFormerNetwork();
+            }
+            joinDht();
         }
         if (!next.portLease().equals(before.portLease())) {
             host.eventLoop()
@@ -73,8 +89,25 @@ public final class HostNetwork {
         return problems;
     }
 
-    private void rejoinDht() {
-        host.findProtocol(LiveOptions.Dhts.class).ifPresent(LiveOptions.Dhts::leaveAll);
+    /** Waits briefly for the connections to close, because a DHT would adopt their peers. */
+    private void leaveFormerNetwork() {
+        host.eventLoop()
+                .execute(() -> host.connections().stream()
+                        .filter(one -> !host.isBootstrapPeer(one.remote()) && !contacts.test(one.remote()))
+                        .forEach(this::dismiss));
+        host.pending().await(CLOSE_WAIT);
+    }
+
+    /** A connection stays while it carries a circuit, which may be the only path to a peer. */
+    private void dismiss(Connection connection) {
+        host.findProtocol(LiveOptions.Traversal.class).ifPresent(traversal -> traversal.release(connection.remote()));
+        if (host.connections().stream()
+                .noneMatch(one -> one.remoteAddress().toString().contains(connection.remote() + "/p2p-circuit"))) {
+            connection.close();
+        }
+    }
+
+    private void joinDht() {
         if (!current.bootstrap().isEmpty()) {
             Dht.on(
                     peer,
@@ -92,13 +125,14 @@ public final class HostNetwork {
                     .forEach(live::removeListener);
         }
         List<String> problems = new ArrayList<>();
+        boolean incomplete = wanted.chosen() && !live.listeners().containsAll(wanted.required());
         for (Multiaddr address : changed || wanted.chosen() ? wanted.required() : List.<Multiaddr>of()) {
             bind(address).ifPresent(reason -> {
                 problems.add("the listener at " + address + " is not running yet: " + reason);
                 bindOptional(atFreePort(address));
             });
         }
-        if (changed) {
+        if (changed || (incomplete && problems.isEmpty())) {
             wanted.optional().forEach(this::bindOptional);
         }
         // A host without a listener would make no relay reservation.

@@ -4,11 +4,14 @@ import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
+import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.link.DatagramJob;
 import dev.starling.peer.link.DatagramRun;
 import dev.starling.peer.link.LocalNetwork;
 import dev.starling.peer.mdns.JoinedNetworks;
+import dev.starling.peer.protocol.HostConnection;
+import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.util.HashSet;
 import java.util.List;
@@ -67,6 +70,23 @@ public final class LocalContacts {
                                 "the search in local networks has stopped because of a defect in Starling; please report it: "
                                         + defect)));
         machine.begin();
+        host.add(new HostProtocol() {
+            @Override
+            public void identified(HostConnection connection, Connection.Identified identified) {
+                refreshFor(connection.remote());
+            }
+
+            @Override
+            public void disconnected(PeerId remote) {
+                refreshFor(remote);
+            }
+
+            private void refreshFor(PeerId remote) {
+                if (usable.stream().anyMatch(one -> one.contact().equals(remote))) {
+                    machine.onLoop(() -> refresh(machine));
+                }
+            }
+        });
         var _ = host.datagrams().networks(now -> {
             networks = now;
             machine.onLoop(() -> refresh(machine));

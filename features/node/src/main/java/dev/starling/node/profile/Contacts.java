@@ -34,7 +34,11 @@ public final class Contacts {
             "# Starling's contacts: name = \"ticket\". See 'starling contacts --help'.\n\n";
 
     public static final Contacts NONE = new Contacts(new TreeMap<>(), Map.of());
-    static final Contacts UNREADABLE = new Contacts(new TreeMap<>(), Map.of());
+    static final Contacts UNREADABLE = new Contacts(new TreeMap<>(), Map.of(), FleetState.NONE, /* readable= */ false);
+
+    /** The contacts while the fleet's file is unreadable, when any peer may be a removed machine. */
+    static final Contacts UNKNOWN_REMOVALS =
+            new Contacts(new TreeMap<>(), Map.of(), FleetState.NONE, /* readable= */ false);
 
     private final SortedMap<String, Ticket> byName;
     private final Map<PeerId, String> names = new HashMap<>();
@@ -46,12 +50,15 @@ public final class Contacts {
     private final SortedMap<String, Ticket> paired;
 
     private final FleetState fleet;
+    private final boolean readable;
 
     private Contacts(SortedMap<String, Ticket> paired, Map<String, String> damaged) {
-        this(paired, damaged, FleetState.NONE);
+        this(paired, damaged, FleetState.NONE, /* readable= */ true);
     }
 
-    private Contacts(SortedMap<String, Ticket> paired, Map<String, String> damaged, FleetState fleet) {
+    private Contacts(
+            SortedMap<String, Ticket> paired, Map<String, String> damaged, FleetState fleet, boolean readable) {
+        this.readable = readable;
         this.paired = paired;
         this.damaged = damaged;
         this.fleet = fleet;
@@ -68,12 +75,14 @@ public final class Contacts {
         String name = member.name();
         Ticket contact = paired.get(name);
         boolean taken = contact == null
-                ? damaged.containsKey(name)
+                ? isDamaged(name)
                         || members.stream().anyMatch(other -> other.name().equals(name) && !other.equals(member))
                 : !contact.peerId().equals(member.id());
-        if (!taken) {
-            return name;
-        }
+        return taken ? uniqueName(member) : name;
+    }
+
+    private static String uniqueName(Member member) {
+        String name = member.name();
         String id = member.id().toString().toLowerCase(Locale.ROOT);
         return name.substring(0, Math.min(name.length(), STEM_CHARS_MAX)) + "-"
                 + id.substring(id.length() - SUFFIX_CHARS);
@@ -81,7 +90,7 @@ public final class Contacts {
 
     /** Returns these contacts together with a fleet. */
     public Contacts with(FleetState state) {
-        return this == UNREADABLE || state.equals(fleet) ? this : new Contacts(paired, damaged, state);
+        return state.equals(fleet) ? this : new Contacts(paired, damaged, state, readable);
     }
 
     public FleetState fleet() {
@@ -91,6 +100,10 @@ public final class Contacts {
     /** Returns whether a fleet has removed a peer, which then has no access whatever the rules say. */
     public boolean isRevoked(PeerId peer) {
         return fleet.revoked().contains(peer);
+    }
+
+    boolean knowsRemovals() {
+        return this != UNKNOWN_REMOVALS;
     }
 
     /** Returns the peers in the contacts file. */
@@ -112,6 +125,7 @@ public final class Contacts {
     public boolean isEquivalent(Contacts other) {
         return this == other
                 || (byName.equals(other.byName)
+                        && knowsRemovals() == other.knowsRemovals()
                         && paired.equals(other.paired)
                         && memberIds().equals(other.memberIds())
                         && fleet.revoked().equals(other.fleet.revoked())
@@ -192,12 +206,12 @@ public final class Contacts {
 
     /** Returns whether every entry could be read, so that a peer without a name is certainly no contact. */
     public boolean isComplete() {
-        return this != UNREADABLE && damaged.isEmpty();
+        return readable && damaged.isEmpty();
     }
 
     /** Returns whether a name may belong to an entry that could not be read. */
     public boolean isDamaged(String name) {
-        return this == UNREADABLE || damaged.containsKey(normalize(name));
+        return !readable || damaged.containsKey(normalize(name));
     }
 
     private static String normalize(String name) {
@@ -227,7 +241,13 @@ public final class Contacts {
     }
 
     public Optional<Ticket> named(String name) {
-        return Optional.ofNullable(byName.get(normalize(name)));
+        // A rule may have a member's unique name from a time when its own was taken.
+        String wanted = normalize(name);
+        return Optional.ofNullable(byName.get(wanted))
+                .or(() -> fleet.others().stream()
+                        .filter(member -> uniqueName(member).equals(wanted))
+                        .map(Member::ticket)
+                        .findFirst());
     }
 
     /** Returns the name of a peer, if it is a contact. */
@@ -252,7 +272,7 @@ public final class Contacts {
     /** Returns how to admit a refused contact to a tunnel. Other peers are never recommended, because they may be removed contacts. */
     public String adviceForRefused(PeerId peer) {
         Optional<String> name = nameOf(peer);
-        if (this == UNREADABLE) {
+        if (!readable) {
             return "the contacts cannot be read, so none of them has access until that file is repaired";
         }
         if (isRevoked(peer)) {

@@ -13,7 +13,7 @@ public enum IdentityUse {
     SHORT_SERVER(Rank.SHORT),
     /** Others discover this peer. It has the identity only if no other listening process has. */
     MEMBER(Rank.SHORT),
-    /** It only dials. It has the identity unless another process is reachable under it. */
+    /** It only dials. Like {@link #MEMBER}, it has the identity only if no listening process has. */
     CLIENT(Rank.CLIENT),
     /** It only dials, and needs the identity to be recognized or to sign. */
     AUTHENTICATED_CLIENT(Rank.CLIENT),

@@ -45,13 +45,15 @@ public record SshConfig(UserFolders folders) {
             Integer port = ports.get(ticket.peerId());
             List<String> options = port == null
                     ? List.of("ProxyCommand " + program + " forward " + name + " " + SERVICE + " --stdio")
-                    // Without these options, a setting for all hosts could skip the host key's check or use a proxy.
+                    // Without these options, a setting for all hosts could skip the host key's check, use a proxy,
+                    // or reuse the connection to another contact.
                     : List.of(
                             "HostName 127.0.0.1",
                             "Port " + port,
                             "NoHostAuthenticationForLocalhost no",
                             "CheckHostIP no",
-                            "ProxyCommand none");
+                            "ProxyCommand none",
+                            "ControlPath none");
             text.append("\nHost ")
                     .append(name)
                     .append("\n    HostKeyAlias ")

@@ -45,7 +45,9 @@ public record TunnelDeclaration(String name, TunnelAddress target, List<String> 
 
     /** Returns the peers that an allow-list names. */
     public static Stream<PeerId> idsOf(List<String> allowed, Contacts contacts) {
-        return allowed.stream().flatMap(one -> peersOf(one, contacts)).filter(peer -> !contacts.isRevoked(peer));
+        return allowed.stream()
+                .flatMap(one -> peersOf(one, contacts))
+                .filter(peer -> contacts.knowsRemovals() && !contacts.isRevoked(peer));
     }
 
     private static Stream<PeerId> peersOf(String entry, Contacts contacts) {

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,7 @@ public final class WatchedContacts {
     public static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     private final List<Path> files;
+    private final Optional<FleetFile> fleet;
     private final Supplier<Contacts> reader;
     private final Consumer<String> notes;
     private volatile Contacts last = Contacts.NONE;
@@ -35,19 +37,21 @@ public final class WatchedContacts {
      */
     public WatchedContacts(Map<String, String> environment, Consumer<String> notes) {
         this(
-                UserFolders.of(environment)
-                        .map(folders -> List.of(folders.contactsFile(), new FleetFile(folders).path()))
-                        .orElse(List.of()),
+                UserFolders.of(environment).map(UserFolders::contactsFile),
+                UserFolders.of(environment).map(FleetFile::new),
                 () -> Contacts.read(environment),
                 notes);
     }
 
     public WatchedContacts(Optional<Path> file, Supplier<Contacts> reader, Consumer<String> notes) {
-        this(file.stream().toList(), reader, notes);
+        this(file, Optional.empty(), reader, notes);
     }
 
-    private WatchedContacts(List<Path> files, Supplier<Contacts> reader, Consumer<String> notes) {
-        this.files = files;
+    private WatchedContacts(
+            Optional<Path> file, Optional<FleetFile> fleet, Supplier<Contacts> reader, Consumer<String> notes) {
+        files = Stream.concat(file.stream(), fleet.map(FleetFile::path).stream())
+                .toList();
+        this.fleet = fleet;
         this.reader = reader;
         this.notes = notes;
     }
@@ -70,13 +74,24 @@ public final class WatchedContacts {
             report(last.problems());
         } catch (RuntimeException | LinkageError | VirtualMachineError e) {
             // Without memory or file descriptors, even loading a class of the parser can fail.
-            last = Contacts.UNREADABLE;
+            last = onlyFleet();
             boolean invalidContent = e instanceof PeerException && !(e.getCause() instanceof IOException);
             version = invalidContent ? now : null;
             report(List.of((e instanceof PeerException ? e.getMessage() : "cannot read the contacts: " + e)
                     + "; all contacts are refused until the file can be read"));
         }
         return last;
+    }
+
+    /** An unreadable contacts file must neither undo the fleet's removals nor lock its members out. */
+    private Contacts onlyFleet() {
+        try {
+            return fleet.isEmpty()
+                    ? Contacts.UNREADABLE
+                    : Contacts.UNREADABLE.with(fleet.get().read());
+        } catch (RuntimeException | LinkageError | VirtualMachineError reportedByTheCaller) {
+            return Contacts.UNKNOWN_REMOVALS;
+        }
     }
 
     private void report(List<String> problems) {

@@ -24,8 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
@@ -172,33 +170,26 @@ final class BootstrapDialer {
         return addresses;
     }
 
-    /**
-     * Replaces the addresses, and dials the new ones. Any thread may call this.
-     *
-     * @param dismissed receives each peer that is no longer a bootstrap peer, on the host's event loop
-     */
-    void replace(List<Multiaddr> next, int threshold, Consumer<PeerId> dismissed) {
+    /** Replaces the addresses, and dials the new ones. Any thread may call this. */
+    void replace(List<Multiaddr> next, int threshold) {
         boolean changed = !next.equals(addresses);
         addresses = List.copyOf(next);
         home.execute(() -> {
             minConnections = threshold;
             if (changed) {
-                restart(dismissed);
+                restart();
             } else {
                 reschedule();
             }
         });
     }
 
-    private void restart(Consumer<PeerId> dismissed) {
+    private void restart() {
         stop();
-        SortedSet<PeerId> former = new TreeSet<>();
-        reachedAt.forEach(address -> address.peerId().ifPresent(former::add));
         peersByAddress.keySet().removeIf(address -> !addresses.contains(configured(address)));
         reachedAt.removeIf(address ->
                 address.peerId().filter(this::includes).isEmpty() && !addresses.contains(configured(address)));
-        reachedAt.forEach(address -> address.peerId().ifPresent(former::remove));
-        former.forEach(dismissed);
+
         wrongPeerWarnings.clear();
         problem = null;
         dnsProblem = null;

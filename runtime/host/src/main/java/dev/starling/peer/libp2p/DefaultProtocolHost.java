@@ -231,16 +231,7 @@ record DefaultProtocolHost(
 
     @Override
     public void setBootstrap(List<Multiaddr> addresses, int redialThreshold) {
-        swarm.bootstrap().replace(addresses, redialThreshold, this::dismiss);
-    }
-
-    /** The connection to a former bootstrap peer stays while it carries a circuit, which may be the only path to a peer. */
-    private void dismiss(PeerId former) {
-        findProtocol(Traversal.class).ifPresent(traversal -> traversal.release(former));
-        if (connections().stream()
-                .noneMatch(one -> one.remoteAddress().toString().contains(former + "/p2p-circuit"))) {
-            connections().stream().filter(one -> one.remote().equals(former)).forEach(HostConnection::close);
-        }
+        swarm.bootstrap().replace(addresses, redialThreshold);
     }
 
     @Override

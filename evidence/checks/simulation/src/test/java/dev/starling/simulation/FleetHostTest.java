@@ -1,0 +1,289 @@
+package dev.starling.simulation;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.starling.encoding.Multiaddr;
+import dev.starling.identity.Hashes;
+import dev.starling.identity.Identity;
+import dev.starling.node.fleet.FleetState;
+import dev.starling.node.fleet.Membership;
+import dev.starling.node.host.ContactLinks;
+import dev.starling.node.host.FleetService;
+import dev.starling.node.host.ProfileHost;
+import dev.starling.node.host.RestartNotices;
+import dev.starling.node.host.ServiceRequest;
+import dev.starling.node.network.ContactAddresses;
+import dev.starling.node.network.HostNetwork;
+import dev.starling.node.network.NetworkSettings;
+import dev.starling.node.profile.Contacts;
+import dev.starling.peer.Connection;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Stream;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.reach.Ticket;
+import dev.starling.seed.Seed;
+import dev.starling.sim.NatConfig;
+import dev.starling.sim.NatKind;
+import dev.starling.sim.SimulatedWorld;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Single events in the life of a fleet, in virtual time. */
+final class FleetHostTest {
+    private final SimulatedWorld world = SimulatedWorld.seeded(1);
+    private final Seed seed = Seed.start(world);
+    private final Identity key = world.newIdentity();
+    private final Machine desktop = new Machine(world.newIdentity());
+    private final Machine laptop = new Machine(world.newIdentity());
+    private final Machine nas = new Machine(world.newIdentity());
+
+    private final class Machine {
+        final Peer peer;
+        final Ticket ticket;
+        final ProfileHost host;
+        final FleetService service;
+        FleetState state = FleetState.NONE;
+        boolean diskFull;
+        int sessions;
+
+        Machine(Identity identity) {
+            peer = world.peer(
+                    identity, options -> options.listen("/ip4/0.0.0.0/tcp/4001").bootstrap(seed.address()));
+            ticket = Ticket.parse(identity.peerId().toString());
+            host = new ProfileHost(peer, () -> Contacts.NONE.with(state), _ -> {});
+            service = new FleetService(host, this::store, _ -> {});
+            host.serve("ssh", List.of("fleet:all"), (_, stream) -> {
+                sessions++;
+                try {
+                    stream.write(new byte[1]);
+                    stream.read();
+                } finally {
+                    sessions--;
+                }
+            });
+            ContactLinks links = new ContactLinks(host, ofSeconds(10));
+            world.spawn(peer, "poll", () -> {
+                while (true) {
+                    service.poll();
+                    links.update(host.refresh());
+                    world.sleep(ofMillis(500));
+                }
+            });
+        }
+
+        private FleetState store(UnaryOperator<FleetState> change) {
+            if (diskFull) {
+                throw new PeerException(PeerException.Code.STORAGE, "the disk is full");
+            }
+            state = change.apply(state);
+            return state;
+        }
+
+        Membership fleet() {
+            return state.membership().orElseThrow();
+        }
+
+        Stream login(Machine to) {
+            Stream stream = host.open(new ServiceRequest(to.ticket.toString(), "ssh", ofSeconds(10)), _ -> {}).stream();
+            stream.timeout(ofSeconds(5));
+            stream.readExactly(1);
+            return stream;
+        }
+    }
+
+    @BeforeEach
+    void createFleet() {
+        desktop.state = FleetState.NONE.join(desktop.peer.peerId(), Membership.create(key, "desktop", desktop.ticket));
+        add("laptop", laptop);
+        add("nas", nas);
+        world.run(ofSeconds(15));
+    }
+
+    @AfterEach
+    void close() {
+        world.close();
+    }
+
+    private void add(String name, Machine machine) {
+        desktop.state = desktop.state.add(key, name, machine.ticket);
+        machine.state = FleetState.NONE.join(machine.peer.peerId(), desktop.fleet());
+    }
+
+    private void removeLaptop() {
+        desktop.state = desktop.state.merge(desktop.fleet().remove(key, desktop.peer.peerId(), laptop.peer.peerId()));
+    }
+
+    @Test
+    void a_removal_cuts_both_directions_at_once_and_is_confirmed_only_when_stored() {
+        laptop.login(nas);
+        Stream outbound = nas.login(laptop);
+        nas.diskFull = true;
+        removeLaptop();
+        world.run(ofSeconds(2));
+        assertThat(nas.sessions).isZero();
+        assertThatThrownBy(outbound::read).hasMessageContaining("removed from the fleet");
+        assertThatThrownBy(() -> laptop.login(nas)).isInstanceOf(PeerException.class);
+        assertThat(nas.service.problem().orElseThrow()).contains("disk is full");
+        assertThat(desktop.fleet().unconfirmed(laptop.peer.peerId())).containsExactly("nas");
+
+        nas.diskFull = false;
+        world.run(ofSeconds(3));
+        assertThat(desktop.fleet().unconfirmed(laptop.peer.peerId())).isEmpty();
+        assertThat(nas.service.problem()).isEmpty();
+    }
+
+    @Test
+    void a_new_machine_brings_its_own_admission_and_a_removal_while_the_key_holder_is_offline() {
+        world.crash(desktop.peer);
+        removeLaptop();
+        Machine next = new Machine(world.newIdentity());
+        add("next", next);
+        world.run(ofSeconds(10));
+        next.login(nas);
+        assertThat(nas.state.revoked()).containsExactly(laptop.peer.peerId());
+    }
+
+    @Test
+    void a_removed_machine_learns_nothing_under_a_new_identity() {
+        Peer thief = world.peer(_ -> {});
+        Membership stolen = laptop.fleet();
+        removeLaptop();
+        Stream stream = thief.open(desktop.peer.addresses().getFirst(), FleetService.PROTOCOL);
+        stream.write(Hashes.hmacSha256(
+                key.publicKey().toArray(), thief.peerId().bytes().toArray()));
+        stream.write(new byte[32]);
+        stream.readExactly(1);
+        stream.write(stolen.encode().toArray());
+        stream.closeWrite();
+        assertThatThrownBy(stream::read).hasMessageContaining("reset");
+
+        Stream withoutTag = thief.open(desktop.peer.peerId(), FleetService.PROTOCOL);
+        withoutTag.write(new byte[64]);
+        assertThatThrownBy(withoutTag::read).hasMessageContaining("reset");
+    }
+
+    @Test
+    void a_new_run_of_up_ends_only_the_streams_of_the_previous_run() {
+        // This stream stands for another command with the same identity.
+        laptop.login(nas);
+        RestartNotices.announce(laptop.peer);
+        world.run(ofSeconds(1));
+        laptop.login(nas);
+        laptop.peer.dialNewConnection(nas.peer.addresses(), ofSeconds(5));
+        world.run(ofSeconds(2));
+        world.crash(laptop.peer);
+        assertThat(nas.sessions).isEqualTo(2);
+
+        Machine again = new Machine(laptop.peer.identity());
+        again.state = laptop.state;
+        RestartNotices.announce(again.peer);
+        world.run(ofSeconds(5));
+        assertThat(nas.sessions).isEqualTo(1);
+    }
+
+    @Test
+    void a_host_that_stops_says_so() {
+        Stream session = laptop.login(nas);
+        nas.peer.close();
+        assertThatThrownBy(session::read).hasMessageContaining("Starling is stopping there");
+    }
+
+    @Test
+    void a_remembered_address_replaces_the_seed() {
+        ContactAddresses book = ContactAddresses.on(laptop.peer, List.of());
+        book.update(laptop.host.refresh());
+        world.run(ofSeconds(1));
+        world.crash(laptop.peer);
+        world.crash(seed.peer());
+        Machine again = new Machine(laptop.peer.identity());
+        ContactAddresses.on(again.peer, book.all());
+        again.login(nas);
+        assertThat(nas.sessions).isEqualTo(1);
+        book.update(Contacts.NONE);
+        assertThat(book.all()).isEmpty();
+    }
+
+    @Test
+    void every_network_option_changes_under_an_open_stream() {
+        Stream session = laptop.login(nas);
+        world.run(ofMinutes(2));
+        Seed second = Seed.start(world);
+        Multiaddr moved = Multiaddr.parse("/ip4/0.0.0.0/tcp/4002");
+        HostNetwork network = new HostNetwork(
+                nas.peer,
+                new NetworkSettings(
+                        ProtocolHost.of(nas.peer).bootstrap(),
+                        new NetworkSettings.Listeners(List.of(), List.of(), false),
+                        false,
+                        false,
+                        Duration.ZERO,
+                        List.of("noise")),
+                nas.fleet()::isMember);
+        assertThat(network.apply(new NetworkSettings(
+                        second.relayAddresses().subList(0, 1),
+                        new NetworkSettings.Listeners(List.of(moved), List.of(), true),
+                        true,
+                        true,
+                        ofMinutes(5),
+                        List.of("tls"))))
+                .isEmpty();
+        world.run(ofMinutes(2));
+        assertThat(nas.peer.connections())
+                .map(Connection::remote)
+                .contains(second.peer().peerId())
+                .doesNotContain(seed.peer().peerId());
+        assertThat(ProtocolHost.of(nas.peer).boundAddresses())
+                .singleElement()
+                .asString()
+                .endsWith("/tcp/4002");
+        assertThat(world.peer(options -> options.bootstrap(second.address()))
+                        .connect(nas.peer.peerId(), ofSeconds(10))
+                        .security())
+                .contains("tls");
+        session.write(new byte[1]);
+        assertThat(session.readAll(1)).isEmpty();
+    }
+
+    @Test
+    void a_running_host_maps_and_releases_its_port() {
+        Peer home = world.natPortMapping(NatConfig.Doors.GRANTED)
+                .nextNat(NatKind.PRC)
+                .peer(options -> options.listen("/ip4/0.0.0.0/tcp/4001"));
+        Function<Duration, NetworkSettings> withLease = lease -> new NetworkSettings(
+                List.of(),
+                new NetworkSettings.Listeners(List.of(), List.of(), false),
+                false,
+                false,
+                lease,
+                List.of("noise"));
+        HostNetwork network = new HostNetwork(home, withLease.apply(Duration.ZERO), _ -> false);
+        for (int minutes : new int[] {5, 10, 0, 5}) {
+            network.apply(withLease.apply(ofMinutes(minutes)));
+            world.run(ofSeconds(20));
+            assertThat(home.addresses()).hasSize(minutes == 0 ? 1 : 2);
+        }
+    }
+
+    @Test
+    void a_removed_seed_stays_connected_so_that_its_removal_can_spread() {
+        desktop.state = desktop.state.add(key, "server", Ticket.of(seed.peer()));
+        desktop.state = desktop.state.merge(
+                desktop.fleet().remove(key, desktop.peer.peerId(), seed.peer().peerId()));
+        removeLaptop();
+        world.run(ofSeconds(3));
+        assertThat(nas.state.revoked()).hasSize(2);
+        assertThat(nas.peer.connections())
+                .map(Connection::remote)
+                .containsOnly(seed.peer().peerId(), desktop.peer.peerId());
+    }
+}
