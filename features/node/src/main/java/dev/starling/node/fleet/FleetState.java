@@ -1,5 +1,6 @@
 package dev.starling.node.fleet;
 
+import java.util.Set;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 import dev.starling.encoding.ProtoReader;
@@ -10,7 +11,6 @@ import dev.starling.reach.Ticket;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 
@@ -20,9 +20,9 @@ import java.util.function.UnaryOperator;
  * @param self the identity with which this machine has joined
  * @param revoked the machines that this fleet or an earlier one has removed. They stay excluded after this machine has left
  */
-public record FleetState(Optional<PeerId> self, Optional<Membership> membership, SortedSet<PeerId> revoked) {
+public record FleetState(Optional<PeerId> self, Optional<Membership> membership, Set<PeerId> revoked) {
     public static final FleetState NONE =
-            new FleetState(Optional.empty(), Optional.empty(), Collections.emptySortedSet());
+            new FleetState(Optional.empty(), Optional.empty(), Set.of());
 
     private static final int ID_BYTES_MAX = 64;
 
@@ -72,9 +72,9 @@ public record FleetState(Optional<PeerId> self, Optional<Membership> membership,
     }
 
     private FleetState with(PeerId as, Membership next) {
-        SortedSet<PeerId> all = new TreeSet<>(revoked);
+        Set<PeerId> all = new TreeSet<>(revoked);
         next.removed().forEach(member -> all.add(member.id()));
-        return new FleetState(Optional.of(as), Optional.of(next), Collections.unmodifiableSortedSet(all));
+        return new FleetState(Optional.of(as), Optional.of(next), Collections.unmodifiableSet(all));
     }
 
     /** Signs a list that admits another machine, or throws like {@link Membership#add}. */
@@ -108,7 +108,7 @@ public record FleetState(Optional<PeerId> self, Optional<Membership> membership,
     public static FleetState decode(Bytes encoded) {
         Optional<PeerId> self = Optional.empty();
         Optional<Membership> membership = Optional.empty();
-        SortedSet<PeerId> revoked = new TreeSet<>();
+        Set<PeerId> revoked = new TreeSet<>();
         for (ProtoReader in = ProtoReader.of(encoded); in.next(); ) {
             switch (in.field()) {
                 case 1 -> self = Optional.of(PeerId.of(in.bytes(ID_BYTES_MAX)));
@@ -117,6 +117,6 @@ public record FleetState(Optional<PeerId> self, Optional<Membership> membership,
                 default -> in.skip();
             }
         }
-        return new FleetState(self, membership, Collections.unmodifiableSortedSet(revoked));
+        return new FleetState(self, membership, Collections.unmodifiableSet(revoked));
     }
 }

@@ -53,7 +53,7 @@ final class HostAddresses {
 
     /** Closes the listeners for a requested address. May be called from any thread. */
     void close(Multiaddr requested) {
-        for (Listener listener : listeners) {
+        for (Listener listener : List.copyOf(listeners)) {
             if (listener.requested.equals(requested) && listeners.remove(listener)) {
                 listener.socket.close();
             }
