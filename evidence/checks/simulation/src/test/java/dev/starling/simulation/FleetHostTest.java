@@ -150,6 +150,7 @@ final class FleetHostTest {
         add("next", next);
         world.run(ofSeconds(10));
         next.login(nas);
+        assertThat(nas.peer.status().counters()).doesNotContainKey("host.fleet-caller-refused");
         assertThat(nas.state.revoked()).containsExactly(laptop.peer.peerId());
     }
 

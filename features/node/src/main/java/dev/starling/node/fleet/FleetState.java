@@ -1,6 +1,5 @@
 package dev.starling.node.fleet;
 
-import java.util.Set;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 import dev.starling.encoding.ProtoReader;
@@ -11,6 +10,7 @@ import dev.starling.reach.Ticket;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 
@@ -21,8 +21,7 @@ import java.util.function.UnaryOperator;
  * @param revoked the machines that this fleet or an earlier one has removed. They stay excluded after this machine has left
  */
 public record FleetState(Optional<PeerId> self, Optional<Membership> membership, Set<PeerId> revoked) {
-    public static final FleetState NONE =
-            new FleetState(Optional.empty(), Optional.empty(), Set.of());
+    public static final FleetState NONE = new FleetState(Optional.empty(), Optional.empty(), Set.of());
 
     private static final int ID_BYTES_MAX = 64;
 
