@@ -15,7 +15,7 @@ step attack alone 600 evidence/system/attack/run 30
 step endurance alone 600 evidence/system/endurance/run --connects 10000 --dials 2000
 step leaks alone 600 env LEAKS=paranoid evidence/system/endurance/run --connects 500 --dials 500 --transport ws --security tls
 
-# The gate has run the system tests, but two of them are larger with all seeds. simulation/fresh-seeds runs the tests of its module.
+# The gate has run the system tests, but two of them are larger with all seeds. The steps fresh-seeds run the simulation's module.
 tests=(evidence/test --isolated --all-seeds --tags 'slow | !system')
 part library
 step protocols 110 1200 "${tests[@]}" protocols
@@ -34,9 +34,13 @@ step runtime 90 1200 "${tests[@]}" runtime '!SmallDiskTest,!DatagramBatcherTest'
 step others 100 1200 "${tests[@]}" protocols features dist
 
 part simulation
-step fresh-seeds 190 1200 env "STARLING_FIRST_SEED=$COMMIT_SEED" evidence/checks/simulation/run 100
+seeds=(env "STARLING_FIRST_SEED=$COMMIT_SEED" evidence/checks/simulation/run 100)
+step fresh-seeds 190 1200 "${seeds[@]}" '*Test,!Fleet*,!Inbox*,!PrivateChat*,!Tunnel*,!U*'
 step known-faults 180 900 evidence/checks/simulation/run 1000 ReintroducedFaults
 step snapshots 150 600 evidence/system/snapshots/run 1000
+
+part machines
+step fresh-seeds 190 1200 "${seeds[@]}" 'Fleet*Test,Inbox*Test,PrivateChat*Test,Tunnel*Test,U*Test'
 
 part release
 step libraries 150 1200 evidence/checks/package/libraries

@@ -43,6 +43,10 @@ final class NodeRows {
                                 Stream.of(row(start + " --key " + EMPTY, "--key")))),
                 Stream.of(
                         row("init --timeout never", "--timeout", "never"),
+                        row("fleet create desktop --bootstrap nowhere", "--bootstrap", "nowhere"),
+                        row("fleet add laptop --relay-url ftp://x", "ftp://x"),
+                        row("fleet remove laptop --timeout soon", "--timeout", "soon"),
+                        row("up --inbox-allow fleet:al", "--inbox-allow", "fleet:al"),
                         row("init laptop", "laptop", "no port"),
                         row("id --announce nowhere", "nowhere"),
                         row("id --state " + EMPTY, "--state"),

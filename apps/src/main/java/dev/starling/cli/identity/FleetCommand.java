@@ -132,12 +132,12 @@ public final class FleetCommand extends ActionsCommand {
         @Override
         public int run(Console console) {
             String stored = ContactsCommand.name(name, this);
+            meeting.warnIfPublic(this, console);
             FleetKey key = FleetKey.require(shell());
             if (FleetKey.activeIn(key.file().read()).members().stream()
                     .anyMatch(member -> member.name().equals(stored))) {
                 console.note(stored + " is already a member, so only that machine can use this code");
             }
-            meeting.warnIfPublic(this, console);
             Ticket added = meeting.meet(
                     this,
                     console,

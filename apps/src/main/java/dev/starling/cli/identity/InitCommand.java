@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
 
 /** {@code starling init}. */
 @Command(
@@ -66,10 +67,11 @@ public final class InitCommand extends CliCommand {
     @Parameters(
             arity = "0..*",
             paramLabel = "SEED",
-            converter = SeedAddressConverter.class,
             description =
                     "Address of your own server that runs 'starling seed --all' or 'starling up --relay', as HOST, HOST:PORT or multiaddr; the default port is 9001. With several, any one suffices. Without one, peers find each other in the public IPFS network.")
-    private List<Multiaddr> seeds = new ArrayList<>();
+    private List<String> seedTexts = new ArrayList<>();
+
+    private List<Multiaddr> seeds = List.of();
 
     @Option(
             names = "--only",
@@ -102,6 +104,7 @@ public final class InitCommand extends CliCommand {
 
     @Override
     public int run(Console console) {
+        seeds = seedTexts.stream().map(this::parseSeed).toList();
         if (only && seeds.isEmpty()) {
             throw usage("--only requires SEED: name the seed to keep");
         }
@@ -221,6 +224,15 @@ public final class InitCommand extends CliCommand {
             }
         }
         return best;
+    }
+
+    /** In a list of parameters, picocli would report an invalid address only as an unexpected argument. */
+    private Multiaddr parseSeed(String text) {
+        try {
+            return new SeedAddressConverter().convert(text);
+        } catch (TypeConversionException e) {
+            throw usage("invalid SEED: " + e.getMessage());
+        }
     }
 
     private static int merit(Optional<ServiceDirectory> reported) {

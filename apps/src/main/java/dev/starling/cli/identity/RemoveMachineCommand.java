@@ -101,9 +101,8 @@ final class RemoveMachineCommand extends CliCommand {
         Optional<PeerId> contact =
                 Contacts.readOrNone(shell().environment()).named(text).map(Ticket::peerId);
         String wanted = Contacts.isName(text) ? Contacts.checkedName(text) : text.strip();
-        Predicate<Member> matches = one -> one.name().equals(wanted)
-                || one.id().toString().equals(wanted)
-                || contact.equals(Optional.of(one.id()));
+        Predicate<Member> matches = one ->
+                one.hasName(wanted) || one.id().toString().equals(wanted) || contact.equals(Optional.of(one.id()));
         List<Member> found =
                 new ArrayList<>(fleet.members().stream().filter(matches).toList());
         fleet.removed().stream()

@@ -7,11 +7,15 @@ import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.session.ProfileEdit;
+import dev.starling.encoding.PeerId;
 import dev.starling.net.disk.StagedFile;
+import dev.starling.node.fleet.Member;
 import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.Setting;
 import dev.starling.node.profile.UserFolders;
+import dev.starling.reach.Ticket;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -20,7 +24,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         header = "Rename a contact, also in the configuration file.",
         description =
-                "Its connections through 'starling up' stay open. With --json one line {\"event\":\"renamed\",\"name\",\"from\"}.",
+                "Its connections through 'starling up' stay open. A machine of your fleet is renamed everywhere, which needs the fleet key; its old name stays valid. With --json one line {\"event\":\"renamed\",\"name\",\"from\"}.",
         footer = "  starling contacts rename laptop travel")
 final class RenameContactCommand extends CliCommand {
     @Parameters(index = "0", arity = "0..1", paramLabel = "NAME", description = "The present name of the contact.")
@@ -41,6 +45,25 @@ final class RenameContactCommand extends CliCommand {
         }
         String to = ContactsCommand.name(newName, this);
         UserFolders folders = UserFolders.required(shell().environment());
+        Contacts contacts = Contacts.read(folders);
+        Optional<PeerId> peer = contacts.named(from).map(Ticket::peerId);
+        Optional<Member> member = contacts.fleet()
+                .active()
+                .flatMap(fleet -> peer.isPresent()
+                        ? fleet.entry(peer.get())
+                        : contacts.fleet().self().flatMap(fleet::entry).filter(self -> self.hasName(from)));
+        if (member.isPresent() && !contacts.isPaired(from)) {
+            FleetKey key = FleetKey.require(shell());
+            key.file().update(state -> state.rename(key.key(), member.get(), to));
+        } else {
+            renamePaired(folders, from, to, console);
+        }
+        console.result(
+                () -> JsonLine.event("renamed").with("name", to).with("from", from), () -> from + " is now " + to);
+        return ExitCode.DONE;
+    }
+
+    private void renamePaired(UserFolders folders, String from, String to, Console console) {
         // The contact has both names while the rules change, so it never loses its access.
         ProfileEdit.edit(this, StagedFile.Access.DEFAULT, file -> {
             boolean unused = Contacts.read(folders).named(to).isEmpty();
@@ -58,8 +81,5 @@ final class RenameContactCommand extends CliCommand {
         });
         ProfileEdit.reloadUp(this, console);
         Contacts.remove(folders, from);
-        console.result(
-                () -> JsonLine.event("renamed").with("name", to).with("from", from), () -> from + " is now " + to);
-        return ExitCode.DONE;
     }
 }

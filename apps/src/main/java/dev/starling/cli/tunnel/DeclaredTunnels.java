@@ -175,6 +175,11 @@ public final class DeclaredTunnels {
                     "\"" + peer + "\" names several peers; in the configuration file, write a list: [\""
                             + String.join("\", \"", several) + "\"]");
         }
+        if (peer.startsWith("fleet:")) {
+            throw new PeerException(
+                    PeerException.Code.BAD_ADDRESS,
+                    "\"" + peer + "\" names no peer; write fleet:all, or only a machine's name");
+        }
         return Ticket.parse(peer).peerId().toString();
     }
 

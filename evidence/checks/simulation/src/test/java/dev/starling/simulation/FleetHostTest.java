@@ -287,4 +287,16 @@ final class FleetHostTest {
                 .map(Connection::remote)
                 .containsOnly(seed.peer().peerId(), desktop.peer.peerId());
     }
+
+    @Test
+    void the_searches_for_an_absent_member_share_one_connection_to_its_seed() {
+        Seed other = Seed.start(world);
+        Multiaddr withoutId = other.relayAddresses().getFirst().withoutPeerId().orElseThrow();
+        desktop.state = desktop.state.add(
+                key, "absent", Ticket.of(world.newIdentity().peerId(), List.of(), List.of(withoutId)));
+        world.run(ofMinutes(3));
+        assertThat(desktop.peer.connections())
+                .filteredOn(one -> one.remote().equals(other.peer().peerId()))
+                .hasSize(1);
+    }
 }

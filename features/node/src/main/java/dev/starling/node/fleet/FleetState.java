@@ -91,6 +91,11 @@ public record FleetState(Optional<PeerId> self, Optional<Membership> membership,
         return merge(membership.orElseThrow().add(fleetKey, self.orElseThrow(), name, machine));
     }
 
+    /** Signs a list in which a member, which may be this machine, has a new name. */
+    public FleetState rename(Identity fleetKey, Member member, String name) {
+        return merge(membership.orElseThrow().add(fleetKey, self.orElseThrow(), name, member.ticket()));
+    }
+
     public FleetState leave() {
         return new FleetState(Optional.empty(), Optional.empty(), revoked);
     }

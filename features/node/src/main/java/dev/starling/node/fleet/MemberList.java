@@ -50,7 +50,7 @@ record MemberList(long version, Map<PeerId, Member> entries, Signed signed) {
         return version > other.version
                 && other.entries.values().stream().allMatch(earlier -> {
                     Member own = entries.get(earlier.id());
-                    return own != null && own.hasFlagsOf(earlier);
+                    return own != null && own.includes(earlier);
                 });
     }
 }

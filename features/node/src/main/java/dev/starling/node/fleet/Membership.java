@@ -107,9 +107,8 @@ public final class Membership {
     Membership add(Identity fleetKey, PeerId signer, String name, Ticket ticket) {
         PeerId id = ticket.peerId();
 
-        if (members().stream()
-                .anyMatch(one -> one.name().equals(name) && !one.id().equals(id))) {
-            throw refused("another machine of the fleet is named " + name
+        if (members().stream().anyMatch(one -> one.hasName(name) && !one.id().equals(id))) {
+            throw refused("another machine of the fleet is or was named " + name
                     + "; choose another name, or run 'starling fleet remove " + name + "' first");
         }
         if (!isMember(id) && (members().size() >= MEMBERS_MAX || entries.size() >= ENTRIES_MAX)) {
@@ -149,7 +148,7 @@ public final class Membership {
                 signer,
                 removed.stream()
                         .map(id -> new Member(
-                                "former-member",
+                                "former-" + Member.suffixOf(id),
                                 Ticket.of(id, List.of(), List.of()),
                                 /* removed= */ true,
                                 /* heldKey= */ false))
@@ -165,7 +164,9 @@ public final class Membership {
             next.merge(changed.id(), changed, Member::then);
         }
         next.computeIfPresent(
-                signer, (_, own) -> new Member(own.name(), own.ticket(), own.removed(), /* heldKey= */ true));
+                signer,
+                (_, own) ->
+                        new Member(own.name(), own.ticket(), own.removed(), /* heldKey= */ true, own.formerNames()));
         return new Membership(fleet, List.of(MemberList.sign(fleetKey, version() + 1, next)), confirmations.values());
     }
 

@@ -4,6 +4,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.net.tunnel.TunnelAddress;
 import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.SshConfig;
+import dev.starling.peer.PeerException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.HashMap;
@@ -14,6 +15,11 @@ import java.util.Set;
 
 /** Keeps a local port for the SSH service of each contact, and names those ports in the {@link SshConfig}. This class is not thread-safe. */
 public final class SshPorts implements AutoCloseable {
+    /** These ports lie between those of {@code up} and Linux's ephemeral range. */
+    private static final int PORT_MIN = 30_000;
+
+    private static final int PORTS = 2768;
+
     private final ProfileHost host;
     private final SshConfig config;
     private final Map<PeerId, TunnelHost.OpenForward> forwards = new HashMap<>();
@@ -50,11 +56,15 @@ public final class SshPorts implements AutoCloseable {
         }
     }
 
+    /** Prefers the same port in each run, so that the file stays valid if a full disk prevents its update. */
     private TunnelHost.OpenForward open(PeerId contact, Duration timeout) {
-        return host.forward(
-                new ServiceRequest(contact.toString(), SshConfig.SERVICE, timeout),
-                TunnelAddress.parse("127.0.0.1:0"),
-                _ -> {});
+        ServiceRequest service = new ServiceRequest(contact.toString(), SshConfig.SERVICE, timeout);
+        int port = PORT_MIN + Math.floorMod((host.peer().peerId() + " " + contact).hashCode(), PORTS);
+        try {
+            return host.forward(service, TunnelAddress.tcp("127.0.0.1", port), _ -> {});
+        } catch (PeerException inUse) {
+            return host.forward(service, TunnelAddress.parse("127.0.0.1:0"), _ -> {});
+        }
     }
 
     /** Makes the file work without the ports, which end with the host. */

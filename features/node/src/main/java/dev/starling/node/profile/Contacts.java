@@ -25,9 +25,8 @@ import java.util.TreeMap;
  * names no peer, and does not affect the others. The members of the user's fleet are contacts too, and its removed machines are not.
  */
 public final class Contacts {
-    /** The number of characters from the end of a peer id that make a member's name unique. */
-    private static final int SUFFIX_CHARS = 8;
 
+    /** The part of a member's name that leaves room for a suffix. */
     private static final int STEM_CHARS_MAX = 31;
 
     private static final String HEADER =
@@ -75,17 +74,15 @@ public final class Contacts {
         String name = member.name();
         Ticket contact = paired.get(name);
         boolean taken = contact == null
-                ? isDamaged(name)
-                        || members.stream().anyMatch(other -> other.name().equals(name) && !other.equals(member))
+                ? isDamaged(name) || members.stream().anyMatch(other -> other.hasName(name) && !other.equals(member))
                 : !contact.peerId().equals(member.id());
         return taken ? uniqueName(member) : name;
     }
 
     private static String uniqueName(Member member) {
         String name = member.name();
-        String id = member.id().toString().toLowerCase(Locale.ROOT);
-        return name.substring(0, Math.min(name.length(), STEM_CHARS_MAX)) + "-"
-                + id.substring(id.length() - SUFFIX_CHARS);
+
+        return name.substring(0, Math.min(name.length(), STEM_CHARS_MAX)) + "-" + Member.suffixOf(member.id());
     }
 
     /** Returns these contacts together with a fleet. */
@@ -127,7 +124,7 @@ public final class Contacts {
                 || (byName.equals(other.byName)
                         && knowsRemovals() == other.knowsRemovals()
                         && paired.equals(other.paired)
-                        && memberIds().equals(other.memberIds())
+                        && fleet.others().equals(other.fleet.others())
                         && fleet.revoked().equals(other.fleet.revoked())
                         && fleet.self().equals(other.fleet.self()));
     }
@@ -241,13 +238,17 @@ public final class Contacts {
     }
 
     public Optional<Ticket> named(String name) {
-        // A rule may have a member's unique name from a time when its own was taken.
         String wanted = normalize(name);
-        return Optional.ofNullable(byName.get(wanted))
-                .or(() -> fleet.others().stream()
-                        .filter(member -> uniqueName(member).equals(wanted))
-                        .map(Member::ticket)
-                        .findFirst());
+        return Optional.ofNullable(byName.get(wanted)).or(() -> byAlias(wanted));
+    }
+
+    /** A rule may have a member's former name, or its unique name from a time when its own was taken. */
+    private Optional<Ticket> byAlias(String name) {
+        boolean free = !paired.containsKey(name) && !isDamaged(name);
+        List<Member> found = fleet.others().stream()
+                .filter(member -> uniqueName(member).equals(name) || (free && member.hasName(name)))
+                .toList();
+        return found.size() == 1 ? Optional.of(found.getFirst().ticket()) : Optional.empty();
     }
 
     /** Returns the name of a peer, if it is a contact. */
@@ -342,9 +343,7 @@ public final class Contacts {
             Contacts present = read(folders);
             Ticket ticket = present.resolve(name);
             if (!present.isPaired(name)) {
-                throw invalid(name
-                        + " has the same name on all machines of your fleet; to change it, run 'starling fleet add "
-                        + second + "', and join again on that machine");
+                throw invalid(name + " is a machine of your fleet, and not in the contacts file");
             }
             TomlFile file = TomlFile.read(folders.contactsFile());
             boolean exists = !keysIn(file, second).isEmpty();

@@ -38,6 +38,7 @@ final class SshPortsTest {
             assertThat(config.path())
                     .content()
                     .contains("HostKeyAlias desktop\n", "Port " + port + "\n", "ControlPath none\n");
+            assertThat(port).isBetween(30_000, 32_767);
 
             ports.update(Contacts.NONE, Set.of(), TIMEOUT);
             assertThat(host.forwarded()).isEmpty();

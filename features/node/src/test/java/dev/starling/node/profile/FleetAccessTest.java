@@ -124,4 +124,16 @@ final class FleetAccessTest {
         assertThat(admitted(watched.current(), laptop.peerId().toString())).isEmpty();
         assertThatThrownBy(() -> file.update(_ -> fleet)).hasMessageContaining("damaged");
     }
+
+    @Test
+    void a_renamed_member_keeps_the_access_of_its_former_name() {
+        FleetState renamed = fleet.rename(
+                key, fleet.active().orElseThrow().entry(nas.peerId()).orElseThrow(), "attic");
+        Contacts contacts = Contacts.NONE.with(FleetState.decode(renamed.encode()));
+        assertThat(contacts.all()).containsOnlyKeys("attic", "laptop");
+        assertThat(admitted(contacts, "nas")).containsExactly(nas);
+        assertThat(admitted(Contacts.of(Map.of("nas", friend)).with(renamed), "nas"))
+                .containsExactly(friend);
+        assertThatThrownBy(() -> renamed.add(key, "nas", friend)).hasMessageContaining("was named nas");
+    }
 }

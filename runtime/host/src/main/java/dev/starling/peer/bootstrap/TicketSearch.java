@@ -2,6 +2,7 @@ package dev.starling.peer.bootstrap;
 
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
+import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.HostProtocol;
@@ -37,7 +38,18 @@ public record TicketSearch(
     /** Connects to a bootstrap peer. If identify shows that it is a relay, the search asks it for the peer. */
     private void meet(ProtocolHost host, Multiaddr node) {
         try {
-            peer.connect(List.of(node), timeout).identified().await(timeout);
+            Connection connection = peer.connect(List.of(node), timeout);
+            connection.identified().await(timeout);
+            // An address without a peer id gets a new connection in each search, and an absent peer is searched for
+            // without end.
+            if (node.peerId().isEmpty()
+                    && host.connections().stream()
+                            .anyMatch(one -> one.remote().equals(connection.remote())
+                                    && one.number() < connection.number()
+                                    && one.isOpen()
+                                    && !one.relayed())) {
+                connection.close();
+            }
         } catch (PeerException unreachable) {
             host.incrementCounter("ticket-bootstrap-unreachable");
         }
