@@ -47,12 +47,11 @@ public final class Connectivity {
                     relays,
                     new RelayPeerFinder(),
                     paths,
-                    new MappedPortNotifier(paths, mapped::addresses),
+                    new MappedPortNotifier(paths, mapped),
                     assistedPunch,
                     new Liveness(puncher::restart),
                     puncher,
-                    new UdpTraversalService(paths, diagnostics),
-                    new LiveTraversal(mapped, relays)));
+                    new UdpTraversalService(paths, diagnostics)));
             if (options.outboundOnly()) {
                 // Each dial-back that a NAT blocks would hold a connection to its server until it times out.
                 all.removeIf(

@@ -1,28 +1,35 @@
 package dev.starling.reach;
 
-import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Connection.Identified;
+import dev.starling.peer.listen.LiveOptions;
 import dev.starling.peer.protocol.HostConnection;
-import dev.starling.peer.protocol.HostProtocol;
+import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamService;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 
 /**
  * Notifies a dialer that it has connected through a mapped port, which it cannot distinguish from any other public
- * address.
+ * address. Every host has this protocol, so it also starts a mapper that is enabled later.
  */
-final class MappedPortNotifier implements HostProtocol {
+final class MappedPortNotifier implements LiveOptions.PortMapping {
     private static final String PROTOCOL = "/starling/mapped/1.0.0";
 
     private final PathTracker paths;
-    private final Supplier<List<Multiaddr>> mapped;
+    private final PortMapper mapper;
 
-    /** @param mapped returns the currently mapped addresses; called on the host's event loop */
-    MappedPortNotifier(PathTracker paths, Supplier<List<Multiaddr>> mapped) {
+    MappedPortNotifier(PathTracker paths, PortMapper mapper) {
         this.paths = paths;
-        this.mapped = mapped;
+        this.mapper = mapper;
+    }
+
+    @Override
+    public void setLease(ProtocolHost host, Duration lease) {
+        mapper.setLease(lease);
+        if (host.findProtocol(PortMapper.class).isEmpty()) {
+            host.add(mapper);
+        }
     }
 
     @Override
@@ -42,7 +49,7 @@ final class MappedPortNotifier implements HostProtocol {
                 || identified
                         .message()
                         .observedAddress()
-                        .filter(mapped.get()::contains)
+                        .filter(mapper.addresses()::contains)
                         .isEmpty()) {
             return;
         }

@@ -225,8 +225,11 @@ public final class RelayClient implements HostProtocol, Transport {
                 .ifPresent(RelayReservation::abandon);
     }
 
-    /** Stops using a relay until it identifies itself again. Runs on the host's event loop. */
-    void release(PeerId relay) {
+    /**
+     * Stops using a relay until it identifies itself again, unless it is a bootstrap peer or in a listen address. Call this on the host's
+     * event loop.
+     */
+    public void release(PeerId relay) {
         candidates.remove(relay);
         releaseIfOptional(relay);
         updateReservations();

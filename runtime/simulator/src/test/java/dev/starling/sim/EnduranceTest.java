@@ -186,6 +186,7 @@ class EnduranceTest {
                                 || path.contains(".routes.dialed{}.")
                                 || path.contains(".book."));
                 // AutoNAT has one entry for each of the two listen addresses, which it may create and confirm late.
+                after.remove("server.streamHost.protocols.started[].states", 1);
                 after.remove("server.streamHost.protocols.started[].states", 2);
                 after.remove("server.streamHost.protocols.started[].reached", 1);
                 after.remove("server.streamHost.protocols.started[].proven", 1);

@@ -11,6 +11,7 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.listen.LiveOptions;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.reach.RelayClient;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -82,8 +83,8 @@ public final class HostNetwork {
         }
         if (!next.portLease().equals(before.portLease())) {
             host.eventLoop()
-                    .execute(() -> host.findProtocol(LiveOptions.Traversal.class)
-                            .ifPresent(traversal -> traversal.setPortLease(host, next.portLease())));
+                    .execute(() -> host.findProtocol(LiveOptions.PortMapping.class)
+                            .ifPresent(mapping -> mapping.setLease(host, next.portLease())));
         }
         live.setMdns(next.mdns());
         return problems;
@@ -100,7 +101,7 @@ public final class HostNetwork {
 
     /** A connection stays while it carries a circuit, which may be the only path to a peer. */
     private void dismiss(Connection connection) {
-        host.findProtocol(LiveOptions.Traversal.class).ifPresent(traversal -> traversal.release(connection.remote()));
+        host.findProtocol(RelayClient.class).ifPresent(relays -> relays.release(connection.remote()));
         if (host.connections().stream()
                 .noneMatch(one -> one.remoteAddress().toString().contains(connection.remote() + "/p2p-circuit"))) {
             connection.close();

@@ -1,7 +1,6 @@
 package dev.starling.peer.listen;
 
 import dev.starling.encoding.Multiaddr;
-import dev.starling.encoding.PeerId;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.time.Duration;
@@ -25,13 +24,10 @@ public interface LiveOptions {
 
     void removeListener(Multiaddr address);
 
-    /** The protocols for NAT traversal. Call these methods on the host's event loop. */
-    interface Traversal extends HostProtocol {
-        /** Sets the lease of port mappings, or ends them if it is zero. */
-        void setPortLease(ProtocolHost host, Duration lease);
-
-        /** Stops using a relay until it identifies itself again. */
-        void release(PeerId relay);
+    /** The protocol that controls the port mappings at the router. */
+    interface PortMapping extends HostProtocol {
+        /** Sets the lease, or ends the mappings if it is zero. Call this on the host's event loop. */
+        void setLease(ProtocolHost host, Duration lease);
     }
 
     /** The protocol that knows the DHTs of a host. */
