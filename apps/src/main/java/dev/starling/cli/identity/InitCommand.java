@@ -244,12 +244,16 @@ public final class InitCommand extends CliCommand {
             SeedSettings settings = new SeedSettings(config);
             List<String> addresses =
                     seeds.stream().map(settings::withKnownId).distinct().toList();
-            boolean moved = settings.removeServicesExceptAt(reported.isPresent() ? List.of(chosen) : seeds);
-            if (moved && reported.isEmpty()) {
-                // Without a server of the remaining seeds, 'send' would fall back to the public one.
-                settings.useServices(chosen, ServiceDirectory.ASSUMED);
+            boolean hasMailbox =
+                    reported.filter(services -> services.mailboxPort() != 0).isPresent();
+            boolean moved = settings.removeServicesExceptAt(hasMailbox ? List.of(chosen) : seeds);
+            // The services of a seed that is down stay, unless another seed can replace them.
+            if (hasMailbox || settings.values(SharedKey.RELAY_URL).isEmpty()) {
+                if (moved && reported.isEmpty()) {
+                    settings.useServices(chosen, ServiceDirectory.ASSUMED);
+                }
+                useSeed(config, chosen, reported, console);
             }
-            useSeed(config, chosen, reported, console);
             config.set(SharedKey.BOOTSTRAP.key(), addresses);
             seeds.forEach(settings::useAddress);
         } else {

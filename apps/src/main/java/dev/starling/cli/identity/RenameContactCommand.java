@@ -46,6 +46,13 @@ final class RenameContactCommand extends CliCommand {
         String to = ContactsCommand.name(newName, this);
         UserFolders folders = UserFolders.required(shell().environment());
         Contacts contacts = Contacts.read(folders);
+        for (Setting setting : configuration().content().settings()) {
+            if (contacts.named(to).isEmpty()
+                    && !setting.valuesAfterRenaming(to, from).equals(setting.values())) {
+                throw new CommandFailed(setting.origin() + " already names " + to + ", so " + from
+                        + " would gain that access; remove the name there first");
+            }
+        }
         Optional<PeerId> peer = contacts.named(from).map(Ticket::peerId);
         Optional<Member> member = contacts.fleet()
                 .active()
@@ -66,12 +73,8 @@ final class RenameContactCommand extends CliCommand {
     private void renamePaired(UserFolders folders, String from, String to, Console console) {
         // The contact has both names while the rules change, so it never loses its access.
         ProfileEdit.edit(this, StagedFile.Access.DEFAULT, file -> {
-            boolean unused = Contacts.read(folders).named(to).isEmpty();
             for (Setting setting : file.settings()) {
-                if (unused && !setting.valuesAfterRenaming(to, from).equals(setting.values())) {
-                    throw new CommandFailed(setting.origin() + " already names " + to + ", so " + from
-                            + " would gain that access; remove the name there first");
-                }
+
                 List<String> values = setting.valuesAfterRenaming(from, to);
                 if (!values.equals(setting.values())) {
                     file.replaceValues(setting.path(), values);

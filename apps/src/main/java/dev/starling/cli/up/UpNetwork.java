@@ -18,6 +18,7 @@ import dev.starling.node.profile.UserFolders;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Applies the settings and the contacts to the means by which {@code up} reaches its contacts and is reached. This class is not thread-safe. */
 final class UpNetwork {
@@ -32,7 +33,7 @@ final class UpNetwork {
     private UpSettings.Host settings;
     private Set<Multiaddr> savedAddresses;
     private boolean reporting;
-    private volatile Contacts known = Contacts.NONE;
+    private volatile Predicate<PeerId> needed = _ -> true;
 
     /** @param profile empty if the host has another identity than the profile's */
     UpNetwork(Shell shell, ProfileSession session, Optional<UserFolders> profile, UpSettings.Host initial) {
@@ -40,8 +41,7 @@ final class UpNetwork {
         this.session = session;
         settings = initial;
         host = session.ownHosts().getFirst();
-        network = new HostNetwork(
-                host.peer(), initial.network(), id -> known.nameOf(id).isPresent());
+        network = new HostNetwork(host.peer(), initial.network(), id -> needed.test(id));
         relay = new FleetRelay(host.peer());
         neighbours = new LocalContacts(host.peer(), session.log()::note);
         addressFile = profile.map(RememberedPeersFile::ofContacts);
@@ -60,7 +60,8 @@ final class UpNetwork {
     List<String> apply(UpSettings.Host next, Contacts contacts, Set<PeerId> kept) {
         UpSettings.Host before = settings;
         settings = next;
-        known = contacts;
+        Set<PeerId> inUse = host.tunnels().peersInUse();
+        needed = id -> inUse.contains(id) || contacts.nameOf(id).isPresent();
         relay.update(next.relay(), contacts.memberIds());
         addresses.update(contacts);
         if (!next.trust().equals(before.trust())) {

@@ -186,6 +186,10 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
             failures.addAll(running.start(wanted));
         }
         problems.set(UpProblems.Source.PARTS, failures);
+        if (deferred == null && !current.fleet().self().equals(contacts.fleet().self())) {
+            // The default listeners depend on whether this machine is in a fleet.
+            hangup.set(true);
+        }
         contacts = current;
     }
 

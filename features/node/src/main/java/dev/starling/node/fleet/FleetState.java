@@ -93,6 +93,12 @@ public record FleetState(Optional<PeerId> self, Optional<Membership> membership,
 
     /** Signs a list in which a member, which may be this machine, has a new name. */
     public FleetState rename(Identity fleetKey, Member member, String name) {
+        if (membership.orElseThrow().removed().stream().anyMatch(one -> one.hasName(name))) {
+            throw new PeerException(
+                    PeerException.Code.UNSUPPORTED,
+                    "a removed machine was named " + name + ", so " + member.name()
+                            + " would gain its access; choose another name");
+        }
         return merge(membership.orElseThrow().add(fleetKey, self.orElseThrow(), name, member.ticket()));
     }
 

@@ -117,6 +117,7 @@ public final class AppliedSettings {
         TunnelDeclaration now = granted.get(before.name());
         List<String> ids = before.allowed().stream()
                 .filter(id -> contacts.nameOf(PeerId.parse(id)).isEmpty()
+                        || contacts.memberIds().contains(PeerId.parse(id))
                         || (now != null && now.allowed().contains(id)))
                 .toList();
         granted.put(before.name(), new TunnelDeclaration(before.name(), before.target(), ids, /* everyone= */ false));

@@ -27,10 +27,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Runs tunnels and services on a peer of this process, with access by contact name. It works in either world. This class is thread-safe. */
@@ -322,5 +324,14 @@ public final class ProfileHost implements TunnelHost {
 
     synchronized List<TunnelUsage> usage() {
         return tunnels == null ? List.of() : tunnels.usage();
+    }
+
+    /** Returns the remote peers of the connections that carry tunnels. */
+    public Set<PeerId> peersInUse() {
+        return usage().stream()
+                .filter(one -> one.connections() > 0)
+                .flatMap(one -> tunnels().connectionsOf(one.peer()).stream())
+                .map(Connection::remote)
+                .collect(Collectors.toSet());
     }
 }

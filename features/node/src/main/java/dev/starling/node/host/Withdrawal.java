@@ -10,7 +10,6 @@ import dev.starling.reach.Connectivity;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
  * Makes a peer give way to another process with the same identity. Other peers must stop sending new streams to it, so it ends its relay
@@ -47,11 +46,7 @@ public final class Withdrawal implements ConnectionGate {
      * arrive at the new host. Call this until none is left.
      */
     public static void closeUnused(ProfileHost host) {
-        Set<PeerId> inUse = host.usage().stream()
-                .filter(usage -> usage.connections() > 0)
-                .flatMap(usage -> host.tunnels().connectionsOf(usage.peer()).stream())
-                .map(Connection::remote)
-                .collect(Collectors.toSet());
+        Set<PeerId> inUse = host.peersInUse();
         close(host.peer(), id -> !inUse.contains(id));
     }
 

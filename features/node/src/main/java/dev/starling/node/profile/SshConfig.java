@@ -4,12 +4,15 @@ import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 import dev.starling.net.FileProblems;
 import dev.starling.net.disk.StagedFile;
+import dev.starling.node.fleet.Member;
 import dev.starling.peer.PeerException;
+import dev.starling.reach.Ticket;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 
 /** The OpenSSH configuration that leads each contact's name to its service {@code ssh}. While the file exists, {@code starling up} maintains it. */
 public record SshConfig(UserFolders folders) {
@@ -41,7 +44,12 @@ public record SshConfig(UserFolders folders) {
         String program = path().getFileSystem().getSeparator().equals("/") ? "starling" : "starling.cmd";
         StringBuilder text = new StringBuilder(
                 "# Starling rewrites this file. Delete it to stop that, and put your own options into ~/.ssh/config.\n");
-        contacts.all().forEach((name, ticket) -> {
+        Map<String, Ticket> hosts = new TreeMap<>(contacts.all());
+        contacts.fleet().others().stream()
+                .flatMap(member -> member.formerNames().stream())
+                .filter(Member.NAME.asMatchPredicate())
+                .forEach(name -> contacts.named(name).ifPresent(ticket -> hosts.put(name, ticket)));
+        hosts.forEach((name, ticket) -> {
             Integer port = ports.get(ticket.peerId());
             List<String> options = port == null
                     ? List.of("ProxyCommand " + program + " forward " + name + " " + SERVICE + " --stdio")

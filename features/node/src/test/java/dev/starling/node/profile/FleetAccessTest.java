@@ -8,6 +8,7 @@ import dev.starling.identity.Identity;
 import dev.starling.net.tunnel.TunnelAddress;
 import dev.starling.node.fleet.FleetState;
 import dev.starling.node.fleet.Membership;
+import dev.starling.node.host.AppliedSettings;
 import dev.starling.node.host.InvalidExposure;
 import dev.starling.reach.Ticket;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
@@ -126,7 +128,7 @@ final class FleetAccessTest {
     }
 
     @Test
-    void a_renamed_member_keeps_the_access_of_its_former_name() {
+    void a_renamed_member_keeps_the_access_of_its_former_name(@TempDir Path folder) {
         FleetState renamed = fleet.rename(
                 key, fleet.active().orElseThrow().entry(nas.peerId()).orElseThrow(), "attic");
         Contacts contacts = Contacts.NONE.with(FleetState.decode(renamed.encode()));
@@ -135,5 +137,20 @@ final class FleetAccessTest {
         assertThat(admitted(Contacts.of(Map.of("nas", friend)).with(renamed), "nas"))
                 .containsExactly(friend);
         assertThatThrownBy(() -> renamed.add(key, "nas", friend)).hasMessageContaining("was named nas");
+        assertThatThrownBy(() -> lost.rename(key, lost.others().getFirst(), "laptop"))
+                .hasMessageContaining("would gain");
+        SshConfig ssh = new SshConfig(new UserFolders(folder, folder));
+        ssh.write(contacts, Map.of());
+        assertThat(ssh.path()).content().contains("Host attic\n", "Host nas\n");
+    }
+
+    @Test
+    void an_invalid_table_admits_its_member_again_after_the_contacts_were_unreadable() {
+        AppliedSettings applied = new AppliedSettings(Optional.empty());
+        List<TunnelDeclaration> valid = List.of(new TunnelDeclaration("ssh", TARGET, List.of("nas"), false));
+        List<InvalidExposure> invalid = List.of(new InvalidExposure("ssh", List.of(), List.of("nas"), false));
+        applied.grant(valid, List.of(), Contacts.NONE.with(fleet));
+        applied.grant(List.of(), invalid, Contacts.UNREADABLE.with(fleet));
+        assertThat(applied.grant(List.of(), invalid, Contacts.NONE.with(fleet))).isEqualTo(valid);
     }
 }
