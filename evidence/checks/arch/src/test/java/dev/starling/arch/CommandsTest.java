@@ -49,10 +49,18 @@ final class CommandsTest {
 
     /** {@code TomlFile} refuses a whole file for one mistake, which suits only the code that rewrites the file. */
     @Test
-    void only_init_reads_a_file_in_a_way_that_lets_one_mistake_stop_everything() {
+    void only_the_editors_read_a_file_in_a_way_that_lets_one_mistake_stop_everything() {
         assertThat(House.MAIN.get("dev.starling.node.profile.TomlFile").getDirectDependenciesToSelf())
                 .map(dependency -> dependency.getOriginClass().getName())
                 .filteredOn(name -> !name.startsWith("dev.starling.node.profile."))
-                .containsOnly("dev.starling.cli.identity.InitCommand", "dev.starling.cli.identity.SeedSettings");
+                .containsOnly(
+                        "dev.starling.cli.identity.InitCommand",
+                        "dev.starling.cli.identity.SeedSettings",
+                        "dev.starling.cli.ConfigurationEditor",
+                        "dev.starling.cli.identity.ConfigCommand",
+                        "dev.starling.cli.identity.ConfigCommand$Editor",
+                        "dev.starling.cli.identity.RenameContactCommand",
+                        "dev.starling.cli.session.ProfileEdit",
+                        "dev.starling.cli.tunnel.DeclaredTunnels");
     }
 }
