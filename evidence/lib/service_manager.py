@@ -2,7 +2,7 @@
 """Stands in for systemctl, launchctl or schtasks, whichever name it is called by. It reads the service's file, and runs a real process.
 
 It follows systemctl(1), launchctl(1), launchd.plist(5) and the reference of schtasks, also where a command exits with 0 although it has
-failed. MOCK_STATE names its folder. MOCK_FAULT may be "no-start" or "no-stop", which it does not report, or "denied".
+failed. MOCK_STATE names its folder. MOCK_FAULT may be "no-start", "crash" or "no-stop", which it does not report, or "denied".
 """
 import json
 import os
@@ -37,6 +37,8 @@ def running():
 
 def start(command, variables, log=os.devnull):
     """A service inherits neither the variables nor the folder of the caller."""
+    if FAULT == "crash":
+        command = ["sh", "-c", "echo the program has crashed >&2; exit 1"]
     if FAULT != "no-start" and not running():
         with open(log, "ab") as errors:
             state["pid"] = subprocess.Popen(command, env={"PATH": "/usr/bin:/bin", **variables}, cwd="/", start_new_session=True,
