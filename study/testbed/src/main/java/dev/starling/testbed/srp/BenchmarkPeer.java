@@ -53,6 +53,7 @@ final class BenchmarkPeer
     private double perNs;
     private double due;
     private long sentNs;
+    private boolean loadIsNew;
 
     /**
      * Starts the peer.
@@ -116,6 +117,7 @@ final class BenchmarkPeer
     void offer(Iterator<byte[]> datagrams, Endpoint to, int perSecond) {
         run.onLoop(() -> {
             load = datagrams;
+            loadIsNew = true;
             target = to;
             perNs = perSecond / (double) SECOND;
         });
@@ -137,7 +139,9 @@ final class BenchmarkPeer
             return;
         }
         machine.handle(input, env);
-        due = Math.min(BURST_MAX, due + (env.nowNs() - sentNs) * perNs);
+        // The idle time before a load earns no burst, which would overflow the receiver's socket buffer.
+        due = loadIsNew ? 0 : Math.min(BURST_MAX, due + (env.nowNs() - sentNs) * perNs);
+        loadIsNew = false;
         sentNs = env.nowNs();
         for (; due >= 1 && load.hasNext(); due--) {
             env.out(new DatagramOutput.Send<>(SrpMachine.MAIN, target, load.next()));

@@ -69,14 +69,9 @@ final class RelayLoadTest implements AutoCloseable {
     Compared compare(int differences) {
         List<SrpPacket> all = CacheSyncExperiment.packets(random, CacheSyncExperiment.PACKETS + differences / 2);
         world.sleep(Duration.ofSeconds(1));
-        source.offer(
-                all.stream()
-                        .limit(CacheSyncExperiment.PACKETS)
-                        .map(SrpCodec::encode)
-                        .iterator(),
-                relay,
-                PRELOAD_PER_SECOND);
-        world.sleep(Duration.ofSeconds(CacheSyncExperiment.PACKETS / PRELOAD_PER_SECOND + 2));
+        preload(all.subList(0, CacheSyncExperiment.PACKETS));
+        // A relay that has just started may drop the first packets. The new peer lacks them too, so they are repeated.
+        preload(all.subList(0, differences / 2));
         try (BenchmarkPeer late =
                 new BenchmarkPeer(world, SrpConfig.DEFAULT, /* indexed= */ false, /* counting= */ false)) {
             late.command(new SrpCommand.Restore(new SrpState(List.of(), all.subList(differences / 2, all.size()), 0)));
@@ -94,6 +89,11 @@ final class RelayLoadTest implements AutoCloseable {
                     late.count("in.sync") + late.count("out.sync"),
                     seconds(world.elapsed().minus(began)));
         }
+    }
+
+    private void preload(List<SrpPacket> packets) {
+        source.offer(packets.stream().map(SrpCodec::encode).iterator(), relay, PRELOAD_PER_SECOND);
+        world.sleep(Duration.ofSeconds(packets.size() / PRELOAD_PER_SECOND + 2));
     }
 
     private static double seconds(Duration time) {
