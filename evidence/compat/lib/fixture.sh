@@ -34,9 +34,9 @@ write_or_read() {
   esac
 }
 
-# Lock files name the process and the machine that held them. Git keeps no empty folders.
+# Lock files name the process and the machine that held them, and up.inbox names the disk of the inbox. Git keeps no empty folders.
 save_fixture() {
-  find fixture \( -name lock -o -name '*.lock' -o -type s \) -delete
+  find fixture \( -name lock -o -name '*.lock' -o -name up.inbox -o -type s \) -delete
   find fixture -type d -empty -delete
   find fixture -type f -size +64k -exec gzip -9n {} +
   cp -R fixture "$1"

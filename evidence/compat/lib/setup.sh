@@ -8,7 +8,7 @@
 
 # The scripts in interface/ that `run listings` and `run extended` use.
 PROBES=(options exit-codes json-offline json-peers json-service)
-EXTENDED_PROBES=(json-extended json-profile json-up routes-testbed routes-applications routes-ipfs routes-inspector)
+EXTENDED_PROBES=(json-extended json-profile json-up json-fleet routes-testbed routes-applications routes-ipfs routes-inspector)
 QUICK_SCENARIO=$COMPAT/releases/1a84731/scenarios/split-brain.yaml
 
 # Stored state contains the ports of other peers, and some checks filter or slow down loopback, so a run needs its own namespaces.

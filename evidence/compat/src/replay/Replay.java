@@ -15,8 +15,8 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /**
- * Replays codes through JUnit, and prints the schedule and the effects of each: {@code Replay FILE}. Each line of the file has a method
- * of {@link ReplayedTests}, and optionally a value for {@code starling.replay}.
+ * Replays codes through JUnit, and prints the schedule and the effects of each: {@code Replay CLASS FILE}. Each line of the file has a method
+ * of the class, and optionally a value for {@code starling.replay}.
  */
 public final class Replay {
     private static final Pattern SCHEDULE = Pattern.compile("\\b\\d+,(none|[a-z-]+:\\S+\\d)");
@@ -26,10 +26,10 @@ public final class Replay {
     public static void main(String[] arguments) throws IOException {
         PrintStream out = new PrintStream(System.out, true, UTF_8);
         Launcher launcher = LauncherFactory.create();
-        for (String line : Files.readAllLines(Path.of(arguments[0]))) {
+        for (String line : Files.readAllLines(Path.of(arguments[1]))) {
             out.println(line);
             String[] words = (line + " ").split(" ", 2);
-            Matcher schedule = SCHEDULE.matcher(run(launcher, words[0], words[1].strip()));
+            Matcher schedule = SCHEDULE.matcher(run(launcher, arguments[0], words[0], words[1].strip()));
             if (schedule.find()) {
                 out.println("  schedule " + schedule.group());
             }
@@ -39,13 +39,13 @@ public final class Replay {
     }
 
     /** Returns what the extension has printed. */
-    private static String run(Launcher launcher, String method, String code) {
+    private static String run(Launcher launcher, String tests, String method, String code) {
         ByteArrayOutputStream output = new ByteArrayOutputStream();
         System.setOut(new PrintStream(output, true, UTF_8));
         SummaryGeneratingListener listener = new SummaryGeneratingListener();
         launcher.execute(
                 LauncherDiscoveryRequestBuilder.request()
-                        .selectors(DiscoverySelectors.selectMethod(ReplayedTests.class, method, Simulation.class))
+                        .selectors(DiscoverySelectors.selectMethod(tests, method, Simulation.class))
                         .configurationParameter("starling.replay", code)
                         .build(),
                 listener);
