@@ -28,17 +28,21 @@ public sealed interface MainJob extends AutoCloseable permits SrpJob, StreamJob 
         QUIC;
 
         /**
-         * Parses {@code udp}, {@code tcp}, {@code ws} or {@code quic}.
+         * Parses {@code udp}, {@code tcp}, {@code ws} or {@code quic}. The protocol names {@code srp} and {@code libp2p}
+         * stand for the first two.
          *
          * @throws IllegalArgumentException for anything else
          */
         public static Transport parse(String text) {
-            for (Transport transport : values()) {
-                if (transport.toString().equals(text)) {
-                    return transport;
-                }
-            }
-            throw new IllegalArgumentException("not a transport: \"" + text + "\"; expected udp, tcp, ws or quic");
+            return switch (text) {
+                case "udp", "srp" -> UDP;
+                case "tcp", "libp2p" -> TCP;
+                case "ws" -> WS;
+                case "quic" -> QUIC;
+                default ->
+                    throw new IllegalArgumentException(
+                            "not a transport: \"" + text + "\"; expected srp (or udp), libp2p (or tcp), ws or quic");
+            };
         }
 
         /**
