@@ -1,7 +1,6 @@
 package dev.starling.cli.testbed;
 
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.JsonLine;
 import dev.starling.testbed.overlay.OverlayJob;
 import dev.starling.testbed.web.OverlayPage;
 import java.io.IOException;
@@ -23,7 +22,10 @@ final class OptionalOverlayPage implements AutoCloseable {
      * @param controls executes a command line, or fails with the reason
      */
     static OptionalOverlayPage open(
-            Console console, OverlayOptions.Run run, Function<String, CompletableFuture<String>> controls) {
+            Console console,
+            PageAnnouncer announcer,
+            OverlayOptions.Run run,
+            Function<String, CompletableFuture<String>> controls) {
         if (run.page().isEmpty()) {
             return new OptionalOverlayPage(null);
         }
@@ -31,12 +33,8 @@ final class OptionalOverlayPage implements AutoCloseable {
                 + run.settings().peers() + " --seed " + run.settings().seed() + (run.simulated() ? " --simulated" : "");
         try {
             OverlayPage opened = OverlayPage.open(run.page().get(), command, controls);
-            console.note("page: " + opened.url());
-            if (console.json()) {
-                console.out()
-                        .lineNow(
-                                JsonLine.event("page").with("url", opened.url()).end());
-            }
+            announcer.served(opened.url(), opened::newLaunchUrl);
+            announcer.announce();
             return new OptionalOverlayPage(opened);
         } catch (IOException e) {
             console.note("cannot serve the web page: " + e.getMessage()

@@ -6,7 +6,6 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
-import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
@@ -43,12 +42,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         header = "Run many peers on this machine, test them and watch them live.",
         description = {
-            "Starts --peers real peers on loopback (and two bootstrap nodes with --transport udp) and links them in the given topology."
+            "Starts --peers real peers on loopback (and two bootstrap nodes with --transport srp) and links them in the given topology."
                     + " The default test then pings from peer 0 to a random peer and from each peer to the next, publishes a message"
                     + " that all must receive, and reports the result. With --simulated it runs in virtual time.",
             "",
             "Without --once it keeps running, serves a page that shows the network live on http://localhost:8700 (the address to open is"
-                    + " printed, with a token in it), and takes commands on stdin until Ctrl-C: ping, publish, snapshot, add, kill, cut, heal, partition,"
+                    + " printed last, with a token in it), opens it in a browser on a desktop, and takes commands on stdin until Ctrl-C: ping, publish, snapshot, add, kill, cut, heal, partition,"
                     + " topology, status and help; simulated also loss, latency, pause, resume, step and speed. The exit code is 1 when a ping"
                     + " or a delivery is missing, or a snapshot is wrong.",
             "",
@@ -69,6 +68,7 @@ import picocli.CommandLine.Parameters;
         },
         footer = {
             "  starling testbed",
+            "  starling testbed --transport libp2p",
             "  starling testbed --peers 50 --topology random:4 --once",
             "  starling testbed --once --json | jq 'select(.event==\"summary\")'",
             "  starling testbed --transport tcp --peers 20 --once",
@@ -190,8 +190,9 @@ public final class TestbedCommand extends CliCommand {
     @Option(
             names = "--transport",
             paramLabel = "NAME",
-            description = "Transport between the peers: udp (Stream Relay Protocol), or libp2p over tcp,"
-                    + " ws (WebSocket) or quic. quic cannot be used with --simulated. Default: udp.")
+            description =
+                    "Transport between the peers: srp or udp (the Stream Relay Protocol over UDP), libp2p or tcp"
+                            + " (libp2p over TCP), or libp2p over ws (WebSocket) or quic. quic cannot be used with --simulated. Default: udp.")
     private String transport = "udp";
 
     @Option(
@@ -240,6 +241,12 @@ public final class TestbedCommand extends CliCommand {
     @Option(names = "--no-page", description = "Do not serve the web page.")
     private boolean noPage;
 
+    @Option(
+            names = "--no-browser",
+            description =
+                    "Do not open the web page in a browser. None is opened with --json or --once, without a terminal, or without a desktop.")
+    private boolean noBrowser;
+
     public TestbedCommand(Shell shell) {
         super(shell);
     }
@@ -272,7 +279,7 @@ public final class TestbedCommand extends CliCommand {
         Optional<OverlayOptions.Run> overlay = overlays.check(
                 this, action, peers, seed, simulated, once, noPage ? Optional.empty() : Optional.of(port));
         if (overlay.isPresent()) {
-            return new TestbedOverlay(shell(), console, overlay.get()).run();
+            return new TestbedOverlay(shell(), console, overlay.get()).run(announcer(console));
         }
         requireUsed();
         return switch (action) {
@@ -330,6 +337,10 @@ public final class TestbedCommand extends CliCommand {
         return file;
     }
 
+    private PageAnnouncer announcer(Console console) {
+        return new PageAnnouncer(shell(), console, !noBrowser);
+    }
+
     private TestbedScenarios scenarios(Console console) {
         return new TestbedScenarios(shell(), console, simulated, record);
     }
@@ -346,8 +357,9 @@ public final class TestbedCommand extends CliCommand {
         StopSignal stop = new StopSignal();
         shell().worlds().signalsTo(stop);
         Progress progress = new Progress(shell(), console.json());
-        try (TestbedPage page = TestbedPage.of(console, !once && !noPage, port)) {
-            TestbedConsole typed = new TestbedConsole(shell(), console, progress, stop);
+        PageAnnouncer announcer = announcer(console);
+        try (TestbedPage page = TestbedPage.of(console, announcer, !once && !noPage, port)) {
+            TestbedConsole typed = new TestbedConsole(shell(), console, announcer, progress, stop);
             int exitCode = ExitCode.DONE;
             for (Optional<Recording> next = Optional.of(first); next.isPresent(); next = page.next()) {
                 exitCode = run(console, next.get(), stop, progress, page, typed);
@@ -437,7 +449,10 @@ public final class TestbedCommand extends CliCommand {
 
     private void print(Console console, MainJob job, int received) {
         if (!console.json()) {
-            table(console, job.table());
+            // On a terminal, the table would push the rest off the screen, and the user can type "status".
+            if (once || !shell().outIsTerminal()) {
+                PeerTable.print(console, job.table(), shell().outIsTerminal());
+            }
         } else if (!once) {
             console.out()
                     .lineNow(JsonLine.event("published")
@@ -498,29 +513,6 @@ public final class TestbedCommand extends CliCommand {
                             .with("linked", started)
                             .end());
         }
-    }
-
-    static void table(Console console, List<MainJob.Row> rows) {
-        Output out = console.out();
-        // libp2p ids are longer than SRP ids.
-        int idWidth = rows.stream().mapToInt(row -> row.id().length()).reduce(16, Math::max);
-        String form = "%4s  %-" + idWidth + "s  %-21s  %-20s %6s %9s %7s";
-        out.line(console.paint()
-                .strong(String.format(
-                        Locale.ROOT, form, "peer", "id", "address", "nat", "links", "received", "cached")));
-        for (MainJob.Row row : rows) {
-            out.line(String.format(
-                    Locale.ROOT,
-                    form,
-                    row.number(),
-                    row.id(),
-                    row.address(),
-                    row.natType(),
-                    row.links(),
-                    row.received(),
-                    row.cached()));
-        }
-        out.flush();
     }
 
     static void summary(Console console, MainJob.Summary summary, List<String> problems) {

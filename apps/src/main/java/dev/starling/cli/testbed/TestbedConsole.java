@@ -26,12 +26,13 @@ import org.jspecify.annotations.Nullable;
 final class TestbedConsole {
     private static final String HELP = String.join("\n", ControlText.FORMS) + """
 
-            status                the table and the summary
+            status                the peers and the summary
             help                  this list
             quit, Ctrl-C          exit""";
 
     private final Shell shell;
     private final Console console;
+    private final PageAnnouncer announcer;
     private volatile @Nullable LiveTestbed testbed;
     private boolean reading;
     private final Progress progress;
@@ -40,9 +41,10 @@ final class TestbedConsole {
     /** The command handler of an overlay that has replaced the testbed, or null. */
     private volatile @Nullable Function<String, CompletableFuture<String>> overlay;
 
-    TestbedConsole(Shell shell, Console console, Progress progress, StopSignal stop) {
+    TestbedConsole(Shell shell, Console console, PageAnnouncer announcer, Progress progress, StopSignal stop) {
         this.shell = shell;
         this.console = console;
+        this.announcer = announcer;
         this.progress = progress;
         this.stop = stop;
     }
@@ -51,7 +53,8 @@ final class TestbedConsole {
     void run(LiveTestbed shown, BooleanSupplier another) {
         overlay = null;
         testbed = shown;
-        console.note("the testbed is running; type help for its commands, or press Ctrl-C to stop");
+        console.note("running; type help, or status for the peers; Ctrl-C stops");
+        announcer.announce();
         if (!reading) {
             reading = true;
             Thread.ofVirtual().name("testbed stdin").start(this::read);
@@ -114,7 +117,7 @@ final class TestbedConsole {
     private void status() {
         Overview now = testbed().fresh().join();
         if (!console.json()) {
-            TestbedCommand.table(console, now.peers());
+            PeerTable.print(console, now.peers(), shell.outIsTerminal());
         }
         printSummary(now.summary());
     }

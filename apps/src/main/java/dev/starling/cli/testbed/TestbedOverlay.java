@@ -51,7 +51,7 @@ final class TestbedOverlay {
         this.run = run;
     }
 
-    int run() {
+    int run(PageAnnouncer announcer) {
         StopSignal stop = new StopSignal();
         shell.worlds().signalsTo(stop);
         Progress progress = new Progress(shell, console.json());
@@ -62,7 +62,7 @@ final class TestbedOverlay {
                     stop.check();
                     keepPace(world);
                 });
-                OptionalOverlayPage window = OptionalOverlayPage.open(console, run, this::submit)) {
+                OptionalOverlayPage window = OptionalOverlayPage.open(console, announcer, run, this::submit)) {
             window.show(job);
             boolean started = job.start();
             progress.clear();

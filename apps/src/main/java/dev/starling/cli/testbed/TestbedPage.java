@@ -2,7 +2,6 @@ package dev.starling.cli.testbed;
 
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.JsonLine;
 import dev.starling.peer.World;
 import dev.starling.testbed.JobTraces;
 import dev.starling.testbed.MainJob;
@@ -48,6 +47,7 @@ final class TestbedPage implements AutoCloseable, Runs {
     private static final long ASK_SECONDS_MAX = 2;
 
     private final Console console;
+    private final PageAnnouncer announcer;
     private final boolean wanted;
     private final int port;
     private final List<Moment> controls = new ArrayList<>();
@@ -69,8 +69,9 @@ final class TestbedPage implements AutoCloseable, Runs {
     private double traceRate = 1;
     private boolean overflown;
 
-    private TestbedPage(Console console, boolean wanted, int port) {
+    private TestbedPage(Console console, PageAnnouncer announcer, boolean wanted, int port) {
         this.console = console;
+        this.announcer = announcer;
         this.wanted = wanted;
         this.port = port;
     }
@@ -80,8 +81,8 @@ final class TestbedPage implements AutoCloseable, Runs {
      *
      * @param port the port, or −1 for the default or the next free one
      */
-    static TestbedPage of(Console console, boolean wanted, int port) {
-        return new TestbedPage(console, wanted, port);
+    static TestbedPage of(Console console, PageAnnouncer announcer, boolean wanted, int port) {
+        return new TestbedPage(console, announcer, wanted, port);
     }
 
     /** Prepares for a new run, so that its scenario's checks see all observations from the start. */
@@ -162,11 +163,7 @@ final class TestbedPage implements AutoCloseable, Runs {
         if (port < 0 && opened.port() != PageServer.PORT) {
             console.note("port " + PageServer.PORT + " is taken, so the page is at " + opened.port());
         }
-        console.note("page: " + opened.url());
-        if (console.json()) {
-            console.out()
-                    .lineNow(JsonLine.event("page").with("url", opened.url()).end());
-        }
+        announcer.served(opened.url(), opened::newLaunchUrl);
     }
 
     /** Shows an overlay instead of a testbed. */

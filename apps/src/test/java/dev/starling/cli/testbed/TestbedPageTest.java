@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Files that the page is asked to play. */
 class TestbedPageTest {
-    private final TestbedPage page = TestbedPage.of(null, false, 0);
+    private final TestbedPage page = TestbedPage.of(null, null, false, 0);
 
     @Test
     void an_overlay_with_too_few_peers_is_refused_and_the_run_goes_on() {

@@ -1,5 +1,7 @@
 package dev.starling.platform;
 
+import java.util.List;
+
 /** The differences between Linux and other Unix systems. */
 final class Linux implements Platform {
     @Override
@@ -15,6 +17,12 @@ final class Linux implements Platform {
     @Override
     public boolean hasNotifySocket() {
         return true;
+    }
+
+    /** In a session of its own, a newly started browser does not receive the terminal's Ctrl-C. */
+    @Override
+    public List<String> browserCommand(String url) {
+        return List.of("setsid", "xdg-open", url);
     }
 
     @Override

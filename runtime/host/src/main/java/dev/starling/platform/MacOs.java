@@ -1,5 +1,7 @@
 package dev.starling.platform;
 
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** The differences between macOS and other Unix systems. */
@@ -28,6 +30,16 @@ final class MacOs implements Platform {
     @Override
     public ServiceManager serviceManager() {
         return ServiceManager.LAUNCHD;
+    }
+
+    @Override
+    public boolean hasDesktop(Map<String, String> environment) {
+        return !environment.containsKey("SSH_CONNECTION");
+    }
+
+    @Override
+    public List<String> browserCommand(String url) {
+        return List.of("open", url);
     }
 
     /** Apple's TN3179 exempts the programs that Terminal or SSH starts, but not the agents of launchd. */

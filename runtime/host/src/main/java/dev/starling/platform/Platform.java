@@ -4,6 +4,7 @@ import dev.starling.peer.disk.VirtualDisk;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -148,6 +149,17 @@ public interface Platform {
     /** Quotes text as one word of a command that the user may paste. */
     default String quote(String text) {
         return shells().getFirst().quote(text);
+    }
+
+    /** Returns whether a process with these environment variables can open a window that its user sees. */
+    default boolean hasDesktop(Map<String, String> environment) {
+        return !environment.getOrDefault("DISPLAY", "").isEmpty()
+                || !environment.getOrDefault("WAYLAND_DISPLAY", "").isEmpty();
+    }
+
+    /** Returns the command that opens a URL in the user's browser. It may run for as long as the browser does. */
+    default List<String> browserCommand(String url) {
+        return List.of("xdg-open", url);
     }
 
     // ---- Advice

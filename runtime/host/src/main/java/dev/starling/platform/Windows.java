@@ -1,6 +1,7 @@
 package dev.starling.platform;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** The differences between Windows and Unix. */
@@ -75,6 +76,16 @@ final class Windows implements Platform {
     @Override
     public List<CommandShell> shells() {
         return List.of(CommandShell.POWERSHELL, CommandShell.CMD);
+    }
+
+    @Override
+    public boolean hasDesktop(Map<String, String> environment) {
+        return !environment.containsKey("SSH_CONNECTION");
+    }
+
+    @Override
+    public List<String> browserCommand(String url) {
+        return List.of("rundll32", "url.dll,FileProtocolHandler", url);
     }
 
     @Override

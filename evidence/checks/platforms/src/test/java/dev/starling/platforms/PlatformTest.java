@@ -10,6 +10,7 @@ import dev.starling.net.files.DownloadFolder;
 import dev.starling.net.socket.BindErrors;
 import dev.starling.net.tcp.LinkFault;
 import dev.starling.platform.CommandShell;
+import dev.starling.platform.Platform;
 import dev.starling.platform.Renames;
 import dev.starling.transfer.Listing;
 import dev.starling.transfer.Store;
@@ -181,5 +182,20 @@ final class PlatformTest {
                     .map(file -> Files.readString(file))
                     .containsExactlyInAnyOrder("123456789".split(""));
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Linux, DISPLAY, true",
+        "Linux, WAYLAND_DISPLAY, true",
+        "Linux, TERM, false",
+        "Linux, SSH_CONNECTION, false",
+        "Mac OS X, TERM, true",
+        "Mac OS X, SSH_CONNECTION, false",
+        "Windows 11, TERM, true",
+        "Windows 11, SSH_CONNECTION, false"
+    })
+    void a_desktop_needs_a_display_or_a_local_login(String system, String variable, boolean desktop) {
+        assertThat(Platform.named(system).hasDesktop(Map.of(variable, "set"))).isEqualTo(desktop);
     }
 }

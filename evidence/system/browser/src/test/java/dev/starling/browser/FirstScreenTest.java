@@ -15,6 +15,45 @@ import org.junit.jupiter.api.Test;
 /** The first screen explains itself, and leads to a ping, a trace and a snapshot on either protocol stack. */
 final class FirstScreenTest {
     @Test
+    void the_first_command_of_the_readme_shows_a_traced_ping_and_a_snapshot_without_a_click() {
+        try (Chromium chromium = Chromium.start();
+                Terminal terminal = Terminal.start(List.of("testbed", "--transport", "libp2p"))) {
+            Page page = chromium.page(1440, 900, ColorScheme.LIGHT);
+            page.navigate(terminal.page());
+            Chromium.sees(page, "#intro-text", "20 peers on this machine", "libp2p");
+            Chromium.sees(page, "#ping-spans:visible", "peer 0: PING", "PONG");
+            Chromium.sees(page, "#cut-card:visible", "Chandy–Lamport snapshot", "20 peers held", "20000 in total");
+
+            page.click("#cut-replay");
+            Chromium.sees(page, "#legend", "state recorded: 20");
+            assertThat(chromium.complaints()).isEmpty();
+        }
+    }
+
+    @Test
+    void a_ticket_opens_the_page_once_and_a_page_without_the_token_says_what_is_missing() {
+        try (Chromium chromium = Chromium.start();
+                Testbed testbed = Testbed.simulated(4, "full", 1)) {
+            String launchUrl = testbed.page().newLaunchUrl();
+            Page page = chromium.page(1440, 900, ColorScheme.LIGHT);
+            page.navigate(launchUrl);
+            Chromium.sees(page, "#intro-text", "4 peers");
+            page.reload();
+            Chromium.sees(page, "#intro-text", "4 peers");
+
+            for (String url :
+                    List.of(launchUrl, "http://localhost:" + testbed.page().port())) {
+                Page other = chromium.page(1000, 400, ColorScheme.LIGHT);
+                other.navigate(url);
+                Chromium.sees(other, ".token-notice", "The access token is missing", "/#token=");
+                assertThat(other.textContent("body")).doesNotContain("undefined");
+                Chromium.screenshot(other, "without-token");
+            }
+            assertThat(chromium.errors()).isEmpty();
+        }
+    }
+
+    @Test
     void it_replays_a_ping_without_sending_one_and_one_click_switches_to_libp2p_and_back() {
         try (Chromium chromium = Chromium.start();
                 Terminal terminal = Terminal.start(List.of("testbed", "--simulated", "--peers", "5", "--port", "0"))) {
@@ -35,6 +74,7 @@ final class FirstScreenTest {
             Chromium.sees(page, "#snapshot", "Chandy–Lamport");
             Chromium.sees(page, "#log", "consistent, conserved");
             Chromium.sees(page, "#ping-text", "opened a stream", "on the same stream");
+            Chromium.sees(page, "#cut-card:visible", "Chandy–Lamport snapshot", "5000 in total");
             assertThat(Axe.findings(page, "the first screen")).isEmpty();
 
             page.fill("#a", "3");

@@ -2,12 +2,9 @@ package dev.starling.browser;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
-import dev.starling.testbed.MainJob;
-import dev.starling.testbed.Topology;
-import dev.starling.testbed.live.RunPlan;
-import dev.starling.testbed.web.JobSnapshots;
 import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
@@ -33,18 +30,19 @@ final class LooksTest {
     /** The picture of the README: docs/how-to/testbed-page.png is a copy of it. */
     @Test
     void the_picture_of_the_readme() {
-        RunPlan file = new RunPlan(true, 3, 36, Topology.parse("random:2"), MainJob.Transport.TCP, List.of());
         try (Chromium chromium = Chromium.start();
-                Testbed testbed = Testbed.of(file, JobSnapshots::new)) {
-            Page page = chromium.page(1280, 760, ColorScheme.DARK);
-            page.navigate(testbed.page().url());
-            page.waitForFunction("() => starling.network().nodes.length >= 36");
-            page.waitForTimeout(9000);
-            page.fill("#a", "12");
-            page.fill("#text", "the flock moves as one");
-            page.click("aside [data-command=publish]");
-            page.waitForFunction("() => / (2[0-9]) of 35/.test(document.getElementById('spread-text').textContent)");
-            page.waitForTimeout(300);
+                Terminal terminal = Terminal.start(List.of("testbed", "--transport", "libp2p"))) {
+            // A small window keeps the text readable at the README's width of 830 pixels.
+            Page page = chromium.page(
+                    Browsers.selected(Host.LOCAL),
+                    new Browser.NewContextOptions()
+                            .setViewportSize(1000, 790)
+                            .setDeviceScaleFactor(1.66)
+                            .setColorScheme(ColorScheme.LIGHT));
+            page.navigate(terminal.page());
+            Chromium.sees(page, "#ping-spans", "PONG");
+            Chromium.sees(page, "#cut-text", "20000 in total");
+            page.waitForTimeout(6000); // The arrows of the ping grow for four seconds.
             Chromium.saveScreenshot(page, "readme");
             assertThat(chromium.complaints()).isEmpty();
         }

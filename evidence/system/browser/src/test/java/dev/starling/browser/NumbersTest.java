@@ -84,7 +84,6 @@ final class NumbersTest {
             page = chromium.page(1280, 800, ColorScheme.DARK);
             page.setDefaultTimeout(PATIENCE.toMillis());
             page.navigate(url);
-            terminal.until("running; type help");
             boolean snapshots = (boolean) page.evaluate(
                     "async () => !(await (await import('/api.js')).get('/api/overview')).run.whyNoSnapshot");
             act(simulated, snapshots);

@@ -24,12 +24,13 @@ public final class OverlayPage implements Onlooker, AutoCloseable {
     private final OverlayStage stage;
     private final StaticFiles files = new StaticFiles();
     private final String token = Token.random();
+    private final LaunchTicket ticket = new LaunchTicket(token, System::nanoTime);
     private final LocalServer server;
 
     private OverlayPage(int port, String command, Function<String, CompletableFuture<String>> controls)
             throws IOException {
         stage = new OverlayStage(command, controls, Optional.empty());
-        Site site = this::answer;
+        Site site = ticket.addTo(this::answer);
         server = LocalServer.open(new LocalServer.Settings("localhost", port, token, BODY_BYTES_MAX), site);
     }
 
@@ -52,6 +53,11 @@ public final class OverlayPage implements Onlooker, AutoCloseable {
     /** Returns the URL to open. The token is in the fragment, which browsers do not send to servers. */
     public String url() {
         return "http://localhost:" + port() + "/#token=" + token;
+    }
+
+    /** Returns a URL without the token, for a browser's command line. It opens the page once, within two minutes. */
+    public String newLaunchUrl() {
+        return ticket.issueUrl(port());
     }
 
     /** Returns the listen port. */

@@ -17,11 +17,13 @@ public final class PageServer implements AutoCloseable {
     private final EventFeed feed;
     private final LocalServer server;
     private final String token;
+    private final LaunchTicket ticket;
 
-    private PageServer(EventFeed feed, LocalServer server, String token) {
+    private PageServer(EventFeed feed, LocalServer server, String token, LaunchTicket ticket) {
         this.feed = feed;
         this.server = server;
         this.token = token;
+        this.ticket = ticket;
     }
 
     /**
@@ -35,9 +37,11 @@ public final class PageServer implements AutoCloseable {
     public static PageServer open(String host, int port, Shown shown) throws IOException {
         String token = Token.random();
         LocalServer.Settings settings = new LocalServer.Settings(host, port, token, BODY_BYTES_MAX);
+        LaunchTicket ticket = new LaunchTicket(token, System::nanoTime);
         EventFeed feed = new EventFeed(shown);
         try {
-            return new PageServer(feed, LocalServer.open(settings, new TestbedRoutes(feed)), token);
+            return new PageServer(
+                    feed, LocalServer.open(settings, ticket.addTo(new TestbedRoutes(feed))), token, ticket);
         } catch (IOException e) {
             feed.close();
             throw e;
@@ -84,6 +88,11 @@ public final class PageServer implements AutoCloseable {
     /** Returns the URL to open. The token is in the fragment, which browsers do not send to servers. */
     public String url() {
         return "http://localhost:" + port() + "/#token=" + token;
+    }
+
+    /** Returns a URL without the token, for a browser's command line. It opens the page once, within two minutes. */
+    public String newLaunchUrl() {
+        return ticket.issueUrl(port());
     }
 
     /** Returns the listen port. */

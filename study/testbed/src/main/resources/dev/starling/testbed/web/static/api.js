@@ -1,5 +1,6 @@
 // The client of the testbed's API. It uses only fetch, so that the token is sent only in a header.
 import { browserStorage, tabStorage } from './storage.js';
+import { element } from './tables.js';
 
 const KEY = 'starling-token';
 
@@ -34,7 +35,27 @@ export function look(part) {
 const saved = globalThis.starlingRun;
 export const isSaved = saved !== undefined;
 
-const headers = () => ({ 'X-Starling-Token': browserStorage.getItem(KEY) ?? '' });
+/** Exchanges the ticket with which the testbed has started this browser for the token. The event stream reports a failure. */
+async function redeem(ticket) {
+  const request = { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify({ ticket }) };
+  browserStorage.setItem(KEY, (await answer(await fetch('/ticket', request))).token);
+}
+const redeemed = fragment.has('ticket') ? redeem(fragment.get('ticket')).catch(() => {}) : null;
+
+async function headers() {
+  await redeemed;
+  return { 'X-Starling-Token': browserStorage.getItem(KEY) ?? '' };
+}
+
+/** Explains a refused token. A page that has no data shows nothing else. */
+function explainRefusal(hasData) {
+  const notice = element('section', '', 'token-notice');
+  notice.setAttribute('role', 'alert');
+  notice.append(element('h2', browserStorage.getItem(KEY) ? 'The access token belongs to another run' : 'The access token is missing'),
+    element('p', `Open the whole address that Starling printed in the terminal. It begins with ${location.origin}/#token= and changes with each start.`));
+  document.querySelector('header').after(notice);
+  document.body.classList.toggle('without-data', !hasData);
+}
 
 /** An error response of the testbed, with its message. */
 export class Refused extends Error {
@@ -61,7 +82,7 @@ export async function get(path) {
   if (isSaved) {
     return fromFile(path);
   }
-  return answer(await ask(path, { headers: headers() }));
+  return answer(await ask(path, { headers: await headers() }));
 }
 
 function fromFile(path) {
@@ -81,7 +102,7 @@ export async function post(path, body) {
   }
   return answer(await ask(path, {
     method: 'POST',
-    headers: { ...headers(), 'Content-Type': 'application/json' },
+    headers: { ...await headers(), 'Content-Type': 'application/json' },
     body: JSON.stringify(body),
   }));
 }
@@ -123,14 +144,17 @@ export async function follow(onEvent, onState) {
     return;
   }
   let failures = 0;
+  let hasData = false;
   for (let pause = 300; ; pause = Math.min(pause * 2, 5000)) {
-    const response = await fetch('/api/events', { headers: headers() }).catch(() => null);
+    const response = await fetch('/api/events', { headers: await headers() }).catch(() => null);
     if (response?.status === 401) {
+      explainRefusal(hasData);
       onState('refused');
       return;
     }
     if (response?.ok) {
       onState('on');
+      hasData = true;
       pause = 300;
       const reader = response.body.getReader();
       try {

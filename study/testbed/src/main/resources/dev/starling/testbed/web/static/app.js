@@ -100,7 +100,7 @@ function behind() {
 function numbers() {
   const summary = store.summary;
   const rows = [
-    ['links', summary.links], ['pings', store.past ? '–' : `${summary.pingsAnswered} of ${summary.pingsSent}`], ['median RTT', millis(summary.rttMsP50)],
+    ['links', summary.links], ['pings', store.past || summary.pingsSent === undefined ? '–' : `${summary.pingsAnswered} of ${summary.pingsSent}`], ['median RTT', millis(summary.rttMsP50)],
     ['published', summary.published], ['delivered', summary.delivered],
   ];
   $('numbers').replaceChildren(...rows.map(([name, value]) => {
@@ -186,9 +186,6 @@ follow(event => event.type === 'overlay' || event.type === 'demo' ? makeRoom() :
     store.ended = ended;
     document.body.classList.toggle('ended', ended && state !== 'saved');
     changed('ended');
-  }
-  if (state === 'refused') {
-    toast('This page belongs to another run. Open the address that the testbed printed when it started: it carries the token of this run.', false);
   }
 });
 

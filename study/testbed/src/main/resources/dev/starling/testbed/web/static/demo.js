@@ -184,5 +184,5 @@ teach({ send, toast, texts: step => ({ say: state.say[step], see: state.see[step
 follow(take, connection => {
   document.body.classList.toggle('ended', connection === 'ended' || connection === 'refused');
   $('connection').className = connection === 'on' ? 'dot on' : 'dot off';
-  $('connection').textContent = { on: 'live', off: 'reconnecting', silent: 'not responding', ended: 'the testbed has ended', failed: 'error in this page: reload it', refused: 'wrong token: open the printed address' }[connection];
+  $('connection').textContent = { on: 'live', off: 'reconnecting', silent: 'not responding', ended: 'the testbed has ended', failed: 'error in this page: reload it', refused: 'no token' }[connection];
 });

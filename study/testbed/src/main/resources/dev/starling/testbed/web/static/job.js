@@ -255,5 +255,5 @@ legend();
 
 follow(take, state => {
   $('connection').className = state === 'on' ? 'dot on' : 'dot off';
-  $('connection').textContent = { on: 'live', over: 'the job has ended', off: 'reconnecting', silent: 'not responding', ended: 'the command has ended', failed: 'error in this page: reload it', refused: 'wrong token: open the printed address' }[state];
+  $('connection').textContent = { on: 'live', over: 'the job has ended', off: 'reconnecting', silent: 'not responding', ended: 'the command has ended', failed: 'error in this page: reload it', refused: 'no token' }[state];
 });

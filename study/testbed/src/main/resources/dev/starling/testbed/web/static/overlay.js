@@ -362,7 +362,7 @@ follow(take, state => {
   document.body.classList.toggle('ended', ended);
   document.body.classList.toggle('saved', isSaved);
   $('connection').className = state === 'on' || isSaved ? 'dot on' : 'dot off';
-  $('connection').textContent = { on: 'live', off: 'reconnecting', silent: 'not responding', ended: 'the testbed has ended', failed: 'error in this page: reload it', refused: 'wrong token: open the printed address', saved: 'a saved run' }[state];
+  $('connection').textContent = { on: 'live', off: 'reconnecting', silent: 'not responding', ended: 'the testbed has ended', failed: 'error in this page: reload it', refused: 'no token', saved: 'a saved run' }[state];
   if (live) {
     offer();
   }

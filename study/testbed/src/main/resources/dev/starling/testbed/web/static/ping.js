@@ -46,7 +46,7 @@ function story({ from, to, rttMs, linked }) {
 function describe() {
   $('ping').hidden = !shown || store.past;
   if (shown) {
-    $('ping-title').textContent = shown.isReplay ? 'A ping, replayed slowly' : 'Ping';
+    $('ping-title').textContent = shown.isReplay ? 'A traced ping, replayed' : 'Ping';
     $('ping-text').textContent = story(shown);
     $('ping-spans').replaceChildren(...shown.trace?.nodes.slice(0, SPANS_MAX).map(spanRow) ?? []);
     $('ping-trace').hidden = !shown.trace;
@@ -195,7 +195,7 @@ onChange((what, messages, obeyed, event) => {
     firstGeneration ??= live.generation;
     untouched = !live.run.scenario && (live.generation !== firstGeneration || looked.peer === null && !looked.trace);
     show(null);
-  } else if (what.has('message') && live.items.has(store.message) || shown && !shown.isReplay && outdates(event, shown.sinceNs)) {
+  } else if (what.has('snapshot') && store.snapshot || what.has('message') && live.items.has(store.message) || shown && !shown.isReplay && outdates(event, shown.sinceNs)) {
     hidePing();
   } else if (what.has('selection') && !shown && (store.a !== 0 || store.b !== 1)) {
     untouched = false;

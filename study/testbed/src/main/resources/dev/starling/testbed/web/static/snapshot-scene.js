@@ -1,5 +1,6 @@
 // Shows a snapshot in the network view: which peers have recorded their state, which channels are being recorded, and the payments found in them.
-import { store, live, onChange, changed, outdates } from './store.js';
+import { store, live, onChange, changed, outdates, lastAction } from './store.js';
+import { get } from './api.js';
 import { colour } from './colours.js';
 import { below, strokeLinks } from './draw-network.js';
 import { RECEIVED } from './events.js';
@@ -15,12 +16,16 @@ const WORDS_MAX = 6; // With more labels, they are only numbers.
 const CATCH_UP_MS = 2000;
 let cutNs = new Map(); // peer → the time at which it recorded its state
 let markerNs = new Map(); // 'from to' → the arrival of the channel's marker, once the log has been read
+let summarized = null; // The snapshot whose card the first screen shows, without drawing it over the network.
+let untouched = false; // Whether this run still shows the first screen.
 
 /** Chandy–Lamport needs FIFO channels, which streams provide and UDP does not. */
 export const algorithm = () => store.run.transport === 'udp' ? 'Lai–Yang' : 'Chandy–Lamport';
 
 /** Shows a snapshot of the API in the network view, or none. */
 export function showSnapshot(snapshot) {
+  untouched = false;
+  summarized = null;
   if (snapshot) {
     choose(null);
   }
@@ -29,6 +34,17 @@ export function showSnapshot(snapshot) {
     cutNs = new Map(snapshot?.processes.map(([peer, timeNs]) => [peer, timeNs]));
     markerNs = new Map();
     changed('snapshot');
+  }
+  describe();
+}
+
+/** Shows the result of the snapshot with which the testbed's initial round ends. */
+async function introduce() {
+  const action = lastAction();
+  const [snapshot] = action?.command.startsWith('snapshot') ? (await get('/api/snapshots')).snapshots : [];
+  if (snapshot && untouched && action === lastAction()) {
+    summarized = snapshot;
+    describe();
   }
 }
 
@@ -104,14 +120,15 @@ export function paintChannels(context, scene) {
 }
 
 function describe() {
-  const { snapshot } = store;
+  const snapshot = store.snapshot ?? (store.past ? null : summarized);
   $('cut-card').hidden = !snapshot;
+  $('cut-card').querySelector('ul').hidden = !store.snapshot;
   reveal('network', snapshot && store.past ? ['PAYMENT'] : []);
   if (!snapshot) {
     return;
   }
   const recorded = snapshot.processes.filter(([, timeNs]) => hasPassed(timeNs));
-  const [held, moving] = [d3.sum(recorded, process => process[3]), d3.sum(withPayments(), channel => channel[3])];
+  const [held, moving] = [d3.sum(recorded, process => process[3]), d3.sum(store.snapshot ? withPayments() : snapshot.channels, channel => channel[3])];
   const faults = [
     ...snapshot.complete ? [] : [`It is incomplete${snapshot.missing.length ? `: ${counted(snapshot.missing.length, 'peer')} did not report` : ''}.`],
     ...snapshot.consistent ? [] : ['It is not consistent.'], ...snapshot.conserved ? [] : ['The tokens are not conserved.']];
@@ -125,15 +142,23 @@ function describe() {
   }
 }
 
-$('cut-replay').addEventListener('click', replaySnapshot);
+$('cut-replay').addEventListener('click', () => {
+  showSnapshot(store.snapshot ?? summarized);
+  replaySnapshot();
+});
 $('cut-details').addEventListener('click', () => $('tab-snapshots').click());
 $('cut-close').addEventListener('click', () => showSnapshot(null));
 
 onChange((what, messages, obeyed, event) => {
   const isReplaced = what.has('all') || what.has('colour') || what.has('message') && live.items.has(store.message);
-  if (isReplaced || store.snapshot && outdates(event, store.snapshot.startNs)) {
+  const shown = store.snapshot ?? summarized;
+  if (isReplaced || shown && outdates(event, shown.startNs)) {
     showSnapshot(null);
   } else if (what.has('snapshot') || what.has('past')) {
     describe();
+  }
+  untouched ||= what.has('all') && !live.run.scenario;
+  if (untouched && !summarized && (what.has('all') || obeyed?.length)) {
+    introduce().catch(() => {}); // The first screen then has no snapshot.
   }
 });

@@ -125,6 +125,9 @@ function takeLinks(event, what) {
 /** Returns whether a command only controls time, and so leaves the network as it is. */
 export const isTimeCommand = command => /^(pause|resume|step|speed)\b/.test(command);
 
+/** Returns the latest accepted command that acted on the network, if any. */
+export const lastAction = () => live.controls.findLast(({ ok, command }) => ok && !isTimeCommand(command));
+
 /** Returns whether an event reports a command that started after a time, from any source, and so outdates a result of that time. */
 export const outdates = (event, timeNs) => (event?.begun ?? []).some(([startNs, command]) => startNs > timeNs && !isTimeCommand(command));
 
