@@ -24,6 +24,7 @@ import dev.starling.peer.PeerOptions;
 import dev.starling.peer.World;
 import dev.starling.peer.bootstrap.RememberedPeers;
 import dev.starling.peer.problems.Subcode;
+import dev.starling.peer.serving.Linger;
 import dev.starling.peer.serving.Succession;
 import dev.starling.reach.Ticket;
 import java.time.Duration;
@@ -69,6 +70,8 @@ public final class HostSession implements AutoCloseable {
             peer = world.peer(
                     identity(shell, settings, state, share, world),
                     configure(shell, console, settings, state, share, more));
+            // Commands confirm their own deliveries, and Ctrl-C must not wait.
+            Linger.disable(peer);
             if (share != null) {
                 share.start(peer);
             }
@@ -185,7 +188,7 @@ public final class HostSession implements AutoCloseable {
 
     /** Opens a further peer in this session's world, without the state folder. */
     public Peer addPeer(Identity identity, Consumer<PeerOptions> more) {
-        return world.peer(identity, configure(shell, console, settings, null, null, more));
+        return Linger.disable(world.peer(identity, configure(shell, console, settings, null, null, more)));
     }
 
     /**

@@ -14,6 +14,7 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;
+import dev.starling.peer.serving.Linger;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -117,7 +118,8 @@ public final class PeerSession implements AutoCloseable {
                         }
                     },
                     stop);
-            return new PeerSession(stop, world, state, peer, claim);
+            // Commands confirm their own deliveries, and Ctrl-C must not wait.
+            return new PeerSession(stop, world, state, Linger.disable(peer), claim);
         } catch (RuntimeException | Error e) {
             try (claim) {
                 close(world, state);

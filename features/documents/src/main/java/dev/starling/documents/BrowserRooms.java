@@ -341,7 +341,7 @@ public final class BrowserRooms implements AutoCloseable {
     private void closeRoom(@Nullable OpenRoom room) {
         if (room != null) {
             host.incrementCounter("rooms-left");
-            room.document.close();
+            room.document.closeNow();
             room.account.addAndGet(-room.document.locked(closed -> room.written));
         }
     }

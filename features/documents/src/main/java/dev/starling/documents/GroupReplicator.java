@@ -58,6 +58,9 @@ final class GroupReplicator {
 
     private static final int EVENT_CHARS = 16;
 
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
+    private record Queued(byte[] update, Runnable published) {}
+
     private final OpenDocument document;
     private final PeerGroup group;
     private final ProtocolHost host;
@@ -81,7 +84,7 @@ final class GroupReplicator {
     private byte @Nullable [] scheduledVector;
 
     /** The updates of the current batch. Guarded by its own monitor. */
-    private final List<byte[]> batch = new ArrayList<>();
+    private final List<Queued> batch = new ArrayList<>();
 
     GroupReplicator(
             OpenDocument document,
@@ -124,10 +127,10 @@ final class GroupReplicator {
         }
     }
 
-    /** Queues a local update. It may be called from any thread. */
-    void changed(byte[] update) {
+    /** Queues a local update, and runs {@code published} once the group has taken it. It may be called from any thread. */
+    void changed(byte[] update, Runnable published) {
         synchronized (batch) {
-            batch.add(update);
+            batch.add(new Queued(update, published));
             if (batch.size() > 1) {
                 return;
             }
@@ -143,13 +146,15 @@ final class GroupReplicator {
     }
 
     private void publishBatch() {
-        List<byte[]> all;
+        List<Queued> all;
         synchronized (batch) {
             all = List.copyOf(batch);
             batch.clear();
         }
         if (!all.isEmpty()) {
-            group.publish(PublishOptions.DEFAULT.event(event), sealed(UPDATE, Updates.merge(all)));
+            byte[] merged = Updates.merge(all.stream().map(Queued::update).toList());
+            group.publish(PublishOptions.DEFAULT.event(event), sealed(UPDATE, merged));
+            all.forEach(queued -> queued.published.run());
         }
     }
 

@@ -138,11 +138,16 @@ final class NeighbourSync {
             answering.run();
             byte[] lacking = content(stream, length);
             byte[] theirs = read(stream, VECTOR_BYTES_MAX);
+            long edit = document.backlog().latest();
             write(stream, document.locked(mine -> mine.encodeDiff(theirs)));
             stream.closeWrite();
             boolean taken = document.applyDifference(lacking);
             // The end of the stream without a further byte confirms that the responder has applied the difference.
-            return stream.read().length == 0 && taken;
+            boolean confirmed = stream.read().length == 0;
+            if (confirmed) {
+                document.backlog().onConfirmed(edit);
+            }
+            return confirmed && taken;
         } catch (PeerException | MalformedUpdate notNow) {
             host.incrementCounter("documents-not-compared");
             synchronizedPeers.remove(neighbour);
@@ -170,9 +175,13 @@ final class NeighbourSync {
             synchronizedPeers.remove(stream.connection().remote());
             return;
         }
+        long edit = document.backlog().latest();
         write(stream, document.locked(mine -> mine.encodeDiff(theirs)));
         write(stream, document.locked(Document::stateVector));
-        if (!document.applyDifference(read(stream, FRAME_BYTES_MAX))) {
+        byte[] difference = read(stream, FRAME_BYTES_MAX);
+        // The initiator sends its difference only after it has read this peer's.
+        document.backlog().onConfirmed(edit);
+        if (!document.applyDifference(difference)) {
             // A reset would make the initiator send everything again at once.
             stream.write(new byte[] {REFUSED});
         }

@@ -15,6 +15,7 @@ import dev.starling.peer.Subscription;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.Inbox;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.serving.Linger;
 import dev.starling.peer.serving.Succession;
 import dev.starling.rooms.RoomConfig;
 import dev.starling.rooms.RoomInput;
@@ -66,6 +67,7 @@ public final class OpenDocument implements AutoCloseable {
     private final Topic topic;
     private final Subscription messages;
     private final NeighbourSync sync;
+    private final EditBacklog backlog;
     private final Inbox<Boolean> changes;
     private final List<Consumer<? super Boolean>> observers = new CopyOnWriteArrayList<>();
     private final LinkLoop.Timer timer;
@@ -130,6 +132,9 @@ public final class OpenDocument implements AutoCloseable {
                 ended -> {});
         sync = new NeighbourSync(this, peer, keys, random, problems);
         topic = joinTopic.get();
+        backlog = new EditBacklog(topic, () -> sync.syncWithAny(topic));
+        Linger.of(host).remove(topic);
+        Linger.of(host).add(this, "document edit", " in \"" + keys.name() + "\"", backlog);
         messages = topic.subscribe(this::received);
         timer = host.eventLoop().timer(this::tick);
         host.eventLoop().execute(this::tick);
@@ -286,7 +291,7 @@ public final class OpenDocument implements AutoCloseable {
                         host,
                         keys.name(),
                         random,
-                        (payload, left) -> publish(PRESENCE, payload.backingArray(), left),
+                        (payload, left) -> publish(PRESENCE, payload.backingArray(), sent -> left.run()),
                         ephemeral::send);
                 presence = present;
             }
@@ -304,8 +309,10 @@ public final class OpenDocument implements AutoCloseable {
         if (origin == Origin.OTHERS) {
             lastRemoteUpdate = update;
         } else {
-            publish(update);
-            groups.forEach(group -> group.changed(update));
+            // A browser has its own copy of its edits.
+            long edit = origin instanceof DocumentStore || (presence != null && presence.isHandlingBrowser()) ? 0 : backlog.add();
+            publish(update, edit);
+            groups.forEach(group -> group.changed(update, () -> backlog.onSent(edit)));
         }
         changes.put(origin != null);
         if (presence != null) {
@@ -313,12 +320,16 @@ public final class OpenDocument implements AutoCloseable {
         }
     }
 
-    private void publish(byte[] update) {
+    private void publish(byte[] update, long edit) {
         boolean fits = update.length < MESSAGE_BYTES_MAX;
-        publish(fits ? UPDATE : ANNOUNCEMENT, fits ? update : new byte[0], () -> {});
+        publish(fits ? UPDATE : ANNOUNCEMENT, fits ? update : new byte[0], sent -> {
+            if (fits && sent) {
+                backlog.onSent(edit);
+            }
+        });
     }
 
-    private void publish(byte kind, byte[] content, Runnable left) {
+    private void publish(byte kind, byte[] content, Consumer<Boolean> left) {
         if (!stopped) {
             byte[] message = ByteBuffer.allocate(1 + content.length)
                     .put(kind)
@@ -326,7 +337,7 @@ public final class OpenDocument implements AutoCloseable {
                     .array();
             topic.publish(keys.encrypt(message, random))
                     .toCompletionStage()
-                    .whenComplete((sent, failure) -> left.run());
+                    .whenComplete((sent, failure) -> left.accept(failure == null && !sent.to().isEmpty()));
         }
     }
 
@@ -464,6 +475,10 @@ public final class OpenDocument implements AutoCloseable {
 
     // ---- closing
 
+    EditBacklog backlog() {
+        return backlog;
+    }
+
     /** Adds a reference, which a call of {@link #close} releases. */
     OpenDocument retain(boolean forBrowser) {
         synchronized (lock) {
@@ -494,12 +509,21 @@ public final class OpenDocument implements AutoCloseable {
     }
 
     /**
-     * Releases the document. Call it once for each time that it was opened. Edits that no other peer has received are
-     * lost, unless this peer has a store.
+     * Releases the document. Call it once for each time that it was opened. The last call waits like {@link Peer#close} until
+     * another peer has the local edits. Edits that remain are logged, and are lost unless this peer has a store.
      */
     @Override
     public void close() {
+        if (locked(any -> opened == 1 && !stopped)) {
+            Linger.of(host).await(List.of(this));
+        }
+        closeNow();
+    }
+
+    /** Releases the document without waiting, for a caller that holds a monitor. */
+    void closeNow() {
         if (closed.test(this) && stop()) {
+            Linger.of(host).abandon(List.of(this));
             messages.close();
             topic.close();
             host.eventLoop().execute(() -> timer.at(Env.NEVER));

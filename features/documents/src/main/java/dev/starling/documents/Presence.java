@@ -62,6 +62,7 @@ public final class Presence {
     /** The time of the last tick. This is precise enough, because the room's deadlines are seconds apart. */
     private long nowNs;
 
+    private boolean handlingBrowser;
     private boolean closed;
 
     private final Env<RoomOutput> env;
@@ -174,16 +175,23 @@ public final class Presence {
             try {
                 if (!closed) {
                     currentVisitor = input instanceof RoomInput.Said said ? said.visitor() : 0;
+                    handlingBrowser = input instanceof RoomInput.Said;
                     room.handle(input, env);
                 }
                 handled = true;
             } finally {
+                handlingBrowser = false;
                 boolean lastOne = waiting.decrementAndGet() == 0;
                 if (handled && lastOne && !closed && room.deadlineNs() <= nowNs) {
                     room.handle(new RoomInput.Tick(), env);
                 }
             }
         }
+    }
+
+    /** Returns whether the current change comes from a browser. The caller holds the lock. */
+    boolean isHandlingBrowser() {
+        return handlingBrowser;
     }
 
     /** Schedules a tick, because the thread that holds the lock has changed the document. */

@@ -6,6 +6,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.identity.Hashes;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.serving.Linger;
 import dev.starling.rooms.RoomRefusal;
 import dev.starling.rooms.SignalInput;
 import dev.starling.rooms.SignalMachine;
@@ -151,6 +152,8 @@ final class SignallingServer implements AutoCloseable {
             // The name is hashed, because it may reveal something about the room.
             Bytes name = Bytes.wrap(Hashes.sha256(Bytes.utf8(room).backingArray()));
             Topic topic = gossip.topic("/starling/signalling/" + name.hex(), options -> options.warnIfAlone(false));
+            // Signals have no value after their browsers have left.
+            Linger.of(host).remove(topic);
             topic.subscribe(message -> onRemoteMessage(room, message.text()));
             if (topics.isEmpty()) {
                 host.eventLoop().execute(this::tick);

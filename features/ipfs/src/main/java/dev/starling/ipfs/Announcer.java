@@ -9,6 +9,7 @@ import dev.starling.kad.wire.KadPeer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.serving.Linger;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -160,7 +161,10 @@ final class Announcer {
             announcement.keys.add(key);
             users.merge(key, 1, Integer::sum);
         }
-        return table.startProviding(key);
+        var query = table.startProviding(key);
+        // A closed peer serves no blocks, so its close does not wait for the announcement.
+        Linger.of(host).remove(query);
+        return query;
     }
 
     private void announceRoot(Dht table, Cid root, Announcement announcement) {

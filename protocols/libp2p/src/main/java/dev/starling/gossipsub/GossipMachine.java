@@ -321,6 +321,11 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
         return all;
     }
 
+    /** Returns whether a message is in the message cache, from which a topic's first neighbour receives unsent messages. */
+    public boolean isCached(Bytes id) {
+        return context.cache.get(id) != null;
+    }
+
     /** Returns the neighbours that have subscribed to a topic. */
     public List<PeerId> present(String topic) {
         TopicState known = context.topics.get(topic);

@@ -66,6 +66,9 @@ final class ReplicationTracker {
     private @Nullable CacheSynchronizer cacheSync;
     private final SequencedMap<Long, List<Bytes>> publications = new LinkedHashMap<>();
     private final Map<Long, Watch> watches = new LinkedHashMap<>();
+    /** The publications that no other peer is known to hold, oldest first. */
+    private final Map<Long, List<Bytes>> unconfirmed = new LinkedHashMap<>();
+
     private int publishedIds;
 
     ReplicationTracker(SrpContext context, PingHandler pingHandler, Publisher publisher) {
@@ -81,9 +84,39 @@ final class ReplicationTracker {
     /** Remembers a published message, so that it can be watched later. Only the most recent messages are retained. */
     void published(long token, List<Bytes> ids) {
         List<Bytes> before = publications.put(token, ids);
+        unconfirmed.put(token, ids);
         publishedIds += ids.size() - (before == null ? 0 : before.size());
         while (publishedIds > PUBLISHED_IDS_MAX && publications.size() > 1) {
-            publishedIds -= publications.pollFirstEntry().getValue().size();
+            Map.Entry<Long, List<Bytes>> oldest = publications.pollFirstEntry();
+            publishedIds -= oldest.getValue().size();
+            unconfirmed.remove(oldest.getKey());
+        }
+    }
+
+    int unconfirmed() {
+        return unconfirmed.size();
+    }
+
+    /**
+     * Returns the unconfirmed publications to watch next. Watches that have found a holder give up their slots to them, and
+     * messages that have left the cache are forgotten.
+     */
+    List<Long> nextToConfirm() {
+        unconfirmed.values().removeIf(ids -> context.cache.get(ids.getFirst()) == null);
+        List<Long> next = unconfirmed.keySet().stream()
+                .limit(WATCHES_MAX / 2)
+                .filter(token -> !watches.containsKey(token))
+                .toList();
+        if (!next.isEmpty() && watches.size() + next.size() > WATCHES_MAX / 2) {
+            watches.values().removeIf(watch -> watch.holders > 0);
+        }
+        return next;
+    }
+
+    /** Handles the hash of a peer's whole cache. If it equals the local one, that peer holds every publication. */
+    void summaryHash(Bytes hash) {
+        if (!unconfirmed.isEmpty() && hash.equals(context.cache.hash())) {
+            unconfirmed.clear();
         }
     }
 
@@ -112,6 +145,9 @@ final class ReplicationTracker {
     }
 
     void compared(KnownPeer peer, CacheSummary theirs, CacheSummary ours) {
+        if (theirs.prefix().isEmpty()) {
+            unconfirmed.values().removeIf(ids -> ids.stream().allMatch(id -> provesPossession(id, theirs, ours)));
+        }
         for (Watch watch : watches.values()) {
             boolean before = watch.complete(peer);
             BitSet held = watch.heldBy.computeIfAbsent(peer.id, id -> new BitSet());
@@ -122,6 +158,7 @@ final class ReplicationTracker {
             }
             if (!before && watch.complete(peer)) {
                 watch.holders++;
+                unconfirmed.remove(watch.token);
                 context.emit(new SrpEvent.Holders(watch.token, watch.holders));
             }
         }

@@ -19,8 +19,6 @@ import dev.starling.srp.peers.IdentityProof;
 import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.sending.SendClass;
 import dev.starling.srp.sketch.SyncNote;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -151,6 +149,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         @Override
         public void summaryHash(KnownPeer peer, Bytes hash) {
             cacheSync.summaryHash(peer, hash);
+            replication.summaryHash(hash);
         }
 
         @Override
@@ -498,12 +497,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
 
     /** Returns the connected peers, sorted by id. */
     public List<Link> links() {
-        List<Link> found = new ArrayList<>();
-        for (KnownPeer peer : context.peers.where(KnownPeer::connected)) {
-            found.add(linkOf(peer));
-        }
-        found.sort(Comparator.comparing(Link::peerId));
-        return found;
+        return Links.sorted(context.peers);
     }
 
     /** Returns the number of connected peers. */
@@ -514,18 +508,13 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
     /** Returns the connected peer with this id, if there is one. */
     public Optional<Link> link(Bytes peerId) {
         KnownPeer peer = context.peers.get(peerId);
-        return peer != null && peer.connected() ? Optional.of(linkOf(peer)) : Optional.empty();
+        return peer != null && peer.connected() ? Optional.of(Links.of(peer)) : Optional.empty();
     }
 
     /** Returns the id of the known peer at this endpoint, whether or not it is connected. */
     public Optional<Bytes> idAt(Endpoint endpoint) {
         KnownPeer peer = context.peers.at(endpoint);
         return peer == null ? Optional.empty() : Optional.of(peer.id);
-    }
-
-    private static Link linkOf(KnownPeer peer) {
-        SrpEvent.Path path = peer.direct() ? SrpEvent.Path.DIRECT : SrpEvent.Path.PROXIED;
-        return new Link(peer.id, peer.endpoint, peer.natBits, path, peer.indexed);
     }
 
     /**
@@ -586,6 +575,16 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
     /** Returns whether the local NAT type and public endpoint are known. */
     public boolean ready() {
         return context.ready();
+    }
+
+    /** Returns the number of this peer's publications that no other peer is known to hold. */
+    public int unconfirmedPublications() {
+        return replication.unconfirmed();
+    }
+
+    /** Selects the next of those publications, and returns their tokens for {@link SrpCommand.Confirm}. */
+    public List<Long> nextToConfirm() {
+        return replication.nextToConfirm();
     }
 
     /** Returns the number of cached packets. */

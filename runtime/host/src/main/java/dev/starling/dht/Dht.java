@@ -33,7 +33,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * <p>The routing table is filled from the peer's connections, so open the peer with
  * {@link dev.starling.peer.PeerOptions#bootstrap(String) bootstrap peers}. After the peer has joined,
  * {@link Peer#open(PeerId, String...)} and {@link Peer#connect(PeerId, Duration)} look up unknown peers in the DHT
- * automatically. The peer remains in the DHT until it is closed.
+ * automatically. The peer remains in the DHT until it is closed. {@link Peer#close} waits briefly for queries that store a record.
  *
  * <p>Methods that return a {@link DhtQuery} start a query and do not block. If the routing table is empty, a query waits
  * up to 10 seconds for a first node. A query can fail with a {@link PeerException} that has one of these codes:
@@ -143,7 +143,7 @@ public final class Dht {
 
     /** Announces this peer as a provider like {@link #startProviding(Multihash)}, for DHTs whose keys are not multihashes. */
     public DhtQuery<List<KadPeer>> startProviding(Bytes key) {
-        return service.begin(new KadWish.Provide(key), KadNews.Done::peers);
+        return RecordBacklog.track(service.host(), service.begin(new KadWish.Provide(key), KadNews.Done::peers));
     }
 
     /**
@@ -202,7 +202,7 @@ public final class Dht {
      * @return a query whose result lists the nodes that store the value
      */
     public DhtQuery<List<KadPeer>> putValue(Bytes key, Bytes value) {
-        return service.begin(new KadWish.Put(key, value), KadNews.Done::peers);
+        return RecordBacklog.track(service.host(), service.begin(new KadWish.Put(key, value), KadNews.Done::peers));
     }
 
     /**
@@ -239,7 +239,7 @@ public final class Dht {
      * {@code name.peerId()}.
      */
     public DhtQuery<List<KadPeer>> publishName(Identity name, String path) {
-        return service.begin(new NamePublication(service, name, path), event -> {}, KadNews.Done::peers);
+        return RecordBacklog.track(service.host(), service.begin(new NamePublication(service, name, path), event -> {}, KadNews.Done::peers));
     }
 
     /**

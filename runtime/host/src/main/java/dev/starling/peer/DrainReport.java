@@ -22,7 +22,8 @@ public record DrainReport(List<CutOff> cutOff, long undeliveredBytes) {
      *
      * @param protocol the protocol id of a stream, or the name of other work. It is {@code unconfirmed delivery} for a connection
      *     whose last data was sent, but not acknowledged in time, and {@code asynchronous operation} for such an operation
-     *     that has no open stream
+     *     that has no open stream. Unconfirmed data is a {@code group message}, {@code topic message}, {@code document edit} or
+     *     {@code DHT record}
      * @param remote the other peer, if there is one and it is known
      * @param outbound whether the local side began the work
      */

@@ -388,7 +388,8 @@ public interface Peer extends AutoCloseable {
      * the timeout has elapsed, resets what remains, and {@linkplain #close closes} the peer.
      *
      * <p>The work in progress consists of the running stream handlers, the streams that this peer has opened and not closed,
-     * and its asynchronous operations. Meanwhile the peer can still connect and open streams, because a handler may need to.
+     * its asynchronous operations, and the unconfirmed data that {@link #close} describes.
+     * Meanwhile the peer can still connect and open streams, because a handler may need to.
      * Delivering the written data also ends at the timeout, but gets at least one second.
      *
      * <p>An interrupt ends the wait early, and the interrupt status remains set. So does a concurrent call with an earlier
@@ -411,7 +412,11 @@ public interface Peer extends AutoCloseable {
      * Closes this peer: persists its state, closes its sockets and stops its handlers. Blocked calls fail with
      * {@code CLOSED}.
      *
-     * <p>This method blocks while data written to streams is delivered. An open stream is closed after its data, or
+     * <p>It first waits up to five seconds for data that no other peer has confirmed: messages of groups and topics, edits of
+     * documents, and DHT records. It logs a warning for what remains. It does not wait on an event loop, after an interrupt, or
+     * if the peer has neither a connection nor a means to find other peers. Use {@link #drain} for another timeout.
+     *
+     * <p>It then blocks while data written to streams is delivered. An open stream is closed after its data, or
      * reset if a write was refused because of the shutdown. The wait ends after 30 seconds without progress, or after
      * 10 minutes in total. Undelivered data is counted in {@code host.undelivered-bytes} and reported to the world's
      * failure handler.

@@ -22,7 +22,7 @@ import java.util.function.Function;
  * <p>This type is thread-safe, and its methods do not block unless stated. Methods that send throw a
  * {@link PeerException} with {@code CLOSED} if the peer is closed, or with {@code BUSY} if its command queue is full.
  */
-public interface PeerGroup {
+public interface PeerGroup extends AutoCloseable {
     /** Returns the ids and keys of this group. */
     ClusterKeys keys();
 
@@ -41,7 +41,8 @@ public interface PeerGroup {
 
     /**
      * Encrypts a message for the group and multicasts it. A message larger than 864 bytes is fragmented. This peer's
-     * own subscriptions do not receive it.
+     * own subscriptions do not receive it. This method only queues the message, and {@link Peer#close} waits briefly until
+     * another peer holds it. Use {@link Publication#awaitHolders} to learn the outcome.
      *
      * @return a handle for tracking the storage and replication of the message
      * @throws PeerException with {@code TOO_LARGE} if the message exceeds the fragment limit of
@@ -157,6 +158,15 @@ public interface PeerGroup {
      */
     List<Bytes> peers();
 
-    /** Leaves the group and closes all its subscriptions. */
+    /** Leaves the group and closes all its subscriptions. The peer continues to send the messages that it has published. */
     void leave();
+
+    /**
+     * Waits like {@link Peer#close} until other peers hold this peer's group messages, and then {@linkplain #leave leaves} the
+     * group.
+     */
+    @Override
+    default void close() {
+        leave();
+    }
 }

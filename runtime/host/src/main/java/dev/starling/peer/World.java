@@ -167,8 +167,8 @@ public interface World extends AutoCloseable {
     }
 
     /**
-     * Closes all peers and then the world. Blocks while data written to streams is delivered, as described in
-     * {@link Peer#close}.
+     * Closes all peers and then the world. Blocks while published data and data written to streams is delivered, as described in
+     * {@link Peer#close}. All peers share one wait for their published data, and none closes before it has ended.
      *
      * <p>Every loop around a wait ends. In the real world, waits return at once as if they had timed out, so that cleanup can run, and a
      * thread that keeps waiting gets a {@link PeerException} with {@code CLOSED}. A simulation unwinds its tasks.

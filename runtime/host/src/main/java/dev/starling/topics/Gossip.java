@@ -122,7 +122,7 @@ public final class Gossip implements AutoCloseable {
         return host.scores();
     }
 
-    /** Leaves all topics and stops gossipsub on the peer, for all of its users. */
+    /** Leaves all topics and stops gossipsub on the peer, for all of its users. It waits once for all topics, like {@link Topic#close}. */
     @Override
     public void close() {
         host.close();

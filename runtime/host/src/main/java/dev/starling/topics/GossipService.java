@@ -29,6 +29,7 @@ import dev.starling.peer.protocol.Inbox;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.protocol.StreamUse;
+import dev.starling.peer.serving.Linger;
 import dev.starling.peer.serving.Succession;
 import dev.starling.peerstore.PeerBook;
 import java.time.Duration;
@@ -60,12 +61,16 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
     private static final long REOPEN_DELAY_NS = 5_000_000_000L;
     private static final Duration INSPECT_TIMEOUT = Duration.ofSeconds(5);
 
+    private record Publishing(Topic topic, Pending<Sent> result) {}
+
     private final ProtocolHost host;
+    private final Linger linger;
     private final PeerObservers observers;
     private final LinkLoop home;
     private final GossipConfig config;
     private final GossipMachine machine;
     private final Deque<GossipOutput> outputs = new ArrayDeque<>();
+    private final Deque<Runnable> afterOutputs = new ArrayDeque<>(0);
     private final LoopEnv<GossipOutput> env;
     private final Map<PeerId, OutboundStream> outbound = new LinkedHashMap<>();
     /** The outbound streams that are ready, whose peers the machine knows as neighbours. */
@@ -74,7 +79,7 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
     private final Map<PeerId, InboundStream> inbound = new HashMap<>();
     private final Map<PeerId, Identified> identifyByPeer = new HashMap<>();
     private final Map<String, Topic> topics = new ConcurrentHashMap<>();
-    private final Map<Long, Pending<Sent>> publishing = new HashMap<>();
+    private final Map<Long, Publishing> publishing = new HashMap<>();
     private final AtomicLong tokens = new AtomicLong();
     private final TopicPeerFinder peerFinder;
     private final TopicProblems problems;
@@ -87,6 +92,7 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
     GossipService(ProtocolHost host, GossipConfig config) {
         this.host = host;
         this.config = config;
+        linger = Linger.of(host);
         observers = host instanceof PeerObservers.Source source ? source.observers() : new PeerObservers();
         home = host.eventLoop();
         machine = new GossipMachine(host.identity(), config);
@@ -113,6 +119,9 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
         machine.handle(input, env.refreshTime());
         for (GossipOutput output = outputs.poll(); output != null; output = outputs.poll()) {
             perform(output);
+        }
+        for (Runnable task = afterOutputs.poll(); task != null; task = afterOutputs.poll()) {
+            task.run();
         }
         LinkLoop.Timer heartbeat = timer;
         if (heartbeat != null) {
@@ -190,7 +199,7 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
         outbound.values().forEach(OutboundStream::finish);
         outbound.clear();
         up.clear();
-        publishing.values().forEach(sent -> sent.fail(closed()));
+        publishing.values().forEach(open -> open.result.fail(closed()));
         publishing.clear();
     }
 
@@ -367,6 +376,11 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
     }
 
     private void present(Topic topic, PeerId peer, boolean there) {
+        OutboundStream stream = up.get(peer);
+        if (there && stream != null) {
+            // The unsent messages follow in later outputs.
+            afterOutputs.add(() -> topic.backlog.onNeighbour(stream));
+        }
         if (isRemote(peer)) {
             topic.present(peer, there);
         } else {
@@ -386,7 +400,7 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
     }
 
     private void published(long token, Sent sent) {
-        Pending<Sent> waiting = publishing.remove(token);
+        Publishing waiting = publishing.remove(token);
         if (waiting == null) {
             return;
         }
@@ -396,7 +410,9 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
                 .filter(stream -> stream != null)
                 .toList();
         lastPublished = Optional.of(sent.id());
-        PublishTracker.track(sent, streams, waiting);
+        boolean alone = sent.to().isEmpty() && machine.present(waiting.topic.name()).isEmpty();
+        waiting.topic.backlog.onRouted(sent, streams, waiting.result, alone);
+        PublishTracker.track(sent, streams, waiting.result);
     }
 
     private void seek(PeerId peer, Bytes record, PeerId from) {
@@ -439,7 +455,8 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
                             + " bytes exceed the limits of the GossipConfig; raise those limits");
         }
         return topics.computeIfAbsent(name, key -> {
-            Topic topic = new Topic(this, key, options, messageBytesMax);
+            Topic topic = new Topic(this, key, options, messageBytesMax, new TopicBacklog(host, machine::isCached));
+            linger.add(topic, "topic message", " in " + options.labelOf(key), topic.backlog);
             home.execute(() -> {
                 feed(new GossipInput.Join(key, options.rules()));
                 machine.present(key).forEach(peer -> present(topic, peer, true));
@@ -453,6 +470,12 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
         });
     }
 
+    /** Waits briefly for the messages of topics that are about to close, and logs the rest. */
+    void linger(List<Topic> closing) {
+        linger.await(closing);
+        linger.abandon(closing);
+    }
+
     void leave(Topic topic) {
         if (topics.remove(topic.name(), topic)) {
             home.execute(() -> {
@@ -463,13 +486,14 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
         }
     }
 
-    Pending<Sent> publish(String topic, Bytes message) {
+    Pending<Sent> publish(Topic topic, Bytes message) {
         Pending<Sent> sent = host.pending();
         long token = tokens.incrementAndGet();
-        observers.topicPublish(token, topic, message);
+        observers.topicPublish(token, topic.name(), message);
+        topic.backlog.onPublish();
         home.execute(() -> {
-            publishing.put(token, sent);
-            feed(new GossipInput.Publish(token, topic, message));
+            publishing.put(token, new Publishing(topic, sent));
+            feed(new GossipInput.Publish(token, topic.name(), message));
         });
         return sent;
     }
@@ -529,6 +553,7 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
     }
 
     boolean closeAndConfirm(Duration timeout) {
+        topics.values().forEach(linger::remove);
         DeliveryConfirmation confirmation = new DeliveryConfirmation(host, timeout);
         home.execute(() -> {
             confirmation.watch(
@@ -547,6 +572,7 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
     }
 
     void close() {
+        linger(List.copyOf(topics.values()));
         List.copyOf(topics.values()).forEach(Topic::close);
         registrations.forEach(Subscription::close);
     }

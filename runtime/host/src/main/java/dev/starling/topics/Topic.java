@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * until this object is closed. This class is thread-safe, and its methods do not block unless stated.
  */
 public final class Topic implements AutoCloseable {
+    final TopicBacklog backlog;
+
     private final GossipService host;
     private final String name;
     private final int messageBytesMax;
@@ -38,7 +40,8 @@ public final class Topic implements AutoCloseable {
 
     private record Awaited(int count, Pending<Boolean> there) {}
 
-    Topic(GossipService host, String name, TopicOptions options, int messageBytesMax) {
+    Topic(GossipService host, String name, TopicOptions options, int messageBytesMax, TopicBacklog backlog) {
+        this.backlog = backlog;
         this.host = host;
         this.name = name;
         this.messageBytesMax = messageBytesMax;
@@ -75,7 +78,7 @@ public final class Topic implements AutoCloseable {
                     "a message of " + message.length + " bytes exceeds the limit of " + messageBytesMax
                             + " in the topic " + name + "; publish it in parts, or raise the limit on all peers");
         }
-        return host.publish(name, Bytes.of(message));
+        return host.publish(this, Bytes.of(message));
     }
 
     /** Publishes text in UTF-8. See {@link #publish(byte[])}. */
@@ -137,10 +140,12 @@ public final class Topic implements AutoCloseable {
 
     /**
      * Leaves the topic and closes its subscriptions. This affects all users of the topic on this peer. This method is
-     * idempotent.
+     * idempotent. It first waits up to five seconds until a neighbour has the published messages, and logs the others, as
+     * described in {@link dev.starling.peer.Peer#close}.
      */
     @Override
     public void close() {
+        host.linger(List.of(this));
         List<Awaited> left;
         synchronized (lock) {
             if (closed) {

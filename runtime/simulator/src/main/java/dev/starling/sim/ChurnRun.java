@@ -1,6 +1,7 @@
 package dev.starling.sim;
 
 import dev.starling.peer.Peer;
+import dev.starling.peer.serving.Linger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -52,7 +53,8 @@ public final class ChurnRun {
             return;
         }
         boolean crash = random.nextDouble() < churn.crashes();
-        Absent absent = crash ? world.crash(peer) : world.leave(peer);
+        // The model alone determines the length of a session.
+        Absent absent = crash ? world.crash(peer) : world.leave(Linger.disable(peer));
         if (crash) {
             crashes++;
         } else {

@@ -7,6 +7,7 @@ import dev.starling.peer.PeerOptions;
 import dev.starling.peer.flow.DefaultResourceLimits;
 import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.host.PeerHost;
+import dev.starling.peer.serving.Linger;
 import dev.starling.reach.Connectivity;
 import dev.starling.sim.handler.HandlerScheduler;
 import java.util.ArrayList;
@@ -101,5 +102,13 @@ final class OpenPeers {
             group++;
         }
         simulator.partitioned(true);
+    }
+
+    /** Closes all peers after one shared wait for their undelivered data, and then unwinds the handlers. */
+    void closeAll() {
+        Linger.thenClose(all(), () -> {
+            all().forEach(Peer::close);
+            handlers.close();
+        });
     }
 }

@@ -72,6 +72,11 @@ final class SimulatedPeerDriver implements WorldDriver {
     }
 
     @Override
+    public boolean mayBlock() {
+        return handlers.inHandler() || !handlers.time().inEvent();
+    }
+
+    @Override
     public WaitPoint waitPoint() {
         return handlers.waitPoint();
     }

@@ -591,8 +591,7 @@ public final class SimulatedWorld implements World {
             return;
         }
         placement.resumeAll();
-        peers.all().forEach(Peer::close);
-        handlers.close();
+        peers.closeAll();
     }
 
     /** @deprecated Use {@link #dns}. */

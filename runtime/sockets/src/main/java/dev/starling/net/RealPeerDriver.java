@@ -1,5 +1,6 @@
 package dev.starling.net;
 
+import dev.starling.net.socket.LoopThreads;
 import dev.starling.net.udp.LocalNetworks;
 import dev.starling.net.udp.UdpDatagramDriver;
 import dev.starling.net.udp.WorldClock;
@@ -100,6 +101,11 @@ final class RealPeerDriver implements WorldDriver {
     @Override
     public void broken(Throwable cause) {
         listeners.broken().accept(cause);
+    }
+
+    @Override
+    public boolean mayBlock() {
+        return !LoopThreads.isCurrent();
     }
 
     @Override

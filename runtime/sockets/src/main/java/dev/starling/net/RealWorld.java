@@ -25,6 +25,7 @@ import dev.starling.peer.host.PeerHost;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.serving.Drain;
+import dev.starling.peer.serving.Linger;
 import dev.starling.reach.Connectivity;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -360,12 +361,16 @@ public final class RealWorld implements World {
         return Drain.peers(peers, timeout, this::close);
     }
 
-    /** Closes all peers in parallel, and blocks until their state is durable. Further calls have no effect. */
+    /** Closes all peers in parallel as described in {@link World#close}, and blocks until their state is durable. Further calls have no effect. */
     @Override
     public void close() {
         closed = true;
         executors.forEach(ScheduledExecutorService::shutdownNow);
         waits.close();
+        Linger.thenClose(peers, this::closeNow);
+    }
+
+    private void closeNow() {
         List<Thread> closers = new ArrayList<>();
         for (Peer peer : peers) {
             closers.add(Thread.ofVirtual().name("starling-closing").start(peer::close));

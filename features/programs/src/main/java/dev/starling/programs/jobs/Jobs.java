@@ -7,6 +7,7 @@ import dev.starling.peer.Subscription;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.serving.InFlight;
+import dev.starling.peer.serving.Linger;
 import dev.starling.topics.Gossip;
 import dev.starling.topics.Topic;
 import java.time.Duration;
@@ -41,6 +42,8 @@ public final class Jobs implements AutoCloseable {
         this.host = host;
         this.programs = programs;
         topic = Gossip.on(peer).topic(TOPIC);
+        // A call for workers has no value after its jobs have ended.
+        Linger.of(ProtocolHost.of(peer)).remove(topic);
     }
 
     /** Returns the jobs of a peer. Programs run in child processes. */

@@ -32,6 +32,7 @@ import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.serving.Drain;
 import dev.starling.peer.serving.DrainableHandler;
 import dev.starling.peer.serving.InFlight;
+import dev.starling.peer.serving.Linger;
 import dev.starling.peer.srp.SrpHost;
 import dev.starling.srp.ClusterKeys;
 import java.time.Duration;
@@ -51,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  * The implementation of {@link Peer}. It combines an identity with the SRP and libp2p stacks, and reaches its world
  * only through a {@link WorldDriver}.
  */
-final class DefaultPeer implements Peer, ProtocolHost.Composable, PeerObservers.Source, InFlight.Source {
+final class DefaultPeer implements Peer, ProtocolHost.Composable, PeerObservers.Source, InFlight.Source, Linger.Source {
     private static final int LABEL_DIGITS = 8;
     private static final String AGENT = "starling/0.1";
     private static final Duration CONNECT_WAIT = Duration.ofSeconds(30);
@@ -61,6 +62,7 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable, PeerObservers.
     private final ObservedDriver driver;
     private final Bytes id;
     private final ProblemLog problems;
+    private final Linger linger;
     /** Null if the Stream Relay Protocol is disabled. */
     private final @Nullable SrpHost srp;
     /**
@@ -83,9 +85,27 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable, PeerObservers.
         operations = new AsyncOperations(this.driver);
         id = identity.srpId();
         problems = new ProblemLog((level, message) -> driver.logProblem(level, "peer " + label() + ": " + message));
+        linger = new Linger(this.driver, problems, () -> isIsolated() || isDrainOverdue());
         srp = options.isSrpEnabled()
-                ? new SrpHost(identity, label(), options, this.driver, problems, () -> streamHost != null)
+                ? new SrpHost(identity, label(), options, this.driver, problems, linger, () -> streamHost != null)
                 : null;
+    }
+
+    private boolean isIsolated() {
+        return options.libp2pBootstrap().isEmpty()
+                && options.bootstrapNames().isEmpty()
+                && !options.mdns()
+                && connections().isEmpty()
+                && withSrp().map(SrpHost::isIsolated).orElse(true);
+    }
+
+    private boolean isDrainOverdue() {
+        return inFlight().flatMap(InFlight::remaining).filter(left -> !left.isPositive()).isPresent();
+    }
+
+    @Override
+    public Linger linger() {
+        return linger;
     }
 
     /** Returns the SRP host, if that protocol is enabled. */
@@ -200,8 +220,9 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable, PeerObservers.
                                 options,
                                 AGENT,
                                 withSrp().map(SrpHost::mappableSocket).stream().toList(),
-                                problems),
-                        driver);
+                                problems,
+ linger),
+ driver);
                 streamHost = again;
             }
             return again;
@@ -360,6 +381,7 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable, PeerObservers.
     void closed(String reason) {
         if (closedBecause == null) {
             closedBecause = reason;
+            linger.disable();
             problems.close();
             observers().closed(reason);
             operations.closed(reason);
@@ -380,6 +402,10 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable, PeerObservers.
 
     @Override
     public void close() {
+        Linger.thenClose(List.of(this), this::closeNow);
+    }
+
+    private void closeNow() {
         problems.close();
         withSrp().ifPresent(SrpHost::stop);
         Libp2pHost made = streamHost;

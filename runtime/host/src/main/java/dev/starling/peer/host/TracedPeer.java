@@ -25,6 +25,7 @@ import dev.starling.peer.observe.PeerObservers;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.serving.DrainableHandler;
 import dev.starling.peer.serving.InFlight;
+import dev.starling.peer.serving.Linger;
 import dev.starling.srp.ClusterKeys;
 import java.time.Duration;
 import java.util.List;
@@ -41,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * A decorator that records a peer's dials and streams as spans. All stream tracing is in this layer, so a peer without
  * tracing pays nothing for it.
  */
-final class TracedPeer implements Peer, ProtocolHost.Composable, PeerObservers.Source, InFlight.Source {
+final class TracedPeer implements Peer, ProtocolHost.Composable, PeerObservers.Source, InFlight.Source, Linger.Source {
     private final DefaultPeer peer;
     private final Tracing tracing;
     private final Map<String, StreamHandler> handlers = new ConcurrentHashMap<>();
@@ -98,6 +99,11 @@ final class TracedPeer implements Peer, ProtocolHost.Composable, PeerObservers.S
                 () -> Traced.begin(tracing, parent, peer.label(), "async", Kind.INTERNAL)
                         .<T>within(() -> operation.get()),
                 discard);
+    }
+
+    @Override
+    public Linger linger() {
+        return peer.linger();
     }
 
     @Override

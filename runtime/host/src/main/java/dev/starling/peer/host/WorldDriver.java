@@ -35,6 +35,11 @@ public interface WorldDriver {
     /** Returns a new {@link WaitPoint}. */
     WaitPoint waitPoint();
 
+    /** Returns whether the calling thread may wait at a {@link WaitPoint}, which an event loop must not do. */
+    default boolean mayBlock() {
+        return true;
+    }
+
     /** Returns the world's counters for this peer: datagrams, bytes and socket drops by reason. */
     SortedMap<String, Long> counters();
 

@@ -50,6 +50,7 @@ import dev.starling.peer.serving.Alarms;
 import dev.starling.peer.serving.HandlerFailures;
 import dev.starling.peer.serving.HandlerInterrupts;
 import dev.starling.peer.serving.InFlight;
+import dev.starling.peer.serving.Linger;
 import dev.starling.peerstore.PeerBook;
 import java.net.URI;
 import java.time.Duration;
@@ -80,7 +81,7 @@ record DefaultProtocolHost(
                 HandlerInterrupts,
                 HeapBudgets.Source,
                 HiddenProtocols,
-                InFlight.Source,
+                InFlight.Source, Linger.Source,
                 LiveOptions,
                 PeerObservers.Source,
                 ProblemLog.Source,
@@ -99,6 +100,11 @@ record DefaultProtocolHost(
     @Override
     public PeerObservers observers() {
         return host.observers();
+    }
+
+    @Override
+    public Linger linger() {
+        return host.options().linger();
     }
 
     @Override

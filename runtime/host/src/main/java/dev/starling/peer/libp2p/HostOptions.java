@@ -4,6 +4,7 @@ import dev.starling.identity.Identity;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.problems.ProblemLog;
 import dev.starling.peer.protocol.DatagramDoor;
+import dev.starling.peer.serving.Linger;
 import java.util.List;
 
 /**
@@ -13,15 +14,17 @@ import java.util.List;
  * @param agent the agent version for identify
  * @param mappableSockets the peer's UDP sockets outside libp2p that can have a port mapping
  * @param problems the log of the peer's lasting problems
+ * @param linger the peer's data that no other peer holds yet
  */
 public record HostOptions(
         Identity identity,
         PeerOptions peerOptions,
         String agent,
         List<DatagramDoor> mappableSockets,
-        ProblemLog problems) {
+        ProblemLog problems,
+        Linger linger) {
     /** Creates the parameters for a peer that runs only libp2p. */
     public HostOptions(Identity identity, PeerOptions peerOptions, String agent) {
-        this(identity, peerOptions, agent, List.of(), ProblemLog.silent());
+        this(identity, peerOptions, agent, List.of(), ProblemLog.silent(), Linger.detached());
     }
 }

@@ -448,6 +448,10 @@ public final class Libp2pHost implements AutoCloseable {
 
     // ---- for this package ----
 
+    HostOptions options() {
+        return options;
+    }
+
     /**
      * Returns the setup for a new connection. Runs on the link's event loop.
      *

@@ -44,6 +44,11 @@ public final class ProblemLog {
         closed = true;
     }
 
+    /** Logs a single loss, which has no end to report later. */
+    public void warn(String message) {
+        log(Level.WARNING, message);
+    }
+
     /** Writes one line. A cause may quote a remote peer, so control characters are made visible. */
     void log(Level level, String message) {
         if (!closed) {

@@ -30,7 +30,7 @@ public final class Drain {
         List<InFlight> all =
                 peers.stream().flatMap(peer -> inFlightOf(peer).stream()).toList();
         all.forEach(work -> work.drainWith(ids));
-        return run(all, timeout, close);
+        return run(all, peers, timeout, close);
     }
 
     /**
@@ -39,7 +39,7 @@ public final class Drain {
      * @param close closes that part
      */
     public static DrainReport part(InFlight work, Duration timeout, Runnable close) {
-        return run(List.of(work), timeout, () -> {
+        return run(List.of(work), List.of(), timeout, () -> {
             close.run();
             work.closed();
         });
@@ -50,14 +50,18 @@ public final class Drain {
     }
 
     /** @param close closes the owners of the work, each of which then calls {@link InFlight#closed} */
-    private static DrainReport run(List<InFlight> all, Duration timeout, Runnable close) {
+    private static DrainReport run(List<InFlight> all, Collection<? extends Peer> peers, Duration timeout, Runnable close) {
         Objects.requireNonNull(timeout, "timeout");
         List<InFlight> own = new ArrayList<>();
         List<InFlight> ofOtherDrains = new ArrayList<>();
         all.forEach(work -> (work.startDrain(timeout) ? own : ofOtherDrains).add(work));
         // Closing writes files, and an interrupt would close their channels, so the status stays cleared until the end.
         boolean interrupted = isInterruptedIn(() -> awaitSettled(all));
+        DrainReport abandoned;
         try {
+            abandoned = Linger.finish(peers, interrupted ? Duration.ZERO : remaining(all, timeout));
+            // The confirmation of a document's edits opens a stream, which is new work.
+            interrupted = Thread.interrupted() || interrupted || isInterruptedIn(() -> awaitSettled(all));
             if (interrupted) {
                 all.forEach(work -> work.startDrain(Duration.ZERO));
             }
@@ -71,7 +75,11 @@ public final class Drain {
                 Thread.currentThread().interrupt();
             }
         }
-        return all.stream().map(InFlight::report).reduce(DrainReport.CLEAN, DrainReport::plus);
+        return all.stream().map(InFlight::report).reduce(DrainReport.CLEAN, DrainReport::plus).plus(abandoned);
+    }
+
+    private static Duration remaining(List<InFlight> all, Duration timeout) {
+        return all.stream().flatMap(work -> work.remaining().stream()).findFirst().orElse(timeout);
     }
 
     /** One peer's work can begin while another peer is awaited, so this repeats. */

@@ -311,6 +311,12 @@ final class JoinedCluster implements Cluster {
         peer.left(this);
     }
 
+    @Override
+    public void close() {
+        peer.awaitPublications();
+        leave();
+    }
+
     void delivered(Message message) {
         synchronized (deliveryLock) {
             if (peer.deliveryLog().isCarriedOver(message)) {

@@ -31,6 +31,7 @@ import dev.starling.peer.link.LocalNetwork;
 import dev.starling.peer.observe.driver.ObservedDriver;
 import dev.starling.peer.problems.ProblemLog;
 import dev.starling.peer.protocol.DatagramDoor;
+import dev.starling.peer.serving.Linger;
 import dev.starling.srp.ClusterKeys;
 import dev.starling.srp.NatType;
 import dev.starling.srp.SrpCommand;
@@ -39,15 +40,11 @@ import dev.starling.srp.SrpMachine;
 import dev.starling.srp.SrpPacket;
 import dev.starling.srp.SrpState;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
@@ -70,6 +67,8 @@ public final class SrpHost {
     private final ProblemLog problems;
     private final BooleanSupplier usesLibp2p;
     private final SrpMachine machine;
+    private final Linger linger;
+    private final PublicationBacklog backlog;
     private final @Nullable PeerStore store;
     private final SrpStatePersister persister;
     private final DeliveryLog deliveryLog = new DeliveryLog();
@@ -97,6 +96,9 @@ public final class SrpHost {
 
     private @Nullable List<LocalNetwork> networks;
     private volatile int links;
+    /** Whether the machine has been given the address of another peer. */
+    private volatile boolean introduced;
+
     private volatile @Nullable String closedBecause;
 
     /** Creates the host without starting it. */
@@ -106,6 +108,7 @@ public final class SrpHost {
             PeerOptions options,
             ObservedDriver driver,
             ProblemLog problems,
+            Linger linger,
             BooleanSupplier usesLibp2p) {
         this.problems = problems;
         this.usesLibp2p = usesLibp2p;
@@ -120,6 +123,9 @@ public final class SrpHost {
                         options.clusterId().isEmpty() ? SrpPacket.UNSET : options.clusterId(),
                         options.isSrpBootstrapNode()),
                 options.srp());
+        this.linger = linger;
+        backlog = new PublicationBacklog(machine, this::run);
+        linger.add(backlog, "group message", "", backlog);
         persister = new SrpStatePersister(machine, store);
         spans = options.tracing().on() ? new PacketTracer(options.tracing(), label, identity.srpId()) : null;
         ready = new Pending<>(driver.waitPoint());
@@ -231,7 +237,7 @@ public final class SrpHost {
         PathDelay delay = options.pathDelay();
         Machine<DatagramInput<SrpCommand>, DatagramOutput<SrpEvent>> seen =
                 tap == null ? machine : new TappedMachine<>(machine, tap);
-        return new SrpProblems(delay == null ? seen : new DelayedMachine<>(seen, delay), machine, problems, usesLibp2p);
+        return new SrpProblems(delay == null ? seen : new DelayedMachine<>(seen, delay), machine, problems, usesLibp2p, backlog::onHandled);
     }
 
     /** Queues the initial commands, which restore the stored state and add the bootstrap peers. May read from disk. */
@@ -239,6 +245,7 @@ public final class SrpHost {
         if (store != null) {
             SrpState state = storedState();
             stored = SrpState.EMPTY;
+            introduced = !state.peers().isEmpty();
             run().command(new SrpCommand.Restore(state));
             if (!options.isSrpBootstrapNode()) {
                 boolean complete = !(store instanceof PartialLoad.OfPackets partial && partial.hasLoadFailed());
@@ -314,6 +321,17 @@ public final class SrpHost {
             throw new PeerException(
                     PeerException.Code.BUSY, "the command queue of peer " + label + " is full; try again later");
         }
+        backlog.onQueued(command);
+    }
+
+    /** Blocks briefly until other peers hold all publications. */
+    void awaitPublications() {
+        linger.await(List.of(backlog));
+    }
+
+    /** Returns whether this peer has no link and no peer to contact. */
+    public boolean isIsolated() {
+        return links == 0 && !introduced && options.bootstrapEndpoints().isEmpty();
     }
 
     /** Returns the main socket as a target for port mapping. */
@@ -350,6 +368,7 @@ public final class SrpHost {
     /** Adds a bootstrap peer. */
     public void introduce(Endpoint endpoint) {
         openIfDeferred();
+        introduced = true;
         command(new SrpCommand.AddBootstrap(endpoint));
     }
 
@@ -431,24 +450,7 @@ public final class SrpHost {
 
     /** Returns a snapshot of the counters, links and cache. */
     public PeerStatus status() {
-        return inspect(this::statusOf).orElseThrow(this::timeoutException);
-    }
-
-    private PeerStatus statusOf(SrpMachine srp) {
-        SortedMap<String, Long> counters = new TreeMap<>();
-        srp.counters().forEach((name, value) -> counters.put("srp." + name, value));
-        driver.counters().forEach((name, value) -> counters.put("net." + name, value));
-        List<PeerStatus.Link> found = new ArrayList<>();
-        for (SrpMachine.Link link : srp.links()) {
-            found.add(linkOf(link));
-        }
-        Reachability own = reachability;
-        return new PeerStatus(
-                natName(own == null ? NatType.UNKNOWN : own.natType()),
-                List.copyOf(found),
-                counters,
-                srp.cachePackets(),
-                srp.cacheBytes());
+        return inspect(srp -> SrpStatus.of(srp, driver, reachability)).orElseThrow(this::timeoutException);
     }
 
     private PeerException timeoutException() {
@@ -458,24 +460,11 @@ public final class SrpHost {
                         + " s with its status, because its event loop is busy or blocked; try again");
     }
 
-    private static PeerStatus.Link linkOf(SrpMachine.Link link) {
-        return new PeerStatus.Link(
-                link.peerId(),
-                link.endpoint(),
-                natName(NatType.of(link.natBits())),
-                link.path().name().toLowerCase(Locale.ROOT),
-                link.indexed());
-    }
-
-    private static String natName(@Nullable NatType type) {
-        return type == null ? "unknown" : type.name().toLowerCase(Locale.ROOT).replace('_', '-');
-    }
-
     /** Returns the link to one peer, if there is one. */
     public Optional<PeerStatus.Link> link(Bytes peerId) {
         return inspect(srp -> srp.link(peerId))
                 .orElseThrow(this::timeoutException)
-                .map(SrpHost::linkOf);
+                .map(SrpStatus::linkOf);
     }
 
     /** Blocks until there are at least {@code count} links. Returns false if the timeout elapses first. */

@@ -19,6 +19,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * A machine decorator that logs silent bootstrap peers and groups without members. The protocol has no event for a member that leaves, so
@@ -34,6 +35,7 @@ final class SrpProblems implements Machine<DatagramInput<SrpCommand>, DatagramOu
     private final SrpMachine srp;
     private final ProblemLog log;
     private final BooleanSupplier usesLibp2p;
+    private final Consumer<DatagramInput<SrpCommand>> handled;
     private final Set<Endpoint> bootstrap = new LinkedHashSet<>();
     private final Problem bootstrapProblem;
     private final Map<ClusterKeys, Problem> groups = new LinkedHashMap<>();
@@ -43,12 +45,15 @@ final class SrpProblems implements Machine<DatagramInput<SrpCommand>, DatagramOu
     /**
      * @param inner the machine to drive, which is or wraps {@code srp}
      * @param usesLibp2p tests whether the application uses libp2p; if it also has no group, it does not need this protocol
+     * @param handled called after each input of the machine
      */
     SrpProblems(
             Machine<DatagramInput<SrpCommand>, DatagramOutput<SrpEvent>> inner,
             SrpMachine srp,
             ProblemLog log,
-            BooleanSupplier usesLibp2p) {
+            BooleanSupplier usesLibp2p,
+ Consumer<DatagramInput<SrpCommand>> handled) {
+        this.handled = handled;
         this.inner = inner;
         this.srp = srp;
         this.log = log;
@@ -67,6 +72,7 @@ final class SrpProblems implements Machine<DatagramInput<SrpCommand>, DatagramOu
         boolean ownTick = input instanceof DatagramInput.Tick && nowNs >= lineDueNs && nowNs < inner.deadlineNs();
         if (!ownTick) {
             inner.handle(input, env);
+            handled.accept(input);
         }
         boolean changed = input instanceof DatagramInput.Command<SrpCommand>(SrpCommand command) && follow(command);
         if (changed || nowNs >= nextInspectionNs || nowNs >= lineDueNs) {

@@ -1,6 +1,7 @@
 package dev.starling.net.loop;
 
 import dev.starling.net.errno.Errno;
+import dev.starling.net.socket.LoopThreads;
 import dev.starling.net.socket.Uninterruptibly;
 import dev.starling.net.udp.BufferedSecureRandom;
 import dev.starling.peer.PeerException;
@@ -69,7 +70,7 @@ public final class EventLoops implements AutoCloseable {
     /** Netty's own thread class releases its cached buffers when the thread ends. */
     private ThreadFactory threads(int number) {
         return task -> {
-            Thread thread = new FastThreadLocalThread(task, "starling-io-" + number);
+            Thread thread = new FastThreadLocalThread(LoopThreads.marking(task), "starling-io-" + number);
             thread.setDaemon(true);
             threads.add(thread);
             return thread;

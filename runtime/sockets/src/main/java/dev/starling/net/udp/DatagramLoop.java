@@ -8,6 +8,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.core.Machine;
 import dev.starling.core.Triage;
 import dev.starling.net.socket.BindErrors;
+import dev.starling.net.socket.LoopThreads;
 import dev.starling.net.socket.Uninterruptibly;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.listen.DatagramServer;
@@ -126,7 +127,7 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
             }
             throw new IllegalStateException("the loop has been started already");
         }
-        Thread loop = new Thread(() -> run(machine, events, onStart, onFailure), name);
+        Thread loop = new Thread(LoopThreads.marking(() -> run(machine, events, onStart, onFailure)), name);
         loop.setDaemon(true);
         thread = loop;
         loop.start();

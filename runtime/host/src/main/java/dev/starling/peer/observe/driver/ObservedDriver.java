@@ -36,6 +36,11 @@ public record ObservedDriver(WorldDriver world, PeerObservers observers) impleme
     }
 
     @Override
+    public boolean mayBlock() {
+        return world.mayBlock();
+    }
+
+    @Override
     public WaitPoint waitPoint() {
         return world.waitPoint();
     }

@@ -1,0 +1,188 @@
+package dev.starling.simulation;
+
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.documents.Documents;
+import dev.starling.documents.OpenDocument;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerGroup;
+import dev.starling.seed.Seed;
+import dev.starling.sim.NatKind;
+import dev.starling.sim.SimulatedWorld;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A close delivers the data that no other peer holds, or logs it. */
+@Tag("large")
+class LingerTest {
+    private final SimulatedWorld world = SimulatedWorld.seeded(1).strict();
+    private final Seed seed = Seed.start(world);
+    private final List<String> losses = new ArrayList<>();
+
+    @AfterEach
+    void close() {
+        world.close();
+    }
+
+    private Peer peer(NatKind nat) {
+        return world.nextNat(nat).peer(options -> options.bootstrap(seed.address()).protocol(SharedData.logLosses(losses::add)));
+    }
+
+    private Predicate<String> reader(SharedData data) {
+        Predicate<String> has = data.read(peer(NatKind.PRC));
+        world.sleep(ofSeconds(15));
+        return has;
+    }
+
+    private Duration timeOf(Runnable action) {
+        Duration began = world.elapsed();
+        action.run();
+        return world.elapsed().minus(began);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_peer_that_writes_and_closes_at_once_delivers_from_behind_any_nat(SharedData data) {
+        Predicate<String> has = reader(data);
+        for (NatKind nat : List.of(NatKind.OPEN, NatKind.PRC, NatKind.SYM, NatKind.PRC_SYM)) {
+            try (Peer writer = peer(nat)) {
+                data.write(writer, "from " + nat + ".");
+            }
+            world.sleep(ofSeconds(5));
+            assertThat(losses).as("%s", nat).isEmpty();
+            assertThat(has).accepts("from " + nat + ".");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"GROUP", "TOPIC", "DOCUMENT"})
+    void closing_only_the_handle_delivers(SharedData data) {
+        Predicate<String> has = reader(data);
+        Peer writer = peer(NatKind.PRC);
+        data.write(writer, "hello").run();
+        world.crash(writer);
+        world.sleep(ofSeconds(5));
+        assertThat(has).accepts("hello");
+        assertThat(losses).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"GROUP", "TOPIC", "DOCUMENT"})
+    void a_burst_is_delivered_completely(SharedData data) {
+        Predicate<String> has = reader(data);
+        List<String> texts = IntStream.range(0, 300).mapToObj(i -> "<" + i + ">").toList();
+        try (Peer writer = peer(NatKind.PRC)) {
+            texts.forEach(text -> data.write(writer, text));
+        }
+        world.sleep(ofSeconds(30));
+        assertThat(losses).isEmpty();
+        assertThat(has).acceptsAll(texts);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"GROUP", "TOPIC", "DOCUMENT"})
+    void a_close_long_after_the_delivery_takes_no_time(SharedData data) {
+        reader(data);
+        Runnable close = data.write(peer(NatKind.PRC), "hello");
+        world.sleep(ofMinutes(1));
+        assertThat(timeOf(close)).isZero();
+        assertThat(losses).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void data_that_is_written_to_a_dead_path_is_logged(SharedData data) {
+        reader(data);
+        Peer writer = peer(NatKind.PRC);
+        data.write(writer, "first");
+        world.sleep(ofMinutes(1));
+        world.host(writer).disconnect(ofMinutes(5));
+        data.write(writer, "second");
+        writer.close();
+        assertThat(losses).singleElement().asString().startsWith("closed with 1 " + data.item);
+    }
+
+    @Test
+    void all_peers_of_a_world_share_one_wait() {
+        List<Peer> writers = List.of(peer(NatKind.PRC), peer(NatKind.PRC), peer(NatKind.PRC));
+        world.crash(seed.peer());
+        writers.forEach(LingerTest::writeAll);
+        assertThat(timeOf(world::close)).isEqualTo(ofSeconds(5));
+        assertThat(losses).hasSize(writers.size() * SharedData.values().length);
+    }
+
+    private static void writeAll(Peer writer) {
+        for (SharedData data : SharedData.values()) {
+            data.write(writer, "hello");
+        }
+    }
+
+    @Test
+    void a_drain_uses_its_own_timeout_and_reports_the_data() {
+        Peer writer = peer(NatKind.PRC);
+        world.crash(seed.peer());
+        writeAll(writer);
+        assertThat(timeOf(() -> assertThat(writer.drain(ofSeconds(2)).toString())
+                        .endsWith("DHT record (1), document edit (1), group message (1), topic message (1)")))
+                .isEqualTo(ofSeconds(2));
+    }
+
+    @Test
+    void a_peer_that_cannot_find_others_logs_without_waiting() {
+        Peer writer = world.peer(options -> options.protocol(SharedData.logLosses(losses::add)));
+        writeAll(writer);
+        world.sleep(ofSeconds(1));
+        assertThat(timeOf(writer::close)).isZero();
+        assertThat(losses).hasSize(SharedData.values().length);
+    }
+
+    @Test
+    void a_crash_neither_waits_nor_logs() {
+        Peer writer = peer(NatKind.PRC);
+        Runnable close = SharedData.TOPIC.write(writer, "hello");
+        assertThat(timeOf(() -> world.crash(writer)).plus(timeOf(close))).isZero();
+        assertThat(losses).isEmpty();
+    }
+
+    @Test
+    void a_close_on_an_event_loop_logs_without_blocking() {
+        world.at(world.elapsed().plusMillis(1), SharedData.TOPIC.write(peer(NatKind.PRC), "hello"));
+        world.sleep(Duration.ofMillis(2));
+        assertThat(losses).hasSize(1);
+    }
+
+    @Test
+    void an_interrupt_ends_the_wait() {
+        Runnable close = SharedData.TOPIC.write(peer(NatKind.PRC), "hello");
+        world.spawn("closing", () -> {
+            Thread.currentThread().interrupt();
+            close.run();
+            assertThat(Thread.interrupted()).isTrue();
+        });
+        world.sleep(Duration.ofMillis(1));
+        assertThat(losses).hasSize(1);
+    }
+
+    @Test
+    void a_document_in_a_group_reaches_a_member_that_joins_later() {
+        try (Peer writer = peer(NatKind.PRC); PeerGroup group = writer.joinGroup("birds", "nest")) {
+            Documents.on(writer).open("notes", "secret").replicateThrough(group).edit(open -> open.text("text").insert(0, "hello"));
+        }
+        Peer reader = peer(NatKind.PRC);
+        OpenDocument copy = Documents.on(reader).open("notes", "secret").replicateThrough(reader.joinGroup("birds", "nest"));
+        world.sleep(ofSeconds(30));
+        String text = copy.withLock(open -> open.text("text").toString());
+        assertThat(text).isEqualTo("hello");
+        assertThat(losses).isEmpty();
+    }
+}

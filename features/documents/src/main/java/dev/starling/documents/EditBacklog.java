@@ -1,0 +1,74 @@
+package dev.starling.documents;
+
+import dev.starling.peer.Pending;
+import dev.starling.peer.serving.Linger;
+import dev.starling.topics.Topic;
+import java.util.function.Supplier;
+
+/**
+ * The local edits of a document that no other peer is known to have. Edits are numbered from 1, and an exchange with a neighbour
+ * confirms all earlier ones. An edit that was sent needs no confirmation if the neighbours have left or refuse the exchange. This
+ * class is thread-safe.
+ */
+final class EditBacklog implements Linger.Backlog {
+    /** The number of flushes that are skipped after a failed exchange, which last about half a second. */
+    private static final int RETRY_FLUSHES = 25;
+
+    private final Topic topic;
+    private final Supplier<Pending<Boolean>> exchange;
+    private long edits;
+    private long sent;
+    private long confirmed;
+    private boolean exchanging;
+    private int skippedFlushes;
+
+    /** @param exchange starts an exchange with any neighbour */
+    EditBacklog(Topic topic, Supplier<Pending<Boolean>> exchange) {
+        this.topic = topic;
+        this.exchange = exchange;
+    }
+
+    /** Counts an edit, and returns its number. */
+    synchronized long add() {
+        return ++edits;
+    }
+
+    synchronized long latest() {
+        return edits;
+    }
+
+    /** Records that one edit has left this document. Other peers can apply it only if they have all earlier ones. */
+    synchronized void onSent(long edit) {
+        if (edit == sent + 1) {
+            sent = edit;
+        }
+    }
+
+    /** Records that a neighbour has received all edits up to the given one. */
+    synchronized void onConfirmed(long edit) {
+        confirmed = Math.max(confirmed, edit);
+        sent = Math.max(sent, edit);
+    }
+
+    @Override
+    public synchronized long size() {
+        return edits - (topic.peers().isEmpty() ? sent : confirmed);
+    }
+
+    @Override
+    public synchronized boolean flush() {
+        if (!exchanging && !topic.peers().isEmpty() && --skippedFlushes < 0) {
+            exchanging = true;
+            exchange.get().onValue(this::onExchanged);
+        }
+        return true;
+    }
+
+    private synchronized void onExchanged(boolean succeeded) {
+        exchanging = false;
+        if (!succeeded) {
+            confirmed = sent;
+            skippedFlushes = RETRY_FLUSHES;
+        }
+    }
+}

@@ -1,0 +1,190 @@
+package dev.starling.peer.serving;
+
+import dev.starling.peer.DrainReport;
+import dev.starling.peer.DrainReport.CutOff;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.host.WorldDriver;
+import dev.starling.peer.problems.ProblemLog;
+import dev.starling.peer.protocol.ProtocolHost;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delays a close while one peer has data that no other peer holds, like {@code SO_LINGER}, and logs the data that it abandons.
+ * Each feature registers a {@link Backlog} under the object that owns the data, such as a topic. This class is thread-safe.
+ */
+public final class Linger {
+    /** Implemented by peers and by the host's {@link ProtocolHost}. */
+    public interface Source {
+        Linger linger();
+    }
+
+    /** Data that no other peer is known to hold. Its methods are called on any thread, and must not block. */
+    public interface Backlog {
+        /** Returns the number of items. */
+        long size();
+
+        /** Sends the items or requests their confirmation, and returns false if waiting cannot help. It is called repeatedly. */
+        boolean flush();
+    }
+
+    private record Entry(String item, String place, Backlog backlog) {}
+
+    /** The longest wait of a close. It includes joining the network from behind a NAT. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    /** The most entries that one backlog adds to a {@link DrainReport}. The log has the exact number. */
+    private static final int REPORTED_MAX = 65_536;
+
+    private static final Duration POLL = Duration.ofMillis(20);
+
+    private final @Nullable WorldDriver driver;
+    private final ProblemLog log;
+    private final BooleanSupplier futile;
+    /** In order of registration, so that a simulation flushes in the same order each time. */
+    private final Map<Object, Entry> entries = new LinkedHashMap<>();
+
+    private volatile boolean disabled;
+
+    /** @param futile tests whether the deadline of a drain has passed, or the peer has neither a neighbour nor a means to find one */
+    public Linger(@Nullable WorldDriver driver, ProblemLog log, BooleanSupplier futile) {
+        this.driver = driver;
+        this.log = log;
+        this.futile = futile;
+    }
+
+    /** Returns an instance for a host without a peer, which neither waits nor logs. */
+    public static Linger detached() {
+        return new Linger(null, ProblemLog.silent(), () -> true);
+    }
+
+    public static Linger of(ProtocolHost host) {
+        return host instanceof Source source ? source.linger() : detached();
+    }
+
+    /** Makes a peer close without waiting, because its caller confirms deliveries itself or must keep a schedule. Returns the peer. */
+    public static Peer disable(Peer peer) {
+        ofAll(List.of(peer)).forEach(Linger::disable);
+        return peer;
+    }
+
+    /** Ends all current and future waits. */
+    public void disable() {
+        disabled = true;
+    }
+
+    /**
+     * Registers the backlog of an owner.
+     *
+     * @param item the noun for one item, such as "topic message"
+     * @param place the text that follows that noun in the log, or an empty string
+     */
+    public synchronized void add(Object owner, String item, String place, Backlog backlog) {
+        entries.put(owner, new Entry(item, place, backlog));
+    }
+
+    /** Forgets an owner's backlog without a report, because its data is delivered or has no value after a close. */
+    public synchronized void remove(Object owner) {
+        entries.remove(owner);
+    }
+
+    /** Blocks until the backlogs of these owners are empty, for at most five seconds in total. */
+    public void await(Collection<?> owners) {
+        poll(List.of(this), TIMEOUT, linger -> flush(owners));
+    }
+
+    /** Forgets the backlogs of these owners, and logs and returns the items that they still have. */
+    public List<CutOff> abandon(Collection<?> owners) {
+        List<Entry> removed;
+        synchronized (this) {
+            removed = entriesOf(owners);
+            owners.forEach(entries::remove);
+        }
+        List<CutOff> items = new ArrayList<>();
+        for (Entry entry : removed) {
+            long size = entry.backlog.size();
+            if (size > 0) {
+                items.addAll(Collections.nCopies((int) Math.min(size, REPORTED_MAX), new CutOff(entry.item, Optional.empty(), true)));
+                log.warn("closed with " + size + " " + entry.item + (size == 1 ? "" : "s") + entry.place
+                        + " that no other peer has confirmed; check that another peer is reachable before closing");
+            }
+        }
+        return items;
+    }
+
+    /** Waits for the backlogs of all peers at the same time, abandons the rest, and runs {@code close} even if the wait fails. */
+    public static void thenClose(Collection<? extends Peer> peers, Runnable close) {
+        try {
+            finish(peers, TIMEOUT);
+        } finally {
+            close.run();
+        }
+    }
+
+    /** Waits for the backlogs of all peers until the timeout, and abandons the rest. */
+    static DrainReport finish(Collection<? extends Peer> peers, Duration timeout) {
+        List<Linger> all = ofAll(peers);
+        poll(all, timeout, linger -> linger.flush(linger.owners()));
+        List<CutOff> abandoned = new ArrayList<>();
+        for (Linger linger : all) {
+            linger.disable();
+            abandoned.addAll(linger.abandon(linger.owners()));
+        }
+        return new DrainReport(abandoned, 0);
+    }
+
+    private static void poll(List<Linger> all, Duration timeout, Predicate<Linger> isBusy) {
+        if (!all.stream().allMatch(linger -> linger.driver != null && linger.driver.mayBlock())) {
+            return;
+        }
+        for (Duration left = timeout; left.isPositive(); left = left.minus(POLL)) {
+            // The wait points of a closed peer no longer wait, so each pause uses a peer that is still busy.
+            List<Linger> busy = all.stream().filter(isBusy).toList();
+            if (busy.isEmpty() || !busy.getFirst().pause()) {
+                return;
+            }
+        }
+    }
+
+    private static List<Linger> ofAll(Collection<? extends Peer> peers) {
+        return peers.stream().filter(Source.class::isInstance).map(peer -> ((Source) peer).linger()).toList();
+    }
+
+    private synchronized List<Object> owners() {
+        return List.copyOf(entries.keySet());
+    }
+
+    private synchronized List<Entry> entriesOf(Collection<?> owners) {
+        return owners.stream().map(entries::get).filter(Objects::nonNull).toList();
+    }
+
+    /** Flushes the backlogs that have items, and returns whether one of them is worth waiting for. */
+    private boolean flush(Collection<?> owners) {
+        boolean busy = false;
+        for (Entry entry : entriesOf(owners)) {
+            busy |= !disabled && entry.backlog.size() > 0 && !futile.getAsBoolean() && entry.backlog.flush();
+        }
+        return busy;
+    }
+
+    /** Returns false if the thread is interrupted or the peer has closed. */
+    private boolean pause() {
+        try {
+            Objects.requireNonNull(driver).waitPoint().await(() -> false, POLL);
+            return true;
+        } catch (PeerException interruptedOrClosed) {
+            return false;
+        }
+    }
+}
