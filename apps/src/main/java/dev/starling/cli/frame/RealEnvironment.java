@@ -300,10 +300,11 @@ public final class RealEnvironment implements CommandEnvironment {
         AtomicInteger port = new AtomicInteger();
         Supplier<String> address = () -> plan.address().apply(String.valueOf(port.get()));
         try {
-            RoomServer server = RoomServer.open(
+            RoomServer server = RoomServer.openWithHttps(
                     rooms,
                     new RoomServer.Settings(plan.host(), plan.port(), plan.origins(), plan.refused()),
-                    new RoomPage(address, room -> plan.picture().apply(address.get() + "/" + room), plan.ice()));
+                    new RoomPage(address, room -> plan.picture().apply(address.get() + "/" + room), plan.ice()),
+                    plan.identity());
             port.set(server.port());
             return new OpenRoomServer(server);
         } catch (IOException e) {

@@ -1,5 +1,6 @@
 package dev.starling.cli.frame;
 
+import dev.starling.identity.Identity;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -22,6 +23,7 @@ public interface WebServer extends AutoCloseable {
      * @param ice maps a client's password to the STUN and TURN servers for WebRTC as JSON, or to an empty string if it
      *     is refused
      * @param picture maps a room's URL to its QR code as SVG
+     * @param identity determines the certificate for HTTPS
      */
     record Settings(
             String host,
@@ -30,5 +32,6 @@ public interface WebServer extends AutoCloseable {
             Consumer<String> refused,
             UnaryOperator<String> address,
             UnaryOperator<String> ice,
-            UnaryOperator<String> picture) {}
+            UnaryOperator<String> picture,
+            Identity identity) {}
 }

@@ -21,6 +21,7 @@ import dev.starling.documents.BrowserRooms;
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
 import dev.starling.documents.Presence;
+import dev.starling.peer.Peer;
 import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.util.Ports;
 import java.net.URLEncoder;
@@ -173,7 +174,8 @@ public final class CursorsCommand extends CliCommand {
                                             why -> noteOnce("refused a browser: " + why, console),
                                             at -> reachedAt(at).getFirst(),
                                             given -> isAuthorized(given, password) ? webRtc.iceJson(ice) : "",
-                                            QrCodeRenderer::svg))) {
+                                            QrCodeRenderer::svg,
+                                            session.peer().identity()))) {
                 serve(session, rooms, server, password, console);
                 return ExitCode.DONE;
             }
@@ -259,19 +261,7 @@ public final class CursorsCommand extends CliCommand {
         OpenDocument document = rooms.keepOpen(room, password).orElseThrow();
         session.continueAfterTakeover(successor ->
                 company.bridgeRoom(session, successor, shell(), room, password.isEmpty() ? room : password));
-        String url = urls.getFirst() + "/" + encoded(room) + (password.isEmpty() ? "" : "#" + encoded(password));
-        console.result(
-                () -> JsonLine.event("page")
-                        .with("room", room)
-                        .with("url", url)
-                        .with("port", server.port())
-                        .with("peer", Invitation.address(session.peer()).toString()),
-                () -> console.paint().strong(url));
-        if (!console.json() && shell().outIsTerminal()) {
-            console.out().lineNow(QrCodeRenderer.lines(url));
-        }
-        console.note(
-                "others open this address; " + Invitation.of("cursors", room, !password.isEmpty(), session.peer()));
+        printAddresses(session.peer(), urls.getFirst(), server.port(), password, console);
         if (console.json()) {
             Presence presence = document.presence();
             AtomicLong last = new AtomicLong();
@@ -285,6 +275,30 @@ public final class CursorsCommand extends CliCommand {
             }
         } else {
             session.stop().await();
+        }
+    }
+
+    /** The addresses come last, so that a large QR code cannot scroll them off the screen. */
+    private void printAddresses(Peer peer, String origin, int boundPort, String password, Console console) {
+        String path = "/" + encoded(room);
+        String fragment = password.isEmpty() ? "" : "#" + encoded(password);
+        String url = origin + path + fragment;
+        console.note(Invitation.of("cursors", room, !password.isEmpty(), peer));
+        console.result(
+                () -> JsonLine.event("page")
+                        .with("room", room)
+                        .with("url", url)
+                        .with("port", boundPort)
+                        .with("peer", Invitation.address(peer).toString()),
+                () -> (shell().outIsTerminal() ? QrCodeRenderer.lines(url) : "")
+                        + console.paint().strong(url));
+        // A log must not contain the secret. The page asks for it.
+        String rest = shell().errIsTerminal() ? path + fragment : path;
+        if (host.equals(PageHost.EVERYWHERE)) {
+            console.note("on this machine, open http://localhost:" + boundPort + rest);
+        }
+        if (publicUrl == null && !IpAddress.parse(host).isLoopback()) {
+            console.note("other devices call at " + origin.replaceFirst("^http", "https") + rest);
         }
     }
 

@@ -13,6 +13,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -73,9 +74,22 @@ class CursorsCommandTest {
 
     @Test
     @Tag("system")
+    void the_same_port_serves_https_and_a_client_that_rejects_the_certificate_is_not_reported() throws Exception {
+        Running running = new Cli().start("cursors", "--host", "127.0.0.1", "--port", "0", "--json");
+        Object port = Json.object(running.until("\"page\"").lines().findFirst().orElseThrow())
+                .get("port");
+        assertThat(get("http://127.0.0.1:" + port + "/-/server.json")).isEqualTo("{\"httpsPort\":" + port + "}");
+        assertThatIOException()
+                .isThrownBy(() -> get("https://127.0.0.1:" + port))
+                .withCauseInstanceOf(CertificateException.class);
+        assertThat(running.stop().err()).doesNotContain("refused");
+    }
+
+    @Test
+    @Tag("system")
     void a_terminal_gets_a_code_for_cameras() throws Exception {
         Running running = new Cli().onTerminal().start("cursors", "--host", "127.0.0.1", "--port", "0");
-        assertThat(running.until("▀")).contains("/lobby");
+        assertThat(running.until("/lobby")).contains("▀");
         running.stop();
     }
 

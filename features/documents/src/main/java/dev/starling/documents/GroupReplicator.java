@@ -58,7 +58,6 @@ final class GroupReplicator {
 
     private static final int EVENT_CHARS = 16;
 
-    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
     private record Queued(byte[] update, Runnable published) {}
 
     private final OpenDocument document;

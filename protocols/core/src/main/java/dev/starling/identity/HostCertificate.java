@@ -6,7 +6,9 @@ import dev.starling.core.Bytes;
 import java.math.BigInteger;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
+import java.util.Arrays;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 /**
@@ -20,6 +22,12 @@ public final class HostCertificate {
 
     /** The OID 1.3.6.1.4.1.53594.1.1 as a complete DER element. */
     static final Bytes EXTENSION_OID = Bytes.fromHex("060a2b0601040183a25a0101");
+
+    /** The extended key usage serverAuth, and an alternative name (RFC 5280 §4.2.1.12, §4.2.1.6). */
+    private static final Bytes HTTPS_EXTENSIONS = Bytes.concat(
+            Bytes.fromHex("30130603551d25040c300a06082b06010505070301"),
+            Bytes.fromHex("301b0603551d11041430128210"),
+            Bytes.utf8("starling.invalid"));
 
     private static final Bytes P256_SPKI_PREFIX = Bytes.fromHex("3059301306072a8648ce3d020106082a8648ce3d030107034200");
     private static final Bytes ED25519_SPKI_PREFIX = Bytes.fromHex("302a300506032b6570032100");
@@ -87,6 +95,26 @@ public final class HostCertificate {
         return deferredP256(identity, random, period).get();
     }
 
+    /**
+     * Derives a self-signed certificate for an HTTPS server. It has no libp2p extension, which browsers would reject, and names
+     * no real host. One identity always gives the same certificate, so a browser's exception for it outlasts a restart.
+     */
+    public static HostCertificate forHttps(Identity identity) {
+        byte[] secret = Hashes.hkdfSha256(
+                identity.seed().backingArray(), "starling https certificate".getBytes(US_ASCII), P256.SECRET_BYTES);
+        // Every number from 1 to 2^255 is below the order of the curve.
+        P256 key = new P256(new BigInteger(1, secret).shiftRight(1).add(BigInteger.ONE));
+        byte[] serial = asSerial(Arrays.copyOf(Hashes.sha256(key.point().backingArray()), SERIAL_BYTES));
+        return make(
+                SignatureScheme.ECDSA_SECP256R1_SHA256,
+                key::sign,
+                key::pkcs8,
+                Bytes.concat(P256_SPKI_PREFIX, key.point()),
+                spki -> HTTPS_EXTENSIONS.toArray(),
+                serial,
+                Validity.ALWAYS);
+    }
+
     /** Draws the random values now, and leaves the slow arithmetic to the result. */
     static Supplier<HostCertificate> deferredP256(Identity identity, RandomGenerator random, Validity period) {
         BigInteger secret = P256.Scalars.draw(random);
@@ -97,6 +125,10 @@ public final class HostCertificate {
     private static byte[] drawSerial(RandomGenerator random) {
         byte[] serial = new byte[SERIAL_BYTES];
         random.nextBytes(serial);
+        return asSerial(serial);
+    }
+
+    private static byte[] asSerial(byte[] serial) {
         serial[0] = (byte) ((serial[0] & 0x3f) | 0x40); // Positive, with a fixed length.
         return serial;
     }
@@ -107,7 +139,7 @@ public final class HostCertificate {
                 key::sign,
                 key::pkcs8,
                 Bytes.concat(P256_SPKI_PREFIX, key.point()),
-                identity,
+                spki -> extension(identity, spki),
                 serial,
                 period);
     }
@@ -124,7 +156,7 @@ public final class HostCertificate {
                 key::sign,
                 () -> Pkcs8.encode(key),
                 Bytes.concat(ED25519_SPKI_PREFIX, key.publicKey()),
-                identity,
+                spki -> extension(identity, spki),
                 drawSerial(random),
                 period);
     }
@@ -134,7 +166,7 @@ public final class HostCertificate {
             Signer signer,
             Supplier<Bytes> pkcs8,
             Bytes publicKey,
-            Identity identity,
+            UnaryOperator<byte[]> extensionsOfKey,
             byte[] serial,
             Validity period) {
         byte[] spki = publicKey.toArray();
@@ -149,7 +181,8 @@ public final class HostCertificate {
                         .sequence(validity -> time(time(validity, period.notBefore()), period.notAfter()))
                         .raw(name)
                         .raw(spki)
-                        .constructed(EXTENSIONS_TAG, all -> all.sequence(list -> list.raw(extension(identity, spki)))))
+                        .constructed(
+                                EXTENSIONS_TAG, all -> all.sequence(list -> list.raw(extensionsOfKey.apply(spki)))))
                 .toArray();
         byte[] der = new DerWriter()
                 .sequence(certificate -> certificate

@@ -11,6 +11,9 @@ import java.util.function.Supplier;
 
 /** Starts headless browsers. A start takes seconds, so the tests of a JVM share one driver and each browser. */
 final class Browsers {
+    /** An argument for Chromium that restores its back-forward cache, which Playwright disables. */
+    static final String BACK_FORWARD_CACHE = "--enable-features=BackForwardCache";
+
     private static final String DISABLE = "--disable-features=";
 
     /**
@@ -57,6 +60,10 @@ final class Browsers {
                 () -> DRIVER.chromium()
                         .launch(new BrowserType.LaunchOptions()
                                 .setExecutablePath(host.wrapper("CHROMIUM"))
+                                .setIgnoreDefaultArgs(
+                                        all.contains(BACK_FORWARD_CACHE)
+                                                ? List.of("--disable-back-forward-cache")
+                                                : List.of())
                                 .setArgs(all)));
     }
 

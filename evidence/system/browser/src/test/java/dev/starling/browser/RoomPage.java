@@ -7,6 +7,8 @@ import static dev.starling.browser.Scripts.js;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Page;
+import dev.starling.testing.Eventually;
+import java.time.Duration;
 import java.util.stream.Stream;
 
 /** Reads and operates the page of a room. */
@@ -57,6 +59,22 @@ final class RoomPage {
 
     static void awaitAcknowledged(Page page) {
         await(page, "starlingRoom.connected && !starlingRoom.unsent");
+    }
+
+    /** Requires that a page leaves a room of two with the events of the back-forward cache, and returns. */
+    static void hideAndShow(Page page, Page watching) {
+        awaitPeople(2, page, watching);
+        js(page, "dispatchEvent(new PageTransitionEvent('pagehide', { persisted: true }))");
+        awaitAlone(watching);
+        js(page, "dispatchEvent(new PageTransitionEvent('pageshow', { persisted: true }))");
+        awaitPeople(2, page, watching);
+    }
+
+    /** Waits for less time than an awareness state needs to expire. */
+    static void awaitAlone(Page page) {
+        Eventually.passes(
+                Duration.ofSeconds(10),
+                () -> assertThat(js(page, "starlingRoom.people.size")).isEqualTo(1));
     }
 
     static boolean warnsOnUnload(Page page) {

@@ -71,6 +71,11 @@ final class WebRtcRoomTest extends WebRtcFixture {
     }
 
     @Test
+    void the_page_leaves_when_it_is_hidden_and_returns_when_it_is_shown() {
+        RoomPage.hideAndShow(enter(pageOn(WEB), link), enter(pageOn(WEB), link));
+    }
+
+    @Test
     void a_call_carries_media_directly_between_cone_nats_and_by_turn_and_outlasts_a_restart_of_the_peer() {
         Page cone = enter(pageOn(WEB), link);
         Page symmetric = enter(pageOn(WEB_SYMMETRIC), link);

@@ -29,6 +29,7 @@ public final class ExportedRoomPage {
             "call-panel.js",
             "devices.js",
             "tile.js",
+            "origins.js",
             "outbox.js",
             "status.js",
             "storage.js",

@@ -35,7 +35,7 @@ final class OriginPolicy {
             return "";
         }
         String origin = request.header("origin").orElse("");
-        // A reverse proxy may serve this server's own page over TLS.
+        // This server or a reverse proxy may serve the server's own page over TLS.
         if (guard.allowsOrigin(origin, host) || origin.equals("https://" + host)) {
             return "";
         }

@@ -5,6 +5,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.documents.Browser;
 import dev.starling.documents.BrowserRooms;
 import dev.starling.documents.Visit;
+import dev.starling.identity.Identity;
 import dev.starling.net.http.HttpException;
 import dev.starling.net.http.HttpExchange;
 import dev.starling.net.http.HttpServer;
@@ -102,6 +103,7 @@ public final class RoomServer implements AutoCloseable {
     private final Settings settings;
     private final BrowserRooms rooms;
     private final Site site;
+    private volatile boolean https;
     private final List<String> addresses;
     private final OriginPolicy originPolicy;
     private final Set<WebSocketConnection> connections = ConcurrentHashMap.newKeySet();
@@ -146,13 +148,33 @@ public final class RoomServer implements AutoCloseable {
      * @throws LocalServer.PortTaken if the port is in use
      */
     public static RoomServer open(BrowserRooms rooms, Settings settings, Site site) throws IOException {
-        long together = HeapBudgets.PROCESS.limitBytes(HeapBudgets.Use.ROOM_QUEUES);
-        return open(rooms, settings, site, new MemoryBudget(WAITING_BYTES_MAX, together));
+        return open(rooms, settings, site, defaultBacklog());
     }
 
     static RoomServer open(BrowserRooms rooms, Settings settings, Site site, MemoryBudget backlog) throws IOException {
+        return start(rooms, settings, site, backlog, Optional.empty());
+    }
+
+    /**
+     * Starts like {@link #open}, and also serves HTTPS on the same port, because browsers permit calls only in a secure context.
+     * The certificate is self-signed, so browsers warn of it. It stays the same for one identity.
+     */
+    public static RoomServer openWithHttps(BrowserRooms rooms, Settings settings, Site site, Identity identity)
+            throws IOException {
+        return start(rooms, settings, site, defaultBacklog(), Optional.of(identity));
+    }
+
+    private static MemoryBudget defaultBacklog() {
+        return new MemoryBudget(WAITING_BYTES_MAX, HeapBudgets.PROCESS.limitBytes(HeapBudgets.Use.ROOM_QUEUES));
+    }
+
+    private static RoomServer start(
+            BrowserRooms rooms, Settings settings, Site site, MemoryBudget backlog, Optional<Identity> tls)
+            throws IOException {
         ServerSocket socket = ListeningSocket.open(settings.host(), settings.port());
         RoomServer opened = new RoomServer(socket, settings, rooms, site, backlog);
+        opened.https = tls.isPresent();
+        tls.ifPresent(opened.server::acceptTls);
         rooms.updateListenUrls(opened.addresses, true);
         opened.server.start("room server", opened.new Requests());
         return opened;
@@ -230,6 +252,10 @@ public final class RoomServer implements AutoCloseable {
     private WebAnswer page(HttpExchange request, RequestTarget target) {
         if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
             return WebAnswer.error(405, "only GET and HEAD are served");
+        }
+        if (target.path().equals("/-/server.json")) {
+            return WebAnswer.json(
+                    Bytes.utf8("{\"httpsPort\":" + (https ? port() : 0) + "}").toArray());
         }
         try {
             return site.answer(new WebRequest("GET", target.path(), target.query(), ""));

@@ -256,6 +256,11 @@ public final class HttpExchange implements AutoCloseable {
         return connection.socket();
     }
 
+    /** Closes the TCP connection. Unlike closing a {@link #socket} with TLS, this never blocks. Thread-safe. */
+    public void disconnect() {
+        connection.close();
+    }
+
     /** Tests whether a response head has been written, or the handler has taken over the socket. */
     boolean hasResponseBegun() {
         return responseBegun;

@@ -1,5 +1,6 @@
 package dev.starling.net.http;
 
+import dev.starling.identity.Identity;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -19,6 +20,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The HTTP/1.1 server for real sockets. Each connection has its own thread, so a handler may block, and a slow client slows only its
@@ -65,11 +67,17 @@ public final class HttpServer implements AutoCloseable {
     private final AtomicBoolean watchesScheduled = new AtomicBoolean();
 
     private volatile boolean listening = true;
+    private volatile @Nullable SelfSignedTls tls;
 
     /** Takes over bound sockets. No connection is accepted before {@link #start}. */
     public HttpServer(List<ServerSocket> listeners, ServerLimits limits) {
         this.listeners = List.copyOf(listeners);
         this.limits = limits;
+    }
+
+    /** Also serves HTTPS on the same ports, with the identity's self-signed certificate. Call it before {@link #start}. */
+    public void acceptTls(Identity identity) {
+        tls = new SelfSignedTls(identity);
     }
 
     /** Starts to accept connections. The name is for the threads. */
@@ -113,7 +121,7 @@ public final class HttpServer implements AutoCloseable {
         while (listening) {
             try {
                 Socket socket = listener.accept();
-                ServerConnection connection = new ServerConnection(socket, limits, this::scheduleWatches);
+                ServerConnection connection = new ServerConnection(socket, tls, limits, this::scheduleWatches);
                 if (admit(connection)) {
                     connections.add(connection);
                     threads.execute(() -> serve(connection, handler));

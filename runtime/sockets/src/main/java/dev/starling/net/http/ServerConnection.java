@@ -39,7 +39,13 @@ final class ServerConnection implements AutoCloseable {
         EVICTED
     }
 
-    private final Socket socket;
+    /** Other threads use only this socket, because closing a TLS socket waits for a blocked write. */
+    private final Socket tcp;
+    /** The TCP socket, or the TLS socket above it. */
+    private volatile Socket socket;
+    /** Null if the server has no TLS, and once the first byte has selected the protocol. */
+    private @Nullable SelfSignedTls offeredTls;
+
     private final ServerLimits limits;
     private final Runnable watchRequested;
     private final ByteBuf input = Unpooled.wrappedBuffer(new byte[READ_BYTES]).clear();
@@ -52,9 +58,11 @@ final class ServerConnection implements AutoCloseable {
     private volatile boolean writing;
 
     /** Creates a connection. The callback must arrange for a call of {@link #startWatch}. */
-    ServerConnection(Socket socket, ServerLimits limits, Runnable watchRequested) {
+    ServerConnection(Socket socket, @Nullable SelfSignedTls tls, ServerLimits limits, Runnable watchRequested) {
         this.watchRequested = watchRequested;
         this.socket = socket;
+        tcp = socket;
+        offeredTls = tls;
         this.limits = limits;
     }
 
@@ -63,7 +71,7 @@ final class ServerConnection implements AutoCloseable {
     }
 
     InetAddress address() {
-        return socket.getInetAddress();
+        return tcp.getInetAddress();
     }
 
     /** Serves requests until the connection must be closed. */
@@ -107,11 +115,11 @@ final class ServerConnection implements AutoCloseable {
     boolean evictIfIdle() {
         try {
             if (state.get() != State.IDLE
-                    || socket.getInputStream().available() > 0
+                    || tcp.getInputStream().available() > 0
                     || !state.compareAndSet(State.IDLE, State.EVICTED)) {
                 return false;
             }
-            socket.shutdownInput();
+            tcp.shutdownInput();
         } catch (IOException closed) {
             close();
         }
@@ -235,6 +243,7 @@ final class ServerConnection implements AutoCloseable {
                     }
                     throw new EOFException("the connection ended inside a request");
                 }
+                detectTls();
             }
         } catch (SocketTimeoutException slow) {
             if (collector.first() < 0) {
@@ -245,6 +254,16 @@ final class ServerConnection implements AutoCloseable {
                     408, "no complete request within " + limits.requestTimeout().toMillis() + " ms");
         }
         return state.compareAndSet(State.IDLE, State.BUSY) ? collector.head() : null;
+    }
+
+    private void detectTls() throws IOException {
+        SelfSignedTls tls = offeredTls;
+        offeredTls = null;
+        if (tls != null && input.getByte(0) == SelfSignedTls.FIRST_BYTE) {
+            byte[] consumed = new byte[input.readableBytes()];
+            input.readBytes(consumed);
+            socket = tls.accept(tcp, consumed);
+        }
     }
 
     /** Returns what is left of the current request's timeout. */
@@ -349,7 +368,7 @@ final class ServerConnection implements AutoCloseable {
     @Override
     public void close() {
         try {
-            socket.close();
+            tcp.close();
         } catch (IOException ignored) {
             // The socket is unusable in any case.
         }

@@ -3,6 +3,7 @@ package dev.starling.net.websocket;
 import dev.starling.net.http.HttpException;
 import dev.starling.net.http.HttpExchange;
 import java.io.ByteArrayOutputStream;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -80,8 +81,12 @@ public final class WebSocketConnection implements AutoCloseable {
     private boolean dropped;
     private boolean closed;
 
+    /** Ends the connection below the socket. */
+    private volatile Closeable transport;
+
     WebSocketConnection(Socket socket, int messageBytesMax, MemoryBudget budget, @Nullable RandomGenerator masks) {
         this.socket = socket;
+        transport = socket;
         this.messageBytesMax = messageBytesMax;
         this.budget = budget;
         this.masks = masks;
@@ -102,6 +107,7 @@ public final class WebSocketConnection implements AutoCloseable {
             HttpExchange exchange, String subprotocol, int messageBytesMax, MemoryBudget budget) throws HttpException {
         String key = WsHandshake.checkRequest(exchange.head(), "/");
         WebSocketConnection connection = new WebSocketConnection(exchange.socket(), messageBytesMax, budget, null);
+        connection.transport = exchange::disconnect;
         connection.handshakeResponse = WsHandshake.response(key, subprotocol);
         return connection;
     }
@@ -436,7 +442,7 @@ public final class WebSocketConnection implements AutoCloseable {
         }
         wakeWriter();
         try {
-            socket.close();
+            transport.close();
         } catch (IOException ignored) {
             // The socket is unusable in any case.
         }

@@ -1,6 +1,8 @@
 // The controls of a call. A preview comes first, in which nothing is sent. The browser remembers the choice of devices.
 import { Call, PARTICIPANTS_MAX } from './call.js'
+import { nameOf } from './cursors.js'
 import { Devices, KINDS } from './devices.js'
+import { originsOf } from './origins.js'
 import { browserStorage, tabStorage } from './storage.js'
 import { addTile, updateTile } from './tile.js'
 
@@ -16,6 +18,9 @@ const DEVICE_ERRORS = {
   NotReadableError: 'cannot be opened; another program may be using it'
 }
 const LEVEL_MS = 100
+
+export const callersIn = room => [...room.people.values()].filter(state => state?.call).length
+const callLabel = room => (callersIn(room) ? `Join call (${callersIn(room)})` : 'Call')
 
 function problemText(kind, error) {
   if (!error) return ''
@@ -66,7 +71,7 @@ class CallPanel {
   #started = false
   #showLevel = levelMeter($('level'))
 
-  constructor(room) {
+  constructor(room, open) {
     this.#room = room
     const devices = this.#devices
     $('call').addEventListener('click', () => {
@@ -74,7 +79,10 @@ class CallPanel {
       if (!$('calling').hidden) this.#start()
       $('join').focus()
     })
-    $('preview').addEventListener('click', () => this.#start())
+    $('preview').addEventListener('click', () => {
+      this.#start()
+      $('join').focus()
+    })
     $('join').addEventListener('click', () => this.#join())
     $('screen').addEventListener('click', () => (devices.wanted.screen ? devices.set({ screen: false }) : devices.shareScreen()))
     for (const kind of KINDS) {
@@ -96,15 +104,11 @@ class CallPanel {
     devices.addEventListener('change', () => this.#show())
     room.addEventListener('people', () => this.#show())
     addEventListener('pagehide', () => this.#leave())
-    this.#setOpen(tabStorage.get(this.#openKey) === 'true')
+    this.#setOpen(open || tabStorage.get(this.#openKey) === 'true')
   }
 
   get #openKey() {
     return `starling-calling-${this.#room.name}`
-  }
-
-  get #callers() {
-    return [...this.#room.people.values()].filter(state => state?.call).length
   }
 
   #isOn(kind) {
@@ -132,25 +136,30 @@ class CallPanel {
   }
 
   async #join() {
-    $('call').disabled = $('join').disabled = true
+    if ($('call').disabled) return
+    $('call').disabled = true
+    // A disabled button would lose the focus.
+    $('join').setAttribute('aria-disabled', true)
     $('call-problem').textContent = ''
     try {
       if (!globalThis.RTCPeerConnection) throw new Error('WebRTC is switched off in this browser')
       if (!this.#room.connected) throw new Error('the room is not connected')
-      if (this.#callers >= PARTICIPANTS_MAX) throw new Error(`it is limited to ${PARTICIPANTS_MAX} people`)
+      if (callersIn(this.#room) >= PARTICIPANTS_MAX) throw new Error(`it is limited to ${PARTICIPANTS_MAX} people`)
       // Browsers reveal all local addresses to ICE only while a device is open, so the devices come first.
       await this.#start()
       this.#call = window.starlingCall = await Call.join(this.#room, $('tiles'), this.#devices)
     } catch (error) {
       $('call-problem').textContent = `You cannot join the call: ${error.message}.`
     }
-    $('call').disabled = $('join').disabled = false
+    $('call').disabled = false
+    $('join').removeAttribute('aria-disabled')
     this.#show()
   }
 
   #show() {
     const { tracks, errors } = this.#devices, inCall = this.#call !== null, isOpen = !$('calling').hidden
-    $('call').textContent = inCall ? 'Leave call' : isOpen ? 'Cancel' : this.#callers ? `Join call (${this.#callers})` : 'Call'
+    $('call').textContent = inCall ? 'Leave call' : isOpen ? 'Cancel' : callLabel(this.#room)
+    if (inCall && document.activeElement === $('join')) $('audio').focus()
     $('join').hidden = $('preview-note').hidden = inCall
     $('preview').hidden = this.#started
     // Phones cannot share their screen.
@@ -174,9 +183,26 @@ class CallPanel {
   }
 }
 
-export function showCallPanel(room) {
-  // Browsers permit the microphone only on https pages and on localhost.
-  if (!navigator.mediaDevices) return
-  new CallPanel(room)
+/** Makes the button show a running call, and lead to an address at which the browser permits calls. */
+function offerHttps(room, exported) {
+  const showLabel = () => { $('call').textContent = callLabel(room) }
+  room.addEventListener('people', showLabel)
+  showLabel()
+  $('call').addEventListener('click', async () => {
+    const { ordinary, selfSigned } = exported ? { ordinary: `https://${location.host}` } : await originsOf(room)
+    const origin = selfSigned ?? ordinary, found = origin.startsWith('https:')
+    const query = new URLSearchParams({ caller: nameOf(room.people.get(room.id)) })
+    Object.assign($('secure-link'), { href: `${origin}${location.pathname}?${query}${location.hash}`, hidden: !found })
+    $('secure-warning').hidden = !selfSigned
+    $('secure-missing').hidden = found
+    $('insecure').showModal()
+  })
+}
+
+/** @param open whether to show the panel at once, which opens no device */
+export function showCallPanel(room, { open, exported }) {
+  if (navigator.mediaDevices) new CallPanel(room, open)
+  else if (!isSecureContext) offerHttps(room, exported)
+  else $('call').addEventListener('click', () => { $('error').textContent = 'You cannot call, because media devices are switched off in this browser.' })
   $('call').hidden = false
 }

@@ -4,7 +4,42 @@ import { tabStorage } from './storage.js'
 
 const $ = id => document.getElementById(id)
 const LINES_SHOWN = 200, LINE_CHARS_MAX = 20000
+/** The time in which the browser passes the first rows to a screen reader. */
+const HISTORY_MS = 500
 const isMessage = line => typeof line?.text === 'string'
+
+// A link ends before control and formatting characters, which could make it look like another address.
+const URL_PATTERN = /\bhttps?:\/\/[^\s<>"\p{C}]+/giu
+const LINKS_MAX = 20
+
+/** Removes the punctuation of the surrounding sentence from the end of a URL. */
+function trimUrl(url) {
+  let end = url.length, unopened = url.split(/[)\]]/).length - url.split(/[([]/).length
+  while (".,;:!?'".includes(url[end - 1]) || (')]'.includes(url[end - 1]) && unopened-- > 0)) end--
+  return url.slice(0, end)
+}
+
+/** Returns a link, or the text if it is invalid or has a user name, which could pose as the host. */
+function linkTo(text) {
+  try {
+    const { href, username, password } = new URL(text)
+    return username || password ? text : Object.assign(document.createElement('a'), { href, textContent: text, target: '_blank', rel: 'noopener noreferrer' })
+  } catch {
+    return text
+  }
+}
+
+/** Splits a text into strings and links. */
+function withLinks(text) {
+  const parts = []
+  let at = 0
+  for (const match of [...text.matchAll(URL_PATTERN)].slice(0, LINKS_MAX)) {
+    const url = trimUrl(match[0])
+    parts.push(text.slice(at, match.index), linkTo(url))
+    at = match.index + url.length
+  }
+  return [...parts, text.slice(at)]
+}
 
 function itemOf(line) {
   const item = document.createElement('li'), author = document.createElement('b'), time = document.createElement('time')
@@ -12,13 +47,13 @@ function itemOf(line) {
   const at = new Date(typeof line.at === 'number' ? line.at : NaN)
   item.dataset.id = short(line.id, 64)
   item.dataset.time = Number.isNaN(at.getTime()) ? '' : at.toLocaleTimeString([], { hour: '2-digit', minute: '2-digit' })
-  item.append(time, author, line.text.slice(0, LINE_CHARS_MAX))
+  item.append(time, author, ...withLinks(line.text.slice(0, LINE_CHARS_MAX)))
   if (line.text.length > LINE_CHARS_MAX) item.append(` … and ${line.text.length - LINE_CHARS_MAX} more characters`)
   return item
 }
 
 /** Counts the messages that arrive while the end of the chat is out of sight, in a button and in the tab's title. */
-function showUnread(room, chat, lines) {
+function showUnread(room, chat, lines, list) {
   const title = document.title
   let unread = 0, synced = false
   const show = () => {
@@ -33,9 +68,9 @@ function showUnread(room, chat, lines) {
   // An observer reports the state of a new target in the next frame, which a hidden tab does not have.
   const watchLastLine = () => {
     observer.disconnect()
-    if (lines.lastChild) observer.observe(lines.lastChild)
+    if (list.lastChild) observer.observe(list.lastChild)
     else unread = 0
-    if (document.hidden || !lines.lastChild) show()
+    if (document.hidden || !list.lastChild) show()
   }
   // The messages of the first synchronization are old.
   room.addEventListener('synced', () => { synced = true })
@@ -68,10 +103,11 @@ function showComposer(room) {
 }
 
 export function showChat(room, doc) {
-  const chat = doc.getArray('chat'), lines = $('lines')
+  const chat = doc.getArray('chat'), lines = $('lines'), list = lines.firstElementChild
+  let items = new Map()
   const markUnsent = () => {
     const unsent = room.unsentLabels()
-    for (const item of lines.children) {
+    for (const item of list.children) {
       const waits = unsent.has(item.dataset.id), label = waits ? 'not sent yet' : item.dataset.time
       item.classList.toggle('unsent', waits)
       if (item.firstChild.textContent !== label) item.firstChild.textContent = label
@@ -79,13 +115,23 @@ export function showChat(room, doc) {
   }
   const render = () => {
     const isAtEnd = lines.scrollHeight - lines.scrollTop - lines.clientHeight < 40
-    lines.replaceChildren(...chat.toArray().filter(isMessage).slice(-LINES_SHOWN).map(itemOf))
+    // Existing rows stay in place, so that a selection survives and a screen reader announces only the new ones.
+    const shown = new Map(chat.toArray().filter(isMessage).slice(-LINES_SHOWN).map(line => [line, items.get(line) ?? itemOf(line)]))
+    for (const [line, item] of items) if (!shown.has(line)) item.remove()
+    items = shown
+    let next = list.firstChild
+    for (const item of items.values()) {
+      if (item === next) next = item.nextSibling
+      else list.insertBefore(item, next)
+    }
     markUnsent()
     if (isAtEnd) lines.scrollTop = lines.scrollHeight
   }
   room.addEventListener('unsent', markUnsent)
+  // The history is not announced.
+  room.addEventListener('synced', () => setTimeout(() => lines.removeAttribute('aria-live'), HISTORY_MS), { once: true })
   chat.observe(render)
   render()
-  showUnread(room, chat, lines)
+  showUnread(room, chat, lines, list)
   showComposer(room)
 }

@@ -225,6 +225,12 @@ export function showCursors(room, { heard = true } = {}) {
     line = null
     ended?.remove()
   }
+  const follow = () => {
+    line.style.left = `${Math.min(pointer.x + 12, innerWidth - 260)}px`
+    line.style.top = `${Math.min(pointer.y + 14, innerHeight - 50)}px`
+  }
+  // A finger that moves on the input selects its text.
+  addEventListener('pointermove', () => line && pointer.hovers && follow(), { passive: true })
   const ask = () => {
     clearTimeout(fading)
     line = document.createElement('input')
@@ -233,8 +239,7 @@ export function showCursors(room, { heard = true } = {}) {
     line.maxLength = LINE_CHARS_MAX
     line.setAttribute('aria-label', 'Write a message to this room')
     line.style.setProperty('--colour', colourOf(room.people.get(room.id)))
-    line.style.left = `${Math.min(pointer.x + 12, innerWidth - 260)}px`
-    line.style.top = `${Math.min(pointer.y + 14, innerHeight - 50)}px`
+    follow()
     line.addEventListener('input', () => room.show({ chat: line.value }))
     line.addEventListener('blur', () => {
       if (line) room.show({ chat: undefined })
@@ -323,6 +328,11 @@ export function enter(server, name, password, link) {
   // A user who has been here for a while keeps the name and colour.
   room.addEventListener('status', () => room.connected && setTimeout(() => room.removeEventListener('people', take), SETTLE_MS))
   return room
+}
+
+/** Stores the name that a visitor had at another origin of the room, unless this origin has one. Call it before `enter`. */
+export function suggestName(name) {
+  if (name && !browserStorage.get(NAME_KEY)) browserStorage.set(NAME_KEY, short(name, 40))
 }
 
 /** Changes the name that other users see. */

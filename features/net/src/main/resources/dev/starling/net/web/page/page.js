@@ -1,11 +1,11 @@
 // The page of a room: a drawing board, a text and a chat in one document, with shared cursors on top.
 import { showBoard } from './board.js'
-import { showCallPanel } from './call-panel.js'
+import { callersIn, showCallPanel } from './call-panel.js'
 import { showChat } from './chat.js'
-import { colourOf, enter, nameOf, rename, showCursors } from './cursors.js'
+import { colourOf, enter, nameOf, rename, showCursors, suggestName } from './cursors.js'
+import { originsOf } from './origins.js'
 import { OVERDUE_MS } from './outbox.js'
 import { showStatus } from './status.js'
-import { isUsable } from './way.js'
 
 const $ = id => document.getElementById(id)
 const showError = error => { $('error').textContent = `An error occurred in this page: ${error.message ?? error}. Reload it if it does not work.` }
@@ -20,6 +20,10 @@ if (exported && !link) {
   await new Promise(() => {})
 }
 const name = link?.name ?? (decodeURIComponent(location.pathname.slice(1)) || 'lobby')
+// A visitor who comes from the room's http address for a call brings a name.
+const caller = new URLSearchParams(location.search).get('caller')
+if (caller) history.replaceState(null, '', location.href.replace(location.search, ''))
+suggestName(caller)
 const room = enter(location.origin, name, link ? '' : decodeURIComponent(location.hash.slice(1)), link)
 showCursors(room, { heard: false })
 window.starlingRoom = room
@@ -79,14 +83,16 @@ const showInvitation = (url, svg) => {
 $('share').addEventListener('click', async () => {
   if (link) return showInvitation(location.href, await encodeQr(location.href))
   const textOf = request => request.then(answer => (answer.ok ? answer.text() : ''), () => '')
-  const { address } = JSON.parse((await textOf(fetch(`${room.server}/-/invite.json`))) || '{}')
-  // Behind a proxy, a peer may know only its internal address, which its QR code then contains.
-  const origin = isUsable(address, location.origin) ? address : room.server
+  const { announced, ordinary, selfSigned } = await originsOf(room)
+  // Guests are spared the browser's warning until they need https for a call.
+  const forCall = location.protocol === 'https:' || !$('calling').hidden || callersIn(room) > 0
+  const origin = (forCall && selfSigned) || ordinary
+  $('invite-warning').hidden = origin !== selfSigned
   const url = `${origin}/${encodeURIComponent(name)}${location.hash}`
-  const peerHasCode = (!address || address === origin) && !room.needsQuery
+  const peerHasCode = origin !== selfSigned && (!announced || announced === origin) && !room.needsQuery
   const svg = await (peerHasCode ? textOf(room.fetchWithPassword(`invite.svg?room=${encodeURIComponent(encodeURIComponent(name))}`)) : encodeQr(url))
   const query = `room=${encodeURIComponent(name)}${room.password ? `${room.needsQuery ? '&password=' : '#'}${encodeURIComponent(room.password)}` : ''}`
-  $('embed').value = `<script type="module" src="${origin}/-/cursors.js?${query.replaceAll('&', '&amp;')}"></` + 'script>'
+  $('embed').value = `<script type="module" src="${ordinary}/-/cursors.js?${query.replaceAll('&', '&amp;')}"></` + 'script>'
   showInvitation(url, svg)
 })
 $('copy').addEventListener('click', () => {
@@ -95,7 +101,7 @@ $('copy').addEventListener('click', () => {
   document.execCommand('copy')
 })
 
-showCallPanel(room)
+showCallPanel(room, { open: Boolean(caller), exported })
 
 // The editor is the largest file, and the rest of the page does not wait for it.
 const editor = import('./text.js')

@@ -96,6 +96,7 @@ export class Room extends EventTarget {
   #socket = null
   #heardMs = 0
   #over = false
+  #retryTimer = 0
   #glimpse = null
   #glimpseMs = 0
   #glimpseTimer = 0
@@ -120,7 +121,9 @@ export class Room extends EventTarget {
     this.#first = server
     this.#doors = [server]
     if (link) link.onfailure = failure => this.#failed(failure)
-    addEventListener('pagehide', event => event.persisted || this.leave())
+    // A page in the back-forward cache is frozen, but the browser would keep its socket alive.
+    addEventListener('pagehide', () => this.#disconnect())
+    addEventListener('pageshow', event => event.persisted && this.#resume())
     setInterval(() => this.#look(), 1000)
     this.#connect()
   }
@@ -212,10 +215,7 @@ export class Room extends EventTarget {
     const wasConnected = this.connected
     this.#socket = null
     this.connected = false
-    if (this.#over) return
-    for (const client of this.people.keys()) {
-      if (client !== this.id && !this.#unseen.has(client)) this.#unseen.set(client, performance.now())
-    }
+    this.#markUnseen()
     if (code === FORBIDDEN && !wasConnected && this.password && this.server !== this.#first && !this.needsQuery) {
       // Firefox reports no subprotocol if the server closes at once. Another peer of the room has the same password,
       // so this one is too old to have read it.
@@ -235,6 +235,12 @@ export class Room extends EventTarget {
     this.#next()
   }
 
+  #markUnseen() {
+    for (const client of this.people.keys()) {
+      if (client !== this.id && !this.#unseen.has(client)) this.#unseen.set(client, performance.now())
+    }
+  }
+
   #failed({ kind, detail }) {
     if (kind === 'ended') this.#endedMs = performance.now()
     // Silence is expected from a peer that has announced its end. While it leaves, it also resets offers, which looks like a rejection.
@@ -247,7 +253,7 @@ export class Room extends EventTarget {
   #next() {
     this.#at++
     const wait = this.#failures++ < this.#doors.length ? 50 * Math.random() : Math.min(2500, 200 * 2 ** (this.#failures - this.#doors.length))
-    setTimeout(() => this.#over || this.#connect(), wait)
+    this.#retryTimer = setTimeout(() => this.#connect(), wait)
     this.#tell('status')
   }
 
@@ -277,8 +283,23 @@ export class Room extends EventTarget {
 
   leave() {
     this.#over = true
+    this.#disconnect()
+  }
+
+  /** Withdraws this user's presence, and closes the connection without a retry. */
+  #disconnect() {
+    clearTimeout(this.#retryTimer)
     this.#send(new Writer().uint(AWARENESS).block(this.#encoded(null)))
     this.#socket?.close()
+    this.#socket = null
+    this.connected = false
+  }
+
+  #resume() {
+    if (this.#over || this.#socket) return
+    this.#markUnseen()
+    this.#connect()
+    this.#tell('status')
   }
 
   /** Reconnects with another password after a rejection. */
