@@ -310,7 +310,9 @@ public final class OpenDocument implements AutoCloseable {
             lastRemoteUpdate = update;
         } else {
             // A browser has its own copy of its edits.
-            long edit = origin instanceof DocumentStore || (presence != null && presence.isHandlingBrowser()) ? 0 : backlog.add();
+            long edit = origin instanceof DocumentStore || (presence != null && presence.isHandlingBrowser())
+                    ? 0
+                    : backlog.add();
             publish(update, edit);
             groups.forEach(group -> group.changed(update, () -> backlog.onSent(edit)));
         }
@@ -337,7 +339,8 @@ public final class OpenDocument implements AutoCloseable {
                     .array();
             topic.publish(keys.encrypt(message, random))
                     .toCompletionStage()
-                    .whenComplete((sent, failure) -> left.accept(failure == null && !sent.to().isEmpty()));
+                    .whenComplete((sent, failure) ->
+                            left.accept(failure == null && !sent.to().isEmpty()));
         }
     }
 

@@ -239,7 +239,9 @@ public final class Dht {
      * {@code name.peerId()}.
      */
     public DhtQuery<List<KadPeer>> publishName(Identity name, String path) {
-        return RecordBacklog.track(service.host(), service.begin(new NamePublication(service, name, path), event -> {}, KadNews.Done::peers));
+        return RecordBacklog.track(
+                service.host(),
+                service.begin(new NamePublication(service, name, path), event -> {}, KadNews.Done::peers));
     }
 
     /**

@@ -412,8 +412,9 @@ public interface Peer extends AutoCloseable {
      * Closes this peer: persists its state, closes its sockets and stops its handlers. Blocked calls fail with
      * {@code CLOSED}.
      *
-     * <p>It first waits up to five seconds for data that no other peer has confirmed: messages of groups and topics, edits of
-     * documents, and DHT records. It logs a warning for what remains. It does not wait on an event loop, after an interrupt, or
+     * <p>It first waits for data that no other peer has confirmed: messages of groups and topics, edits of
+     * documents, and DHT records. After 5 seconds without progress, or 30 seconds in total, it logs a warning for what remains.
+     * It does not wait on an event loop, after an interrupt, or
      * if the peer has neither a connection nor a means to find other peers. Use {@link #drain} for another timeout.
      *
      * <p>It then blocks while data written to streams is delivered. An open stream is closed after its data, or

@@ -410,7 +410,8 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
                 .filter(stream -> stream != null)
                 .toList();
         lastPublished = Optional.of(sent.id());
-        boolean alone = sent.to().isEmpty() && machine.present(waiting.topic.name()).isEmpty();
+        boolean alone =
+                sent.to().isEmpty() && machine.present(waiting.topic.name()).isEmpty();
         waiting.topic.backlog.onRouted(sent, streams, waiting.result, alone);
         PublishTracker.track(sent, streams, waiting.result);
     }

@@ -140,7 +140,7 @@ public final class Topic implements AutoCloseable {
 
     /**
      * Leaves the topic and closes its subscriptions. This affects all users of the topic on this peer. This method is
-     * idempotent. It first waits up to five seconds until a neighbour has the published messages, and logs the others, as
+     * idempotent. It first waits briefly until a neighbour has the published messages, and logs the others, as
      * described in {@link dev.starling.peer.Peer#close}.
      */
     @Override

@@ -30,10 +30,15 @@ class LingerSimulationTest {
         simulation.seedNode().excludeFaults(FaultKind.values());
         simulation.node("reader", node -> arrived = data.read(node.openPeer())).excludeFaults(FaultKind.values());
         // A wrong clock makes records and messages expire early.
-        simulation.node("writer", node -> write(simulation, node, data)).excludeFaults(FaultKind.CLOCK_SKEW, FaultKind.CLOCK_JUMP);
+        simulation
+                .node("writer", node -> write(simulation, node, data))
+                .excludeFaults(FaultKind.CLOCK_SKEW, FaultKind.CLOCK_JUMP);
         simulation.runWithFaults(ofMinutes(1));
         simulation.eventually("a close succeeds after the faults", ofMinutes(2), () -> done);
-        simulation.eventually("all promised texts have arrived", ofMinutes(2), () -> assertThat(arrived).acceptsAll(promised));
+        simulation.eventually(
+                "all promised texts have arrived",
+                ofMinutes(2),
+                () -> assertThat(arrived).acceptsAll(promised));
         Baseline.check(simulation);
     }
 

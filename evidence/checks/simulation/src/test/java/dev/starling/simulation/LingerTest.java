@@ -35,7 +35,8 @@ class LingerTest {
     }
 
     private Peer peer(NatKind nat) {
-        return world.nextNat(nat).peer(options -> options.bootstrap(seed.address()).protocol(SharedData.logLosses(losses::add)));
+        return world.nextNat(nat)
+                .peer(options -> options.bootstrap(seed.address()).protocol(SharedData.logLosses(losses::add)));
     }
 
     private Predicate<String> reader(SharedData data) {
@@ -80,7 +81,8 @@ class LingerTest {
     @EnumSource(names = {"GROUP", "TOPIC", "DOCUMENT"})
     void a_burst_is_delivered_completely(SharedData data) {
         Predicate<String> has = reader(data);
-        List<String> texts = IntStream.range(0, 300).mapToObj(i -> "<" + i + ">").toList();
+        List<String> texts =
+                IntStream.range(0, 300).mapToObj(i -> "<" + i + ">").toList();
         try (Peer writer = peer(NatKind.PRC)) {
             texts.forEach(text -> data.write(writer, text));
         }
@@ -175,11 +177,16 @@ class LingerTest {
 
     @Test
     void a_document_in_a_group_reaches_a_member_that_joins_later() {
-        try (Peer writer = peer(NatKind.PRC); PeerGroup group = writer.joinGroup("birds", "nest")) {
-            Documents.on(writer).open("notes", "secret").replicateThrough(group).edit(open -> open.text("text").insert(0, "hello"));
+        try (Peer writer = peer(NatKind.PRC);
+                PeerGroup group = writer.joinGroup("birds", "nest")) {
+            Documents.on(writer)
+                    .open("notes", "secret")
+                    .replicateThrough(group)
+                    .edit(open -> open.text("text").insert(0, "hello"));
         }
         Peer reader = peer(NatKind.PRC);
-        OpenDocument copy = Documents.on(reader).open("notes", "secret").replicateThrough(reader.joinGroup("birds", "nest"));
+        OpenDocument copy =
+                Documents.on(reader).open("notes", "secret").replicateThrough(reader.joinGroup("birds", "nest"));
         world.sleep(ofSeconds(30));
         String text = copy.withLock(open -> open.text("text").toString());
         assertThat(text).isEqualTo("hello");

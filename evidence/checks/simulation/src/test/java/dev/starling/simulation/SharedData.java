@@ -75,11 +75,14 @@ enum SharedData {
             }
             case DOCUMENT -> {
                 OpenDocument document = Documents.on(peer).open("notes", "secret");
-                yield text -> document.withLock(open -> open.text("text").toString().contains(text));
+                yield text ->
+                        document.withLock(open -> open.text("text").toString().contains(text));
             }
             case RECORD -> {
                 Dht dht = Dht.on(peer);
-                yield text -> dht.resolveName(nameOf(text).peerId()).await(Duration.ofMinutes(1)).endsWith(text);
+                yield text -> dht.resolveName(nameOf(text).peerId())
+                        .await(Duration.ofMinutes(1))
+                        .endsWith(text);
             }
         };
     }

@@ -100,7 +100,10 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable, PeerObservers.
     }
 
     private boolean isDrainOverdue() {
-        return inFlight().flatMap(InFlight::remaining).filter(left -> !left.isPositive()).isPresent();
+        return inFlight()
+                .flatMap(InFlight::remaining)
+                .filter(left -> !left.isPositive())
+                .isPresent();
     }
 
     @Override
@@ -221,8 +224,8 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable, PeerObservers.
                                 AGENT,
                                 withSrp().map(SrpHost::mappableSocket).stream().toList(),
                                 problems,
- linger),
- driver);
+                                linger),
+                        driver);
                 streamHost = again;
             }
             return again;

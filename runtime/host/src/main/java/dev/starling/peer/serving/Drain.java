@@ -50,7 +50,8 @@ public final class Drain {
     }
 
     /** @param close closes the owners of the work, each of which then calls {@link InFlight#closed} */
-    private static DrainReport run(List<InFlight> all, Collection<? extends Peer> peers, Duration timeout, Runnable close) {
+    private static DrainReport run(
+            List<InFlight> all, Collection<? extends Peer> peers, Duration timeout, Runnable close) {
         Objects.requireNonNull(timeout, "timeout");
         List<InFlight> own = new ArrayList<>();
         List<InFlight> ofOtherDrains = new ArrayList<>();
@@ -75,11 +76,17 @@ public final class Drain {
                 Thread.currentThread().interrupt();
             }
         }
-        return all.stream().map(InFlight::report).reduce(DrainReport.CLEAN, DrainReport::plus).plus(abandoned);
+        return all.stream()
+                .map(InFlight::report)
+                .reduce(DrainReport.CLEAN, DrainReport::plus)
+                .plus(abandoned);
     }
 
     private static Duration remaining(List<InFlight> all, Duration timeout) {
-        return all.stream().flatMap(work -> work.remaining().stream()).findFirst().orElse(timeout);
+        return all.stream()
+                .flatMap(work -> work.remaining().stream())
+                .findFirst()
+                .orElse(timeout);
     }
 
     /** One peer's work can begin while another peer is awaited, so this repeats. */

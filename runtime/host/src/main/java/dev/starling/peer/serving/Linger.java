@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,8 +41,10 @@ public final class Linger {
 
     private record Entry(String item, String place, Backlog backlog) {}
 
-    /** The longest wait of a close. It includes joining the network from behind a NAT. */
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    /** The longest wait without progress. It includes joining the network from behind a NAT. */
+    private static final Duration STALL = Duration.ofSeconds(5);
+
+    private static final Duration LONGEST = Duration.ofSeconds(30);
 
     /** The most entries that one backlog adds to a {@link DrainReport}. The log has the exact number. */
     private static final int REPORTED_MAX = 65_536;
@@ -99,9 +101,9 @@ public final class Linger {
         entries.remove(owner);
     }
 
-    /** Blocks until the backlogs of these owners are empty, for at most five seconds in total. */
+    /** Blocks until the backlogs of these owners are empty, or stop shrinking. */
     public void await(Collection<?> owners) {
-        poll(List.of(this), TIMEOUT, linger -> flush(owners));
+        poll(List.of(this), linger -> owners, STALL, LONGEST);
     }
 
     /** Forgets the backlogs of these owners, and logs and returns the items that they still have. */
@@ -115,7 +117,8 @@ public final class Linger {
         for (Entry entry : removed) {
             long size = entry.backlog.size();
             if (size > 0) {
-                items.addAll(Collections.nCopies((int) Math.min(size, REPORTED_MAX), new CutOff(entry.item, Optional.empty(), true)));
+                items.addAll(Collections.nCopies(
+                        (int) Math.min(size, REPORTED_MAX), new CutOff(entry.item, Optional.empty(), true)));
                 log.warn("closed with " + size + " " + entry.item + (size == 1 ? "" : "s") + entry.place
                         + " that no other peer has confirmed; check that another peer is reachable before closing");
             }
@@ -126,7 +129,7 @@ public final class Linger {
     /** Waits for the backlogs of all peers at the same time, abandons the rest, and runs {@code close} even if the wait fails. */
     public static void thenClose(Collection<? extends Peer> peers, Runnable close) {
         try {
-            finish(peers, TIMEOUT);
+            finish(peers, STALL, LONGEST);
         } finally {
             close.run();
         }
@@ -134,8 +137,12 @@ public final class Linger {
 
     /** Waits for the backlogs of all peers until the timeout, and abandons the rest. */
     static DrainReport finish(Collection<? extends Peer> peers, Duration timeout) {
+        return finish(peers, timeout, timeout);
+    }
+
+    private static DrainReport finish(Collection<? extends Peer> peers, Duration stall, Duration longest) {
         List<Linger> all = ofAll(peers);
-        poll(all, timeout, linger -> linger.flush(linger.owners()));
+        poll(all, Linger::owners, stall, longest);
         List<CutOff> abandoned = new ArrayList<>();
         for (Linger linger : all) {
             linger.disable();
@@ -144,21 +151,37 @@ public final class Linger {
         return new DrainReport(abandoned, 0);
     }
 
-    private static void poll(List<Linger> all, Duration timeout, Predicate<Linger> isBusy) {
+    private static void poll(
+            List<Linger> all, Function<Linger, Collection<?>> owners, Duration stall, Duration longest) {
         if (!all.stream().allMatch(linger -> linger.driver != null && linger.driver.mayBlock())) {
             return;
         }
-        for (Duration left = timeout; left.isPositive(); left = left.minus(POLL)) {
+        long fewest = Long.MAX_VALUE;
+        Duration stalled = Duration.ZERO;
+        for (Duration left = longest; left.isPositive(); left = left.minus(POLL)) {
+            List<Linger> busy = all.stream()
+                    .filter(linger -> linger.flush(owners.apply(linger)))
+                    .toList();
+            long items = all.stream()
+                    .flatMap(linger -> linger.entriesOf(owners.apply(linger)).stream())
+                    .mapToLong(entry -> entry.backlog.size())
+                    .sum();
+            stalled = items < fewest ? Duration.ZERO : stalled.plus(POLL);
+            fewest = Math.min(fewest, items);
             // The wait points of a closed peer no longer wait, so each pause uses a peer that is still busy.
-            List<Linger> busy = all.stream().filter(isBusy).toList();
-            if (busy.isEmpty() || !busy.getFirst().pause()) {
+            if (busy.isEmpty()
+                    || stalled.compareTo(stall) >= 0
+                    || !busy.getFirst().pause()) {
                 return;
             }
         }
     }
 
     private static List<Linger> ofAll(Collection<? extends Peer> peers) {
-        return peers.stream().filter(Source.class::isInstance).map(peer -> ((Source) peer).linger()).toList();
+        return peers.stream()
+                .filter(Source.class::isInstance)
+                .map(peer -> ((Source) peer).linger())
+                .toList();
     }
 
     private synchronized List<Object> owners() {

@@ -31,7 +31,8 @@ final class PublicationBacklog implements Linger.Backlog {
     /** Runs on the event loop after the machine has handled an input. */
     void onHandled(DatagramInput<SrpCommand> input) {
         unconfirmed = srp.unconfirmedPublications();
-        if (input instanceof DatagramInput.Command<SrpCommand>(SrpCommand command) && command instanceof SrpCommand.Publish) {
+        if (input instanceof DatagramInput.Command<SrpCommand>(SrpCommand command)
+                && command instanceof SrpCommand.Publish) {
             queued.decrementAndGet();
         }
     }

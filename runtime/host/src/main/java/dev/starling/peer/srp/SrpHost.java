@@ -237,7 +237,12 @@ public final class SrpHost {
         PathDelay delay = options.pathDelay();
         Machine<DatagramInput<SrpCommand>, DatagramOutput<SrpEvent>> seen =
                 tap == null ? machine : new TappedMachine<>(machine, tap);
-        return new SrpProblems(delay == null ? seen : new DelayedMachine<>(seen, delay), machine, problems, usesLibp2p, backlog::onHandled);
+        return new SrpProblems(
+                delay == null ? seen : new DelayedMachine<>(seen, delay),
+                machine,
+                problems,
+                usesLibp2p,
+                backlog::onHandled);
     }
 
     /** Queues the initial commands, which restore the stored state and add the bootstrap peers. May read from disk. */

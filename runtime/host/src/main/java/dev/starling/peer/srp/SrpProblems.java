@@ -52,7 +52,7 @@ final class SrpProblems implements Machine<DatagramInput<SrpCommand>, DatagramOu
             SrpMachine srp,
             ProblemLog log,
             BooleanSupplier usesLibp2p,
- Consumer<DatagramInput<SrpCommand>> handled) {
+            Consumer<DatagramInput<SrpCommand>> handled) {
         this.handled = handled;
         this.inner = inner;
         this.srp = srp;
