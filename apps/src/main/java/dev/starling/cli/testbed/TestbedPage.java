@@ -53,6 +53,7 @@ final class TestbedPage implements AutoCloseable, Runs {
     private final List<Moment> controls = new ArrayList<>();
     private @Nullable PageUrlFile urlFile;
     private @Nullable PageServer server;
+    private @Nullable Recording first;
     private @Nullable Recording current;
     private @Nullable Recording next;
     private @Nullable OverlayScenario nextOverlay;
@@ -121,6 +122,9 @@ final class TestbedPage implements AutoCloseable, Runs {
 
     /** Marks the start of a run, to which all further controls belong. */
     synchronized void begins(Recording file) {
+        if (first == null) {
+            first = file;
+        }
         current = file;
         controls.clear();
         overflown = false;
@@ -256,6 +260,10 @@ final class TestbedPage implements AutoCloseable, Runs {
                     TestbedCommand.sockets(file.transport(), file.peers(), file.topology()),
                     "a testbed of " + file.peers() + " peers");
         }
+        setNext(file);
+    }
+
+    private void setNext(Recording file) {
         next = file;
         nextScenario = null;
         nextReplayRate = OptionalDouble.empty();
@@ -333,9 +341,13 @@ final class TestbedPage implements AutoCloseable, Runs {
 
     @Override
     public synchronized Optional<String> again(long seed) {
-        next = Objects.requireNonNull(current, "asked before a run was shown").from(seed);
-        nextScenario = null;
-        nextReplayRate = OptionalDouble.empty();
+        setNext(Objects.requireNonNull(current, "asked before a run was shown").from(seed));
+        return Optional.empty();
+    }
+
+    @Override
+    public synchronized Optional<String> reset() {
+        setNext(Objects.requireNonNull(first, "asked before a run was shown"));
         return Optional.empty();
     }
 

@@ -85,7 +85,7 @@ final class TestbedRemote {
                             Locale.ROOT,
                             "%s  %-20s %4d spans %4d peers  %10.3f ms",
                             row.path(0).asString(""),
-                            row.path(1).asString(""),
+                            row.path(6).asString(row.path(1).asString("")),
                             row.path(4).asInt(0),
                             row.path(5).asInt(0),
                             row.path(3).asDouble(0) / 1e6));

@@ -13,8 +13,8 @@ final class Axe {
     private static final int RULES_MIN = 10;
 
     private static final String FINDINGS = """
-            async least => {
-              const { violations, passes } = await axe.run();
+            async ([least, more]) => {
+              const { violations, passes } = await axe.run({ rules: Object.fromEntries(more.map(rule => [rule, { enabled: true }])) });
               if (passes.length < least) {
                 throw new Error(`only ${passes.length} rules found anything to look at`);
               }
@@ -31,12 +31,12 @@ final class Axe {
         }
     }
 
-    /** Each with where it was. */
-    static List<String> findings(Page page, String where) {
+    /** Returns the violations of the default rules and of {@code moreRules}, each prefixed with {@code where}. */
+    static List<String> findings(Page page, String where, String... moreRules) {
         if (!(boolean) page.evaluate("() => !!window.axe")) {
             page.evaluate(script() + "; 0");
         }
-        return ((List<?>) page.evaluate(FINDINGS, RULES_MIN))
+        return ((List<?>) page.evaluate(FINDINGS, List.of(RULES_MIN, List.of(moreRules))))
                 .stream().map(each -> where + ": " + each).toList();
     }
 }

@@ -31,6 +31,32 @@ final class FirstScreenTest {
     }
 
     @Test
+    void the_space_time_diagram_opens_at_the_last_action() {
+        try (Chromium chromium = Chromium.start();
+                Terminal terminal = Terminal.start(List.of("testbed", "--transport", "libp2p", "--peers", "6", "--port", "0"))) {
+            Page page = chromium.page(1440, 900, ColorScheme.LIGHT);
+            page.navigate(terminal.page());
+            page.waitForFunction("() => starling.store.timeNs > starling.store.controls.at(-1)?.endNs + 4e9");
+            page.click("#tab-spacetime");
+            Chromium.sees(page, "#st-status", "the snapshot is consistent");
+            page.waitForFunction("() => starling.spacetime().arrows >= 30"); // Each channel has a marker.
+            Chromium.screenshot(page, "spacetime-snapshot");
+
+            page.click("#tab-network");
+            terminal.type("ping 2 4", "2 -> 4");
+            Chromium.sees(page, "#ping-text", "Peer 2");
+            page.click("#tab-spacetime");
+            page.waitForFunction("() => starling.spacetime().arrows === 2");
+            assertThat(page.isChecked("#st-follow")).isFalse();
+            Chromium.screenshot(page, "spacetime-ping");
+
+            page.click("#st-follow");
+            page.waitForFunction("() => starling.spacetime().to - starling.spacetime().from > 1e9");
+            assertThat(chromium.complaints()).isEmpty();
+        }
+    }
+
+    @Test
     void a_ticket_opens_the_page_once_and_a_page_without_the_token_says_what_is_missing() {
         try (Chromium chromium = Chromium.start();
                 Testbed testbed = Testbed.simulated(4, "full", 1)) {
@@ -83,6 +109,12 @@ final class FirstScreenTest {
             Chromium.sees(page, "#ping-spans", "peer 3: PING", "peer 1: PONG");
             page.click("#ping-trace");
             Chromium.sees(page, "#tr-detail .facts", "Nodes2", "Network hops1", "Depth in hops1");
+            Chromium.sees(page, "#tr-list [aria-pressed=true]", "PING 3 → 1");
+            Chromium.sees(page, "#tr-detail h2", "PING 3 → 1");
+            assertThat(Axe.findings(page, "a trace", "label-content-name-mismatch")).isEmpty();
+            Chromium.screenshot(page, "ping-traces");
+            page.fill("#tr-search", "ping 3 → 1");
+            Chromium.sees(page, "#tr-status", "0 traces, 1 ping");
 
             page.click("#tab-network");
             page.click("#use-srp");

@@ -205,6 +205,7 @@ final class LessonsTest {
                     .isEqualTo("It cannot.");
             page.reload();
             Chromium.sees(page, "#caption-text", "It cannot.");
+            Chromium.sees(page, "#caption-question:visible", "Can it die twice?");
             goOn(page);
             act(page, "add");
             heldAtTheEnd(page, 1);
@@ -212,6 +213,35 @@ final class LessonsTest {
                     .hasSize(Firefox.SELECTED ? 0 : 1)
                     .allMatch(line -> line.contains("status of 400"));
         }
+    }
+
+    @Test
+    void each_kind_of_lesson_leads_back_to_the_first_screen() {
+        try (Chromium chromium = Chromium.start();
+                Terminal terminal = Terminal.start(List.of("testbed", "--transport", "libp2p", "--peers", "3", "--port", "0"))) {
+            Page page = chromium.page(1440, 900, ColorScheme.LIGHT);
+            page.navigate(terminal.page());
+            for (String lesson : List.of("lesson-snapshot", "lesson-server", "lesson-nat")) {
+                page.click("#learn");
+                page.click("[data-scenario='" + lesson + "']");
+                page.click("#caption .back");
+                firstScreenIsShown(page);
+            }
+
+            page.click("#learn");
+            page.click("[data-scenario='lesson-snapshot']");
+            page.click("#caption-end");
+            page.click("#learn");
+            page.click("#dialog-lessons .back");
+            firstScreenIsShown(page);
+            assertThat(chromium.errors()).isEmpty();
+        }
+    }
+
+    private static void firstScreenIsShown(Page page) {
+        Chromium.sees(page, "#intro-text:visible", "3 peers on this machine", "libp2p");
+        Chromium.sees(page, "#ping-text:visible", "The PONG came back");
+        Chromium.sees(page, "#cut-text:visible", "3000 in total");
     }
 
     private static void crossesAreSeen(Page page, int crosses) {

@@ -63,6 +63,15 @@ public interface Runs {
         return Optional.of("this testbed cannot be started again from here");
     }
 
+    /**
+     * Ends the current run, and starts one with the settings of the testbed's first run.
+     *
+     * @return the reason if the request is refused
+     */
+    default Optional<String> reset() {
+        return Optional.of("this testbed cannot be started again from here");
+    }
+
     /** Returns the scenario being played. */
     default Optional<Scenario> scenario() {
         return Optional.empty();

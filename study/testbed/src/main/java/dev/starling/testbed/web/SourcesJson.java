@@ -57,12 +57,12 @@ final class SourcesJson {
         json.writeEndObject();
     }
 
-    static byte[] traces(List<TraceSource.Trace> traces) {
+    static byte[] traces(List<TraceSource.Trace> traces, TraceSource source) {
         return JsonBytes.object(json -> array(
                 json,
                 "traces",
                 () -> traces.forEach(each -> row(
-                        json, each.id(), each.name(), each.startNs(), each.durationNs(), each.spans(), each.peers()))));
+                        json, each.id(), each.name(), each.startNs(), each.durationNs(), each.spans(), each.peers(), source.title(each)))));
     }
 
     static byte[] spans(String id, List<TraceSource.Span> spans) {

@@ -85,7 +85,7 @@ final class TestbedRoutes implements Site {
                 WebAnswer.json(SourcesJson.snapshots(shown.snapshots().snapshots()));
             case "/api/traces" ->
                 WebAnswer.json(SourcesJson.traces(
-                        traces(feed.trees(), shown, request.query().getOrDefault("search", ""))));
+                        traces(feed.trees(), shown, request.query().getOrDefault("search", "")), shown.traces()));
             case "/api/spread" -> WebAnswer.json(OverlayJson.event("", "", spread(request)));
             case "/api/share" ->
                 shown.runs()
@@ -175,6 +175,7 @@ final class TestbedRoutes implements Site {
             case "/api/replay" -> begun(shown.runs().replay(JsonBytes.field(request.body(), "file")));
             case "/api/play" -> begun(shown.runs().play(JsonBytes.field(request.body(), "scenario")));
             case "/api/play-file" -> begun(shown.runs().playFile(JsonBytes.field(request.body(), "file")));
+            case "/api/reset" -> begun(shown.runs().reset());
             case "/api/switch" ->
                 begun(shown.runs().switchTo(MainJob.Transport.parse(JsonBytes.field(request.body(), "transport"))));
             case "/api/again" -> {

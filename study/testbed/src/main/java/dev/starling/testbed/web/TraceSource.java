@@ -29,6 +29,11 @@ public interface TraceSource {
     /** Returns all spans of one trace, each parent before its children. */
     Optional<List<Span>> spans(String id);
 
+    /** Returns a trace's name for a list, which may add the peers, as in "PING 0 → 18". */
+    default String title(Trace trace) {
+        return trace.name();
+    }
+
     /**
      * The summary of a trace.
      *

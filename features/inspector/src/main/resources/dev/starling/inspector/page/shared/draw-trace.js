@@ -88,7 +88,8 @@ export function drawWaterfall(trace, rows, scale, view) {
   const lines = rows.map((node, index) => svg('g', {
     id: 'span-' + index, 'data-row': index, role: 'treeitem', transform: `translate(0 ${AXIS + index * ROW})`, 'aria-level': node.depth + 1,
     'aria-selected': node.span.id === view.selected, ...node.children.length ? { 'aria-expanded': !view.collapsed.has(node.span.id) } : {},
-    'aria-label': `${view.nameOf(node.span.peer)}: ${node.span.name}, ${millis(shownNs(node) / 1e6)}${node.span.failed ? ', failed' : ''}`,
+    // The visible text is the row's name, so that speech input can select it. That text may be shortened, but the description is not.
+    'aria-description': `${view.nameOf(node.span.peer)}: ${node.span.name}, ${millis(shownNs(node) / 1e6)}${node.span.failed ? ', failed' : ''}`,
   }, svg('rect', { class: 'row', width: scale.width, height: ROW }), ...labelOf(node, scale, view), ...barOf(node, scale, trace.nodes.length > 1)));
   const axis = svg('g', { class: 'axis', 'aria-hidden': true }, svg('rect', { width: scale.width, height: AXIS }),
     svg('text', { class: 'dim', x: 4, y: 16 }, 'Peer and span'), ...marks.map(([tick, x]) => svg('text', { class: 'dim', x, y: 16, 'text-anchor': 'middle' }, tick + ' ms')));

@@ -93,7 +93,7 @@ function fromFile(path) {
     throw new Refused(404, 'This data was not saved with the run.');
   }
   const search = new URLSearchParams(query).get('search');
-  return search ? { traces: found.traces.filter(([id, name]) => id.startsWith(search) || name.includes(search)) } : found;
+  return search ? { traces: found.traces.filter(row => row[0].startsWith(search) || row[6].includes(search)) } : found;
 }
 
 export async function post(path, body) {

@@ -30,10 +30,10 @@ async function load() {
   return answer;
 }
 
-async function play(name) {
+async function start(path, body) {
   $('dialog-lessons').close();
   try {
-    if (await replaceRun('/api/play', { scenario: name })) {
+    if (await replaceRun(path, body)) {
       tools.show?.('network');
       tools.toast('Starting the peers …');
     }
@@ -41,6 +41,9 @@ async function play(name) {
     tools.toast(problem.message, false);
   }
 }
+
+const play = name => start('/api/play', { scenario: name });
+document.querySelectorAll('.back').forEach(back => back.addEventListener('click', () => start('/api/reset', {})));
 
 /** Starts the current lesson again. The user's own lesson must be chosen again, because the page does not keep its file. */
 export const restart = () => all.some(each => each.name === current) ? play(current) : choose();
@@ -133,11 +136,19 @@ function next() {
   $('caption-buttons').querySelector('button')?.focus();
 }
 
+/** Returns a caption from its first question on, or an empty string if it asks none. */
+function questionOf(caption) {
+  const sentences = caption.split(/(?<=[.!])\s+(?=\p{Lu})/u);
+  const first = sentences.findIndex(sentence => sentence.includes('?'));
+  return first < 0 ? '' : sentences.slice(first).join(' ');
+}
+
 /** Shows the lesson's current step or the scenario's current caption. */
 function show() {
   const { scenario, step, done } = playing;
   const over = step >= scenario.steps.length;
   $('caption').hidden = false;
+  $('caption-question').hidden = true;
   tools.showNamed?.(scenario.lesson && !over ? `${scenario.steps[step].say} ${scenario.steps[step].see}` : '');
   $('caption-title').textContent = scenario.title + (scenario.lesson && !over ? `, ${step + 1} of ${scenario.steps.length}` : '');
   if (!scenario.lesson) {
@@ -149,6 +160,8 @@ function show() {
   } else {
     const now = scenario.steps[step];
     const texts = tools.texts?.(step) ?? now;
+    $('caption-question').textContent = questionOf(texts.say);
+    $('caption-question').hidden = !done || !$('caption-question').textContent;
     $('caption-text').textContent = done ? texts.see : texts.say;
     $('caption-buttons').replaceChildren(done ? button('Continue', next) : doing(now));
   }

@@ -1,5 +1,5 @@
 // The space–time diagram: time to the right, a line for each peer, an arrow for each message, and cuts across.
-import { store, live, onChange, seconds, millis, nameOf } from './store.js';
+import { store, live, onChange, seconds, millis, nameOf, lastAction } from './store.js';
 import { hidden, reveal } from './kinds.js';
 import { colour, kindColour } from './colours.js';
 import { SENT, LOST } from './events.js';
@@ -16,8 +16,9 @@ const $ = id => document.getElementById(id);
 const canvas = $('st-canvas');
 const calm = matchMedia('(prefers-reduced-motion: reduce)');
 const HASTY = 6_000;
+const FOLLOWED_NS = 2e9; // The initial width of the view.
 let shown = false, loading = false;
-let t0 = 0, t1 = 2e9, row0 = 0, rowHeight = 22;
+let t0 = 0, t1 = FOLLOWED_NS, row0 = 0, rowHeight = 22;
 let lanes = [];
 let laneOf = new Map();
 let size = { w: 0, h: 0 };
@@ -26,6 +27,8 @@ let own = null; // The user's own cut: peer → time.
 let inconsistent = 0, drawnCount = 0;
 let dragging = null;
 let drawnNs = -1;
+let framedAction = null; // The latest command to which the view has moved by itself.
+let isFramed = false; // Whether the view still rests there, untouched by the user.
 
 async function loadMore() {
   if (!shown || loading) {
@@ -222,7 +225,44 @@ function hasty() {
 
 function stopFollowing() {
   $('st-follow').checked = false;
+  isFramed = false;
 }
+
+/** Follows the displayed time again, after the view has rested at a command. */
+function resumeFollowing() {
+  $('st-follow').checked = true;
+  $('st-cut').value = '';
+  showCut();
+  isFramed = false;
+  t0 = t1 - FOLLOWED_NS;
+  followedNs = -1;
+}
+
+/** Moves the view to the last command, once it has ended and as long as the log has its messages. A snapshot is shown with its cut. */
+function showLastAction() {
+  const action = lastAction();
+  // The timeline determines the view, unless it only replays a snapshot.
+  if (!shown || action?.endNs === undefined || action === framedAction || store.past && !store.snapshot || $('st-cut').value === 'own') {
+    return;
+  }
+  framedAction = action;
+  const { command, timeNs, endNs } = action;
+  if (timeNs < live.sinceNs && !(events.size && events.sent[0] <= timeNs)) {
+    return;
+  }
+  const snapshot = command.startsWith('snapshot') && latest()[0];
+  $('st-cut').value = snapshot ? 's' + snapshot.id : '';
+  showCut();
+  if (!snapshot) {
+    // Other commands, such as a cut or a kill, end at once and have their effect afterwards.
+    const widthNs = Math.max(endNs - timeNs, /^(ping|publish)\b/.test(command) ? 1e6 : FOLLOWED_NS);
+    [t0, t1] = [timeNs - .1 * widthNs, timeNs + 1.1 * widthNs];
+  }
+  stopFollowing();
+  isFramed = true;
+}
+
+const refreshCuts = () => loadSnapshots().then(offerCuts, () => {});
 
 export function zoomBy(factor, px = size.w / 2) {
   const middle = timeAt(px);
@@ -357,6 +397,7 @@ $('st-in').addEventListener('click', () => { stopFollowing(); zoomBy(.6); });
 $('st-out').addEventListener('click', () => { stopFollowing(); zoomBy(1.6); });
 $('st-kind').addEventListener('change', () => { dirty = true; });
 $('st-cut').addEventListener('change', showCut);
+$('st-follow').addEventListener('change', () => isFramed && resumeFollowing());
 
 /** A cut is about the payments, which are otherwise hidden as background traffic. */
 const revealPayments = () => reveal('spacetime', shown && $('st-cut').value ? ['PAYMENT'] : []);
@@ -379,7 +420,7 @@ function showCut() {
 
 /** Selects the latest snapshot, if any, as the cut. */
 export async function showLatestCut() {
-  await loadSnapshots().then(offerCuts, () => {});
+  await refreshCuts();
   if (latest().length) {
     $('st-cut').value = 's' + latest()[0].id;
     showCut();
@@ -423,12 +464,18 @@ function frame() {
 
 let last = 0;
 onChange((what, messages, obeyed) => {
-  if (shown && (what.has('all') || (obeyed ?? []).some(([, command]) => command.startsWith('snapshot')))) {
-    loadSnapshots().then(offerCuts, () => {});
+  if (isFramed && (what.has('all') || what.has('past') && store.past && !store.snapshot)) {
+    resumeFollowing();
+    framedAction = null;
+  }
+  if (shown && (what.has('all') || isFramed && obeyed?.length)) {
+    refreshCuts().then(showLastAction);
+  } else if (shown && (obeyed ?? []).some(([, command]) => command.startsWith('snapshot'))) {
+    refreshCuts();
   }
   if (what.has('all')) {
     own = null;
-    t0 = Math.max(0, store.timeNs - 2e9);
+    t0 = Math.max(0, store.timeNs - FOLLOWED_NS);
     t1 = store.timeNs;
     $('st-kind').replaceChildren(new Option('all', ''));
   }
@@ -451,7 +498,7 @@ export function visible(now) {
   revealPayments();
   if (now) {
     loadMore();
-    loadSnapshots().then(offerCuts, () => {});
+    refreshCuts().then(showLastAction);
   }
 }
 

@@ -134,15 +134,15 @@ export const outdates = (event, timeNs) => (event?.begun ?? []).some(([startNs, 
 /** Returns whether a command's result says only that the user stopped waiting for it. */
 export const wasAbandoned = text => text.startsWith('stopped waiting');
 
-/** Records commands with their start times. A refusal voids a command, but giving up waiting does not. */
+/** Records commands with their start and end times. A refusal voids a command, but giving up waiting does not. */
 function takeControls(event) {
   for (const [timeNs, command, ok, text] of (event.asked ?? []).concat(event.begun ?? [], event.obeyed ?? [])) {
     if (ok === undefined) {
       live.controls.push({ timeNs, command, ok: true });
-    } else if (!ok && !wasAbandoned(text)) {
-      const asked = live.controls.findLast(each => each.command === command);
+    } else {
+      const asked = live.controls.findLast(each => each.command === command && each.endNs === undefined);
       if (asked) {
-        asked.ok = false;
+        Object.assign(asked, { endNs: timeNs, ok: Boolean(ok) || wasAbandoned(text) });
       }
     }
   }

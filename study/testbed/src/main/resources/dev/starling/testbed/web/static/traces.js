@@ -118,8 +118,8 @@ function list(traces, folded) {
 }
 
 function lines(traces) {
-  return traces.map(([id, name, startNs, durationNs, spans, peers]) => {
-    const button = element('button', name);
+  return traces.map(([id, , startNs, durationNs, spans, peers, title]) => {
+    const button = element('button', title);
     button.type = 'button';
     button.dataset.trace = id;
     button.title = 'Trace ' + id;
@@ -165,7 +165,7 @@ function converted(span) {
 function draw(spans) {
   const trace = analyse(spans.map(converted));
   const { name, attributes } = trace.root.span;
-  heading.textContent = attributes.text ? `${name}: ${attributes.text}` : name;
+  heading.textContent = attributes.text ? `${name}: ${attributes.text}` : found.find(([id]) => id === chosen)?.[6] ?? name;
   remark.textContent = ('copies sent' in attributes ? `Of ${attributes['copies sent']} copies sent, the trace has the first that reached each node. ` : '')
     + (newcomers ? `It omits ${counted(newcomers, 'peer')} that joined later.` : '');
   const wasOpen = below.querySelector('details')?.open ?? false;
