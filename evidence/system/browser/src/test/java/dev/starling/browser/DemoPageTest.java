@@ -7,7 +7,7 @@ import com.microsoft.playwright.options.ColorScheme;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A reader follows the lessons on NAT traversal, Kademlia and offline delivery, and sees what their captions say. */
+/** A reader follows the lessons on demonstrations, and sees what their captions say. */
 final class DemoPageTest {
     private static final String CONTINUE = "#caption-buttons button:has-text('Continue')";
     private static final String COVERED_LABELS = """
@@ -40,6 +40,85 @@ final class DemoPageTest {
             page.waitForSelector("#caption-title:has-text('Bootstrap nodes, 1 of')");
             assertThat(chromium.complaints()).isEmpty();
         }
+    }
+
+    @Test
+    void the_lessons_on_gnutella_gossip_and_trees_draw_what_their_captions_say() {
+        try (Chromium chromium = Chromium.start();
+                Terminal terminal = Terminal.start(List.of("testbed", "--simulated", "--peers", "4", "--port", "0"))) {
+            Page page = chromium.page(1440, 900, ColorScheme.LIGHT);
+            page.navigate(terminal.page());
+            page.click("#learn");
+            page.click("[aria-label='Play Gnutella']");
+            gnutella(page);
+            page.click("#caption-buttons button:has-text('Next lesson: Push and pull gossip')");
+            gossip(page);
+            page.click("#caption-buttons button:has-text('Next lesson: Spanning trees')");
+            spanningTree(page);
+            assertThat(chromium.complaints()).isEmpty();
+        }
+    }
+
+    private static void drawn(Page page, String selector, int count) {
+        assertThat(page.locator("#scene " + selector).count()).as(selector).isEqualTo(count);
+    }
+
+    private static void gnutella(Page page) {
+        page.waitForSelector("#caption-title:has-text('Gnutella, 1 of')");
+        step(page, "Send the Query");
+        step(page, "Forward it");
+        drawn(page, ".cross", 3);
+        assertThat(page.innerText("#caption-question")).isEqualTo("What will peer 4 do with its two copies?");
+        Chromium.screenshot(page, "lesson-gnutella-duplicates");
+        step(page, "Forward it again");
+        drawn(page, "[data-node].plain", 2);
+        step(page, "Send the QueryHit");
+        drawn(page, ".arrow.success", 3);
+        Chromium.screenshot(page, "lesson-gnutella-hit");
+        step(page, "Send a Push");
+        drawn(page, ".arrow.focus", 3);
+        assertThat(Axe.findings(page, "the Gnutella lesson")).isEmpty();
+        step(page, "Search with a TTL of 7");
+        drawn(page, ".cross", 10);
+        step(page, "Break the reverse path");
+        passedAtTheEnd(page, 7);
+    }
+
+    private static void gossip(Page page) {
+        page.waitForSelector("#caption-title:has-text('Push and pull gossip, 1 of')");
+        step(page, "Push to half");
+        step(page, "Push to the rest");
+        drawn(page, "[data-node].active", 32);
+        Chromium.screenshot(page, "lesson-gossip-push");
+        step(page, "Pull to half");
+        drawn(page, ".link.plain", 32);
+        drawn(page, ".arrow.failure", 0);
+        Chromium.screenshot(page, "lesson-gossip-pull");
+        step(page, "Pull to the rest");
+        step(page, "Compare among");
+        Chromium.sees(page, "#tables", "push-pull");
+        Chromium.screenshot(page, "lesson-gossip-means");
+        passedAtTheEnd(page, 5);
+    }
+
+    private static void spanningTree(Page page) {
+        page.waitForSelector("#caption-title:has-text('Spanning trees, 1 of')");
+        step(page, "Build the tree");
+        drawn(page, ".arrow.success", 10);
+        drawn(page, ".link.plain", 5);
+        step(page, "Broadcast a message");
+        step(page, "Crash peer 1");
+        drawn(page, "[data-node].plain", 6);
+        Chromium.screenshot(page, "lesson-tree-broken");
+        step(page, "Wait for the repair");
+        drawn(page, "[data-node].active", 10);
+        Chromium.screenshot(page, "lesson-tree-repaired");
+        page.setViewportSize(390, 844);
+        step(page, "Crash the root");
+        Chromium.sees(page, "[data-node='2']", "root");
+        Chromium.screenshot(page, "lesson-tree-phone");
+        step(page, "Repeat the crash with RSTP");
+        passedAtTheEnd(page, 6);
     }
 
     private static void natTraversal(Page page) {

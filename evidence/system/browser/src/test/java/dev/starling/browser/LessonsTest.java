@@ -267,7 +267,7 @@ final class LessonsTest {
                 Testbed testbed = Testbed.simulated(4, "full", 1)) {
             Page page = begin(chromium, testbed, "lesson-snapshot");
             assertThat(act(page, "Take a snapshot")).contains("Chandy and Lamport");
-            Chromium.sees(page, "#main", "Lai–Yang snapshot");
+            Chromium.sees(page, "#main", "Chandy–Lamport snapshot");
             Chromium.screenshot(page, "lesson-snapshot");
             page.click("#tab-snapshots");
             Chromium.sees(page, "#sn-detail", "conserved: 6000 of 6000");
@@ -297,6 +297,9 @@ final class LessonsTest {
                     }""");
             Chromium.sees(page, "#st-status", "the cut is inconsistent");
             act(page, "Resume the simulation");
+            goOn(page);
+            assertThat(act(page, "Let peer 3 take a snapshot")).contains("Lai and Yang");
+            Chromium.sees(page, "#cut-card:visible", "6000 in total");
             heldAtTheEnd(page, 2);
             assertThat(chromium.complaints()).isEmpty();
         }

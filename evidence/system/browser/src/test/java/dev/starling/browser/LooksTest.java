@@ -36,8 +36,8 @@ final class LooksTest {
             Page page = chromium.page(
                     Browsers.selected(Host.LOCAL),
                     new Browser.NewContextOptions()
-                            .setViewportSize(1000, 790)
-                            .setDeviceScaleFactor(1.66)
+                            .setViewportSize(1038, 780)
+                            .setDeviceScaleFactor(1.6)
                             .setColorScheme(ColorScheme.LIGHT));
             page.navigate(terminal.page());
             Chromium.sees(page, "#ping-spans", "PONG");

@@ -60,6 +60,12 @@ public final class SpanningTreeMachine
         return root;
     }
 
+    /** Returns whether the link to a peer is in the forwarding state. */
+    public boolean forwards(int peer) {
+        Port port = find(peer);
+        return port != null && port.forwarding;
+    }
+
     @Override
     public long deadlineNs() {
         long deadline = root == self ? helloNs : Env.NEVER;

@@ -9,7 +9,10 @@ import java.util.stream.Collectors;
 public enum DemoKind {
     NAT,
     KADEMLIA,
-    OFFLINE;
+    OFFLINE,
+    GNUTELLA,
+    GOSSIP,
+    TREE;
 
     private static final int COMMANDS_PER_LINE_MAX = 8;
     private static final int LINE_CHARS_MAX = 200;
@@ -32,7 +35,7 @@ public enum DemoKind {
                 .filter(kind -> kind.label().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "there is no demonstration \"" + name + "\"; choose nat, kademlia or offline"));
+                        "there is no demonstration \"" + name + "\"; choose nat, kademlia, offline, gnutella, gossip or tree"));
     }
 
     public String label() {
@@ -44,6 +47,9 @@ public enum DemoKind {
             case NAT -> NatDemo.COMMANDS;
             case KADEMLIA -> KademliaDemo.COMMANDS;
             case OFFLINE -> OfflineDemo.COMMANDS;
+            case GNUTELLA -> GnutellaDemo.COMMANDS;
+            case GOSSIP -> GossipDemo.COMMANDS;
+            case TREE -> TreeDemo.COMMANDS;
         };
     }
 
@@ -53,6 +59,8 @@ public enum DemoKind {
             case NAT -> 2;
             case KADEMLIA -> KademliaDemo.PEERS;
             case OFFLINE -> OfflineDemo.FIRST_PEERS.size();
+            case GNUTELLA, TREE -> SmallMesh.PEERS;
+            case GOSSIP -> GossipDemo.PEERS;
         };
     }
 
@@ -61,6 +69,9 @@ public enum DemoKind {
             case NAT -> new NatDemo(seed);
             case KADEMLIA -> new KademliaDemo(seed);
             case OFFLINE -> new OfflineDemo(seed);
+            case GNUTELLA -> new GnutellaDemo(seed);
+            case GOSSIP -> new GossipDemo(seed);
+            case TREE -> new TreeDemo(seed);
         };
     }
 

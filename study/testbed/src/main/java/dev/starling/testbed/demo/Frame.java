@@ -5,9 +5,9 @@ import java.util.List;
 /**
  * One event of a demonstration.
  *
- * @param timeMs the virtual time since the demonstration became ready
+ * @param timeMs the virtual time since the demonstration became ready, or since the event from which it counts
  * @param text a sentence that describes the event
- * @param packets the packets that travel, one after another
+ * @param packets the packets that travel; the page shows those of a {@link HopNetwork} together, and others one after another
  * @param scene the state after the event
  */
 public record Frame(double timeMs, String text, List<Packet> packets, Scene scene) {

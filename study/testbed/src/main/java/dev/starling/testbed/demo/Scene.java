@@ -31,7 +31,11 @@ public record Scene(List<Node> nodes, List<Link> links, List<Group> groups, List
      *
      * @param detail a second line, such as an address or the leading bits of an ID
      */
-    public record Node(String id, String label, String detail, Shape shape, Tone tone) {}
+    public record Node(String id, String label, String detail, Shape shape, Tone tone) {
+        static Node numbered(int peer, String detail, Tone tone) {
+            return new Node(String.valueOf(peer), String.valueOf(peer), detail, Shape.PEER, tone);
+        }
+    }
 
     /** A line through these nodes. */
     public record Link(List<String> path, Tone tone) {}

@@ -14,7 +14,7 @@ import tools.jackson.databind.JsonNode;
  *
  * @param name a short name for lists
  * @param about a one-sentence description
- * @param demo the demonstration: {@code nat}, {@code kademlia} or {@code offline}
+ * @param demo the demonstration: {@code nat}, {@code kademlia}, {@code offline}, {@code gnutella}, {@code gossip} or {@code tree}
  * @param events the steps, in order
  */
 public record DemoScenario(String name, String about, String demo, long seed, List<Event> events) {

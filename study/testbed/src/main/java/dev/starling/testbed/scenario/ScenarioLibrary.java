@@ -40,18 +40,21 @@ public final class ScenarioLibrary {
             "lesson-server");
 
     /** The names of the lessons on demonstrations, which {@link DemoScenario} parses. */
-    public static final List<String> DEMOS = List.of("lesson-nat", "lesson-kademlia", "lesson-offline");
+    public static final List<String> DEMOS = List.of("lesson-gnutella", "lesson-gossip", "lesson-tree", "lesson-nat", "lesson-kademlia", "lesson-offline");
 
-    private static final Map<String, String> TITLES = Map.of(
-            "lesson-spreading", "How a message spreads",
-            "lesson-halves", "Network partition",
-            "lesson-loss", "Packet loss and repair",
-            "lesson-seeds", "Bootstrap nodes",
-            "lesson-snapshot", "Distributed snapshots",
-            "lesson-server", "Napster and Gnutella",
-            "lesson-nat", "NAT traversal",
-            "lesson-kademlia", "Kademlia",
-            "lesson-offline", "Offline delivery");
+    private static final Map<String, String> TITLES = Map.ofEntries(
+            Map.entry("lesson-spreading", "How a message spreads"),
+            Map.entry("lesson-halves", "Network partition"),
+            Map.entry("lesson-loss", "Packet loss and repair"),
+            Map.entry("lesson-seeds", "Bootstrap nodes"),
+            Map.entry("lesson-snapshot", "Distributed snapshots"),
+            Map.entry("lesson-server", "A central server"),
+            Map.entry("lesson-gnutella", "Gnutella"),
+            Map.entry("lesson-gossip", "Push and pull gossip"),
+            Map.entry("lesson-tree", "Spanning trees"),
+            Map.entry("lesson-nat", "NAT traversal"),
+            Map.entry("lesson-kademlia", "Kademlia"),
+            Map.entry("lesson-offline", "Offline delivery"));
 
     private ScenarioLibrary() {}
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The lessons on NAT traversal, Kademlia and offline delivery show what their captions say. */
+/** The lessons on demonstrations show what their captions say. */
 @Tag("large")
 class DemoLessonsTest {
     static LongStream seeds() {
@@ -96,6 +96,58 @@ class DemoLessonsTest {
         assertThat(report(steps.get(3))).contains("compare summaries", "decrypts “Meet at noon”");
     }
 
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void a_query_loses_one_ttl_per_hop_and_its_hit_follows_the_first_copies_back(long seed) {
+        List<Step> steps = lesson("lesson-gnutella", seed);
+        assertThat(report(steps.get(0))).contains("TTL of 3, and is new to peers 1 and 2.");
+        assertThat(report(steps.get(1))).contains("TTL of 2, and is new to peers 3, 4 and 5.", "dropped by peers 1, 2 and 4.");
+        assertThat(report(steps.get(2))).contains("TTL of 1, and is new to peers 6, 7 and 8.");
+        assertThat(report(steps.get(3)))
+                .containsPattern("(?s) 1 +peer 0 .* 4 +peer 1 .* 7 +peer 4 ")
+                .contains("192.0.2.107:6346")
+                .doesNotContain("The Query arrives");
+        assertThat(report(steps.get(6))).contains("The QueryHit from peer 7 is lost at peer 4.");
+
+        Step detour = run("gnutella", "query 3; crash 4; finish; push; finish").getLast();
+        assertThat(field(detour, "hitPath")).isEqualTo("7 → 5 → 2 → 0");
+        assertThat(field(detour, "pushPath")).isEqualTo("0 → 2 → 5 → 7");
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void push_wastes_copies_at_the_end_and_pull_wastes_requests_at_the_start(long seed) {
+        List<Step> steps = lesson("lesson-gossip", seed);
+        assertThat(2 * number(steps.get(0), "duplicates")).isLessThan(number(steps.get(0), "copies"));
+        assertThat(number(steps.get(1), "rounds")).isGreaterThan(number(steps.get(0), "rounds") + 1);
+        assertThat(number(steps.get(1), "duplicates")).isEqualTo(number(steps.get(1), "copies") - 31);
+        assertThat(number(steps.get(2), "requests"))
+                .isEqualTo(32 * number(steps.get(2), "rounds"))
+                .isGreaterThan(2 * number(steps.get(2), "copies"));
+        // A share that shrinks by the factor e needs about ln 1000 = 6.9 rounds, and one that is squared log2 log2 1000 = 3.3.
+        assertThat((double) field(steps.get(4), "pushSecondHalf")).isBetween(6.0, 9.0);
+        assertThat((double) field(steps.get(4), "pullSecondHalf")).isBetween(2.5, 4.0);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void the_repair_of_a_tree_takes_as_long_as_its_timers_prescribe(long seed) {
+        List<Step> steps = lesson("lesson-tree", seed);
+        assertThat(steps.get(0).report())
+                .filteredOn(line -> line.contains("new parent") || line.contains("as the root"))
+                .isNotEmpty()
+                .allMatch(line -> line.strip().startsWith("0."));
+        long noticed = number(steps.get(3), "firstChangeSeconds");
+        assertThat(noticed).as("the max age of 20 s, less a hello's age").isBetween(14L, 20L);
+        assertThat(number(steps.get(3), "lastChangeSeconds")).isBetween(noticed + 30, 50L);
+
+        long rapidlyNoticed = number(steps.get(5), "firstChangeSeconds");
+        assertThat(rapidlyNoticed).as("three hellos").isBetween(4L, 6L);
+        assertThat(number(steps.get(5), "lastChangeSeconds")).isBetween(rapidlyNoticed, rapidlyNoticed + 1);
+        assertThat(number(run("tree", "start rstp; settle; crash 1; broadcast 0").getLast(), "reached")).isEqualTo(3);
+        assertThat(field(run("tree", "settle; crash 1; crash 2; settle").getLast(), "root")).isEqualTo("peers 0 and 3");
+    }
+
     private static List<Step> run(String demo, String... lines) {
         List<DemoScenario.Event> events = List.of(lines).stream()
                 .map(line -> new DemoScenario.Event(line, Map.of(), "", "", "", ""))
@@ -126,13 +178,16 @@ class DemoLessonsTest {
                         new Verdict(false, "the peers do not know their public addresses yet; run stun or turn first"));
         assertThat(run("offline", "join bob", "leave 9-11", "wait 2h", "publish 0s x", "leave alice; publish 1h x"))
                 .allMatch(step -> !step.answer().ok());
+        assertThat(run("gnutella", "hop", "finish", "push", "query 0", "query 8", "crash 11")).allMatch(step -> !step.answer().ok());
+        assertThat(run("gossip", "spread 0", "spread 101%", "spread 100%; spread 100%")).allMatch(step -> !step.answer().ok());
+        assertThat(run("tree", "broadcast 11", "crash 3; broadcast 3", "crash 3")).allMatch(step -> !step.answer().ok());
     }
 
     @Test
     void an_invalid_file_is_rejected_before_anything_runs() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> DemoScenario.parse("name: x\ndemo: chord"))
-                .withMessageContaining("choose nat, kademlia or offline");
+                .withMessageContaining("choose nat, kademlia, offline, gnutella, gossip or tree");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> DemoScenario.parse("name: x\ndemo: nat\nevent: [{do: stun; lookup 0 x}]"))
                 .withMessageContainingAll("\"lookup 0 x\"", "punch [alice|bob]");

@@ -90,8 +90,40 @@ function kademlia(frame, width, height, draw) {
   return { places, radius: size, numbered: true, centre };
 }
 
-/** The layout of each demonstration, its legend as [tone, shape, text], and whether a finished step still shows its dropped packets. */
+/** The peers of SmallMesh.java, in columns by their distance from peer 0. */
+function mesh(frame, width, height) {
+  const cells = [[0, 0], [1, -.5], [1, .5], [2, -1], [2, 0], [2, 1], [3, -1], [3, 0], [3, 1], [4, -.5], [4, .5]];
+  const small = width < 500;
+  const [columnWidth, halfHeight] = [Math.min(190, (width - (small ? 72 : 110)) / 4), Math.min(210, height / 2 - 44)];
+  const places = new Map(cells.map(([column, row], peer) => [String(peer), [width / 2 + (column - 2) * columnWidth, height / 2 + row * halfHeight]]));
+  return { places, radius: small ? 13 : 19, numbered: true };
+}
+
+/** All peers on a circle. */
+function circle(frame, width, height) {
+  const centre = [width / 2, height / 2];
+  const radius = Math.max(60, Math.min(width, height) / 2 - 30);
+  const gap = TURN / frame.nodes.length;
+  return { places: new Map(frame.nodes.map(([id], index) => [id, polar(centre, radius, index * gap)])), radius: Math.min(15, radius * gap * .42), numbered: true };
+}
+
+/**
+ * The layout of each demonstration, its legend as [tone, shape, text], and whether a finished step still shows its dropped packets. With `byHop`,
+ * the packets of a frame travel together, and a highlighted link is an arrow.
+ */
 export const DEMOS = {
+  gnutella: {
+    layout: mesh, byHop: true, keepsDrops: true,
+    legend: [['active', 'stroke', 'first copy of the Query'], ['success', 'stroke', 'QueryHit'], ['focus', 'stroke', 'Push'], ['failure', 'cross', 'duplicate or lost']],
+  },
+  gossip: {
+    layout: circle, byHop: true,
+    legend: [['active', 'round', 'has the message'], ['success', 'stroke', 'first copy'], ['failure', 'stroke', 'duplicate'], ['plain', 'stroke', 'request']],
+  },
+  tree: {
+    layout: mesh, byHop: true, keepsDrops: true,
+    legend: [['success', 'stroke', 'link to the parent'], ['focus', 'stroke', 'waiting'], ['failure', 'stroke', 'broken'], ['plain', 'stroke', 'unused'], ['active', 'round', 'has the message']],
+  },
   nat: { layout: nat, keepsDrops: true, legend: [['success', 'stroke', 'established path'], ['failure', 'cross', 'dropped packet']] },
   kademlia: {
     layout: kademlia,

@@ -38,7 +38,11 @@ function drawNode([id, label, detail, shape, tone]) {
   }
   if (layout.numbered) {
     draw('text', { class: 'number' }, node, shape === 'peer' ? label : '');
-    draw('title', {}, node, `${shape === 'peer' ? 'peer ' : ''}${label}: ${detail}…`);
+    if (layout.byHop) {
+      draw('text', { class: 'detail-text', y: -size - 12 }, node, detail);
+    } else {
+      draw('title', {}, node, `${shape === 'peer' ? 'peer ' : ''}${label}: ${detail}…`);
+    }
     return;
   }
   if (GLYPHS[shape]) {
@@ -50,10 +54,10 @@ function drawNode([id, label, detail, shape, tone]) {
   draw('text', { class: 'detail-text', y: y + 15 }, node, detail);
 }
 
-/** Draws a referral as an arrow that bends towards the centre, so that it stays visible between neighbours. */
+/** Draws an arrow. In a layout with a centre it bends towards that, so that it stays visible between neighbours. */
 function drawArrow([from, to], tone) {
   const half = towards(from, to, distance(from, to) / 2);
-  const bend = towards(half, layout.centre, Math.min(distance(half, layout.centre), 40 + distance(from, to) / 3));
+  const bend = layout.centre ? towards(half, layout.centre, Math.min(distance(half, layout.centre), 40 + distance(from, to) / 3)) : from;
   const [tip, base] = [towards(to, bend, layout.radius + 1), towards(to, bend, layout.radius + 11)];
   const [dx, dy] = [(tip[0] - base[0]) * .45, (tip[1] - base[1]) * .45];
   draw('path', { class: 'arrow ' + tone, d: `M${from}Q${bend} ${base}` });
@@ -64,9 +68,9 @@ export function drawScene(demo, frame) {
   const { width, height } = svg.getBoundingClientRect();
   svg.replaceChildren();
   svg.classList.toggle('small', width < 500);
-  layout = DEMOS[demo].layout(frame, width, height, draw);
+  layout = { ...DEMOS[demo].layout(frame, width, height, draw), byHop: DEMOS[demo].byHop };
   for (const [path, tone] of frame.links) {
-    if (layout.centre) {
+    if (layout.centre || layout.byHop && tone !== 'plain') {
       drawArrow(pointsOf(path), tone);
     } else {
       draw('polyline', { class: 'link ' + tone, points: pointsOf(path).join(' ') });
@@ -77,13 +81,15 @@ export function drawScene(demo, frame) {
   flight = draw('g', {});
 }
 
-/** Draws the packets of a frame, which travel one after another. At progress 1, only the last one's trail remains. */
+/** Draws the packets of a frame, which travel together or one after another. At progress 1, only the drops or the last packet's trail remain. */
 export function drawPackets(packets, progress, earlier = []) {
   trails.replaceChildren();
   flight.replaceChildren();
   labels = [];
   earlier.forEach(packet => drawPacket(packet, 1));
-  if (packets.length) {
+  if (layout.byHop) {
+    packets.filter(packet => progress < 1 || packet[2] && !earlier.includes(packet)).forEach(packet => drawPacket(packet, progress));
+  } else if (packets.length) {
     const index = Math.min(packets.length - 1, Math.floor(progress * packets.length));
     drawPacket(packets[index], progress * packets.length - index);
   }
@@ -107,7 +113,9 @@ function drawPacket([path, label, dropped], progress) {
   if (dropped && ended) {
     draw('path', { class: 'cross', d: `M${x - 8},${y - 8}l16,16m0,-16l-16,16` }, group);
   }
-  if (!ended || dropped) {
+  if (!ended && !label) {
+    draw('circle', { class: 'copy', cx: x, cy: y, r: 7 }, group);
+  } else if (!ended || dropped && !layout.byHop) {
     drawLabel(label, x, y - (ended ? 26 : 0), group);
   }
 }

@@ -10,6 +10,7 @@ import { drawScene, drawPackets, drawTables } from './demo-paint.js';
 
 const $ = id => document.getElementById(id);
 const PACKET_MS = 1000;
+const HOP_MS = 1800;
 const REST_MS = 900;
 /** A step with many events plays faster, so that it takes about this long at most. */
 const STEP_MS = 16_000;
@@ -30,6 +31,7 @@ applyTheme(theme());
 
 const frame = () => state.frames[index];
 const isLast = () => index === state.frames.length - 1;
+const travelMsOf = ({ packets }) => DEMOS[state.demo].byHop && packets.length ? HOP_MS : packets.length * PACKET_MS;
 const previousFrame = () => state.frames[index - 1] ?? before;
 
 /** Draws the displayed frame. Until its packets have arrived, the nodes and tables are those of the previous one. */
@@ -75,9 +77,9 @@ function animate(mine) {
   if (playing !== mine) {
     return;
   }
-  const normalMs = state.frames.reduce((sum, each) => sum + each.packets.length * PACKET_MS + REST_MS, 0);
+  const normalMs = state.frames.reduce((sum, each) => sum + travelMsOf(each) + REST_MS, 0);
   const elapsedMs = (performance.now() - mine.beganMs) * Math.max(1, normalMs / STEP_MS);
-  const travelMs = frame().packets.length * PACKET_MS;
+  const travelMs = travelMsOf(frame());
   if (!mine.arrived && elapsedMs < travelMs) {
     drawPackets(frame().packets, elapsedMs / travelMs);
   } else if (!mine.arrived) {
