@@ -33,7 +33,8 @@ final class FirstScreenTest {
     @Test
     void the_space_time_diagram_opens_at_the_last_action() {
         try (Chromium chromium = Chromium.start();
-                Terminal terminal = Terminal.start(List.of("testbed", "--transport", "libp2p", "--peers", "6", "--port", "0"))) {
+                Terminal terminal =
+                        Terminal.start(List.of("testbed", "--transport", "libp2p", "--peers", "6", "--port", "0"))) {
             Page page = chromium.page(1440, 900, ColorScheme.LIGHT);
             page.navigate(terminal.page());
             page.waitForFunction("() => starling.store.timeNs > starling.store.controls.at(-1)?.endNs + 4e9");
@@ -111,7 +112,8 @@ final class FirstScreenTest {
             Chromium.sees(page, "#tr-detail .facts", "Nodes2", "Network hops1", "Depth in hops1");
             Chromium.sees(page, "#tr-list [aria-pressed=true]", "PING 3 → 1");
             Chromium.sees(page, "#tr-detail h2", "PING 3 → 1");
-            assertThat(Axe.findings(page, "a trace", "label-content-name-mismatch")).isEmpty();
+            assertThat(Axe.findings(page, "a trace", "label-content-name-mismatch"))
+                    .isEmpty();
             Chromium.screenshot(page, "ping-traces");
             page.fill("#tr-search", "ping 3 → 1");
             Chromium.sees(page, "#tr-status", "0 traces, 1 ping");

@@ -33,7 +33,6 @@ final class ScenariosTest {
             Page page = chromium.page(1440, 900, ColorScheme.LIGHT);
             page.setDefaultTimeout(60_000);
             page.navigate(terminal.page());
-            terminal.until("running; type help");
             terminal.type("kill 3", "killed peer 3");
             play(page, """
                     name: mine

@@ -51,7 +51,6 @@ final class TraceViewTest {
                 Terminal terminal = Terminal.start(command)) {
             Page page = chromium.page(1440, 900, ColorScheme.DARK);
             String url = terminal.page();
-            terminal.until("running; type help");
             terminal.type("pause", "virtual time is paused");
             page.navigate(url + "&view=traces");
             page.click("#tr-list button:has-text('snapshot')");

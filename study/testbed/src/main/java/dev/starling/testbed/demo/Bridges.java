@@ -38,12 +38,15 @@ final class Bridges {
     Bridges(long seed, boolean rapid) {
         IntStream peers = IntStream.range(0, SmallMesh.PEERS);
         if (rapid) {
-            List<RstpMachine> machines = peers.mapToObj(peer -> new RstpMachine(RstpConfig.DEFAULT, peer, SmallMesh.neighbours(peer))).toList();
+            List<RstpMachine> machines = peers.mapToObj(
+                            peer -> new RstpMachine(RstpConfig.DEFAULT, peer, SmallMesh.neighbours(peer)))
+                    .toList();
             network = new HopNetwork<>(seed, machines, this::observe);
             forwards = (peer, other) -> machines.get(peer).forwards(other);
         } else {
-            List<SpanningTreeMachine> machines =
-                    peers.mapToObj(peer -> new SpanningTreeMachine(SpanningTreeConfig.DEFAULT, peer, SmallMesh.neighbours(peer))).toList();
+            List<SpanningTreeMachine> machines = peers.mapToObj(peer ->
+                            new SpanningTreeMachine(SpanningTreeConfig.DEFAULT, peer, SmallMesh.neighbours(peer)))
+                    .toList();
             network = new HopNetwork<>(seed, machines, this::observe);
             forwards = (peer, other) -> machines.get(peer).forwards(other);
         }
@@ -66,7 +69,8 @@ final class Bridges {
 
     /** Returns whether the receiver has delivered a copy to its application. */
     static boolean isDelivered(HopNetwork.Arrival<?, ?> copy) {
-        return copy.events().stream().anyMatch(event -> event instanceof SpanningTreeEvent.Arrived || event instanceof RstpEvent.Arrived);
+        return copy.events().stream()
+                .anyMatch(event -> event instanceof SpanningTreeEvent.Arrived || event instanceof RstpEvent.Arrived);
     }
 
     HopNetwork<?, Publish, ?> network() {

@@ -34,8 +34,8 @@ public enum DemoKind {
         return Arrays.stream(values())
                 .filter(kind -> kind.label().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "there is no demonstration \"" + name + "\"; choose nat, kademlia, offline, gnutella, gossip or tree"));
+                .orElseThrow(() -> new IllegalArgumentException("there is no demonstration \"" + name
+                        + "\"; choose nat, kademlia, offline, gnutella, gossip or tree"));
     }
 
     public String label() {

@@ -7,7 +7,10 @@ import java.util.List;
 /** One Gnutella query, hop by hop: its flood, its hits and a Push. */
 final class GnutellaDemo implements Demo {
     static final List<Command> COMMANDS = List.of(
-            new Command("query TTL", "query [0-9]{1,3}", "Restarts all peers, and lets peer 0 send a Query with a TTL from 1 to 7."),
+            new Command(
+                    "query TTL",
+                    "query [0-9]{1,3}",
+                    "Restarts all peers, and lets peer 0 send a Query with a TTL from 1 to 7."),
             new Command("hop", "hop", "Delivers the messages that are in flight."),
             new Command("finish", "finish", "Continues until no message is in flight."),
             new Command("push", "push", "Peer 0 sends a Push to the peer of its first hit."),

@@ -50,7 +50,11 @@ final class GnutellaSearch {
         for (int peer = 0; peer < SmallMesh.PEERS; peer++) {
             Library library = OWNERS.contains(peer) ? Library.of(List.of(SONG)) : Library.EMPTY;
             servents.add(new GnutellaMachine(
-                    GnutellaConfig.SERVENT.ttl(ttl), Guid.random(random), address(peer), library, SmallMesh.neighbours(peer)));
+                    GnutellaConfig.SERVENT.ttl(ttl),
+                    Guid.random(random),
+                    address(peer),
+                    library,
+                    SmallMesh.neighbours(peer)));
         }
         network = new HopNetwork<>(seed, servents, (event, peer) -> observe(event));
     }
@@ -75,7 +79,9 @@ final class GnutellaSearch {
         if (hits.isEmpty() || !pushPath.isEmpty()) {
             throw new IllegalArgumentException("peer 0 has no new hit; run \"query 3; finish\" first");
         }
-        network.command(0, new GnutellaCommand.AskPush(Guid.random(random), hits.getFirst().servent(), SONG.index(), address(0)));
+        network.command(
+                0,
+                new GnutellaCommand.AskPush(Guid.random(random), hits.getFirst().servent(), SONG.index(), address(0)));
         pushPath = "0";
         return frame("Peer 0 sends a Push with its own address and the servent id from the QueryHit.", List.of());
     }
@@ -103,10 +109,12 @@ final class GnutellaSearch {
             copies += isQuery ? 1 : 0;
             if (network.hasCrashed(arrival.to())) {
                 packets.add(arrival.packet(type, /* dropped= */ true));
-                sentences.add("The " + type + " from peer " + arrival.from() + " is lost at peer " + arrival.to() + ".");
+                sentences.add(
+                        "The " + type + " from peer " + arrival.from() + " is lost at peer " + arrival.to() + ".");
             } else if (isQuery) {
                 queries.add(arrival);
-                packets.add(arrival.packet("TTL " + arrival.message().ttl(), arrival.events().isEmpty()));
+                packets.add(arrival.packet(
+                        "TTL " + arrival.message().ttl(), arrival.events().isEmpty()));
             } else {
                 recordRouted(arrival);
                 packets.add(arrival.packet(type, /* dropped= */ false));
@@ -132,13 +140,16 @@ final class GnutellaSearch {
                 highlight(copy, Tone.ACTIVE);
             }
         }
-        return "The Query arrives with a TTL of " + queries.getFirst().message().ttl() + ", and is new to " + SmallMesh.names(reached) + "."
+        return "The Query arrives with a TTL of " + queries.getFirst().message().ttl() + ", and is new to "
+                + SmallMesh.names(reached) + "."
                 + (repeated.isEmpty() ? "" : " A duplicate is dropped by " + SmallMesh.names(repeated) + ".");
     }
 
     private void recordRouted(Arrival<GnutellaMessage, GnutellaEvent> arrival) {
         if (arrival.message() instanceof QueryHit hit) {
-            hitPaths.put(hit.servent(), hitPaths.getOrDefault(hit.servent(), String.valueOf(arrival.from())) + " → " + arrival.to());
+            hitPaths.put(
+                    hit.servent(),
+                    hitPaths.getOrDefault(hit.servent(), String.valueOf(arrival.from())) + " → " + arrival.to());
             highlight(arrival, Tone.SUCCESS);
         } else {
             pushPath += " → " + arrival.to();
@@ -147,22 +158,35 @@ final class GnutellaSearch {
     }
 
     private void highlight(Arrival<?, ?> arrival, Tone tone) {
-        links.put(SmallMesh.edge(arrival.from(), arrival.to()), new Scene.Link(HopNetwork.ids(arrival.from(), arrival.to()), tone));
+        links.put(
+                SmallMesh.edge(arrival.from(), arrival.to()),
+                new Scene.Link(HopNetwork.ids(arrival.from(), arrival.to()), tone));
     }
 
     Outcome outcome(List<Frame> frames) {
         int duplicates = servents.stream().mapToInt(GnutellaMachine::duplicates).sum();
-        List<Integer> missed = IntStream.range(1, SmallMesh.PEERS).boxed().filter(peer -> !accepted.containsKey(peer)).toList();
+        List<Integer> missed = IntStream.range(1, SmallMesh.PEERS)
+                .boxed()
+                .filter(peer -> !accepted.containsKey(peer))
+                .toList();
         return new Outcome(
-                "Peers reached: " + accepted.size() + ". Copies: " + copies + ". Duplicates: " + duplicates + ". Hits: " + hits.size() + ".",
+                "Peers reached: " + accepted.size() + ". Copies: " + copies + ". Duplicates: " + duplicates + ". Hits: "
+                        + hits.size() + ".",
                 Map.of(
-                        "reached", accepted.size(),
-                        "missed", SmallMesh.names(missed),
-                        "copies", copies,
-                        "duplicates", duplicates,
-                        "hits", hits.size(),
-                        "hitPath", hits.isEmpty() ? "none" : path(hits.getFirst()),
-                        "pushPath", pushArrived ? pushPath : "none"),
+                        "reached",
+                        accepted.size(),
+                        "missed",
+                        SmallMesh.names(missed),
+                        "copies",
+                        copies,
+                        "duplicates",
+                        duplicates,
+                        "hits",
+                        hits.size(),
+                        "hitPath",
+                        hits.isEmpty() ? "none" : path(hits.getFirst()),
+                        "pushPath",
+                        pushArrived ? pushPath : "none"),
                 frames);
     }
 
@@ -172,22 +196,33 @@ final class GnutellaSearch {
 
     Frame frame(String text, List<Frame.Packet> packets) {
         List<Scene.Node> nodes = IntStream.range(0, SmallMesh.PEERS)
-                .mapToObj(peer -> Scene.Node.numbered(peer, peer == 0 ? "searches" : OWNERS.contains(peer) ? "has the song" : "", tone(peer)))
+                .mapToObj(peer -> Scene.Node.numbered(
+                        peer, peer == 0 ? "searches" : OWNERS.contains(peer) ? "has the song" : "", tone(peer)))
                 .toList();
         Scene.Table routes = new Scene.Table(
                 "The Query at each peer",
                 List.of("peer", "first came from", "TTL on arrival", "duplicates"),
                 accepted.values().stream()
                         .map(copy -> Scene.Row.of(
-                                tone(copy.to()), copy.to(), "peer " + copy.from(), copy.message().ttl(), servents.get(copy.to()).duplicates()))
+                                tone(copy.to()),
+                                copy.to(),
+                                "peer " + copy.from(),
+                                copy.message().ttl(),
+                                servents.get(copy.to()).duplicates()))
                         .toList(),
                 "No peer has received it.");
         Scene.Table results = new Scene.Table(
                 "The hits at peer 0",
                 List.of("download from", "path of the QueryHit"),
-                hits.stream().map(hit -> Scene.Row.of(Tone.SUCCESS, hit.address(), path(hit))).toList(),
+                hits.stream()
+                        .map(hit -> Scene.Row.of(Tone.SUCCESS, hit.address(), path(hit)))
+                        .toList(),
                 "No hit has arrived.");
-        return new Frame(network.nowMs(), text, packets, new Scene(nodes, SmallMesh.links(links), List.of(), List.of(routes, results)));
+        return new Frame(
+                network.nowMs(),
+                text,
+                packets,
+                new Scene(nodes, SmallMesh.links(links), List.of(), List.of(routes, results)));
     }
 
     private Tone tone(int peer) {

@@ -21,8 +21,14 @@ import java.util.stream.Stream;
 final class GossipDemo implements Demo {
     static final int PEERS = 32;
     static final List<Command> COMMANDS = List.of(
-            new Command("start push|pull|push-pull", "start (push|pull|push-pull)", "Restarts the peers in this mode. Only peer 0 has the message."),
-            new Command("spread PERCENT", "spread [0-9]{1,3}%?", "Runs rounds until this share of the peers has the message."),
+            new Command(
+                    "start push|pull|push-pull",
+                    "start (push|pull|push-pull)",
+                    "Restarts the peers in this mode. Only peer 0 has the message."),
+            new Command(
+                    "spread PERCENT",
+                    "spread [0-9]{1,3}%?",
+                    "Runs rounds until this share of the peers has the message."),
             new Command("compare", "compare", "Averages 20 runs of each mode among 1,000 peers."));
 
     private static final int COMPARED_PEERS = 1000;
@@ -35,7 +41,13 @@ final class GossipDemo implements Demo {
         }
 
         Scene.Row row() {
-            return Scene.Row.of(Tone.PLAIN, label(mode), rounded(firstHalf), rounded(secondHalf), rounded(copies), rounded(requests));
+            return Scene.Row.of(
+                    Tone.PLAIN,
+                    label(mode),
+                    rounded(firstHalf),
+                    rounded(secondHalf),
+                    rounded(copies),
+                    rounded(requests));
         }
     }
 
@@ -85,7 +97,8 @@ final class GossipDemo implements Demo {
             atMostDoubled &= run.informed() <= 2 * before;
         }
         return new Outcome(
-                run.informed() + " of " + PEERS + " peers have the message after round " + run.rounds().size() + ".",
+                run.informed() + " of " + PEERS + " peers have the message after round "
+                        + run.rounds().size() + ".",
                 Map.of(
                         "informed", run.informed(),
                         "rounds", run.rounds().size(),
@@ -106,13 +119,17 @@ final class GossipDemo implements Demo {
             } else {
                 // A reply is drawn together with its request, as one round trip.
                 boolean isReply = arrival.message() instanceof GossipMessage.Reply;
-                packets.add(new Frame.Packet(isReply ? HopNetwork.ids(arrival.to(), arrival.from(), arrival.to()) : path, "", /* dropped= */ false));
+                packets.add(new Frame.Packet(
+                        isReply ? HopNetwork.ids(arrival.to(), arrival.from(), arrival.to()) : path,
+                        "",
+                        /* dropped= */ false));
                 links.add(new Scene.Link(path, arrival.events().isEmpty() ? Tone.FAILURE : Tone.SUCCESS));
             }
         }
         Round round = run.rounds().getLast();
-        String text = "After round " + round.number() + ", the message is at " + round.informed() + " of " + PEERS + " peers. Copies: "
-                + round.copies() + ". Duplicates: " + round.duplicates() + ". Requests: " + round.requests() + ".";
+        String text = "After round " + round.number() + ", the message is at " + round.informed() + " of " + PEERS
+                + " peers. Copies: " + round.copies() + ". Duplicates: " + round.duplicates() + ". Requests: "
+                + round.requests() + ".";
         return new Frame(run.nowMs(), text, packets, scene(links, roundsTable()));
     }
 
@@ -125,15 +142,18 @@ final class GossipDemo implements Demo {
                 List.of("mode", "rounds, first half", "rounds, second half", "copies per peer", "requests per peer"),
                 Stream.of(push, pull, both).map(Means::row).toList(),
                 "");
-        String text = "Mean rounds to reach 1,000 peers: push " + rounded(push.rounds()) + ", pull " + rounded(pull.rounds())
-                + ", push-pull " + rounded(both.rounds()) + ".";
+        String text = "Mean rounds to reach 1,000 peers: push " + rounded(push.rounds()) + ", pull "
+                + rounded(pull.rounds()) + ", push-pull " + rounded(both.rounds()) + ".";
         return new Outcome(
                 text,
                 Map.of(
                         "pushSecondHalf", rounded(push.secondHalf),
                         "pullSecondHalf", rounded(pull.secondHalf),
                         "pullEndsFaster", pull.secondHalf < push.secondHalf,
-                        "fastest", label(Collections.min(List.of(push, pull, both), Comparator.comparingDouble(Means::rounds)).mode)),
+                        "fastest",
+                                label(Collections.min(
+                                                List.of(push, pull, both), Comparator.comparingDouble(Means::rounds))
+                                        .mode)),
                 List.of(new Frame(run.nowMs(), text, List.of(), scene(List.of(), table))));
     }
 
@@ -151,7 +171,8 @@ final class GossipDemo implements Demo {
             requests += sample.total(Round::requests);
         }
         int peers = COMPARED_RUNS * COMPARED_PEERS;
-        return new Means(measured, firstHalf / COMPARED_RUNS, secondHalf / COMPARED_RUNS, copies / peers, requests / peers);
+        return new Means(
+                measured, firstHalf / COMPARED_RUNS, secondHalf / COMPARED_RUNS, copies / peers, requests / peers);
     }
 
     private Scene.Table roundsTable() {
@@ -159,7 +180,13 @@ final class GossipDemo implements Demo {
                 "The rounds of " + label(mode) + " gossip",
                 List.of("round", "informed", "copies", "duplicates", "requests"),
                 run.rounds().stream()
-                        .map(round -> Scene.Row.of(Tone.PLAIN, round.number(), round.informed(), round.copies(), round.duplicates(), round.requests()))
+                        .map(round -> Scene.Row.of(
+                                Tone.PLAIN,
+                                round.number(),
+                                round.informed(),
+                                round.copies(),
+                                round.duplicates(),
+                                round.requests()))
                         .toList(),
                 "No round has run.");
     }

@@ -53,7 +53,9 @@ final class GossipRun {
     List<Arrival<GossipMessage, EpidemicEvent>> round() {
         int before = informed();
         List<Arrival<GossipMessage, EpidemicEvent>> arrivals = network.advance(ROUND_MS);
-        int requests = (int) arrivals.stream().filter(arrival -> arrival.message() instanceof GossipMessage.Pull).count();
+        int requests = (int) arrivals.stream()
+                .filter(arrival -> arrival.message() instanceof GossipMessage.Pull)
+                .count();
         int copies = arrivals.size() - requests;
         rounds.add(new Round(rounds.size() + 1, informed(), copies, copies - (informed() - before), requests));
         return arrivals;

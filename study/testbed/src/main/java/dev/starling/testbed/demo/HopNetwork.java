@@ -45,7 +45,10 @@ final class HopNetwork<M, C, E> {
      *
      * @param listener receives each event with the number of its peer
      */
-    HopNetwork(long seed, List<? extends Machine<OverlayInput<M, C>, OverlayOutput<M, E>>> machines, ObjIntConsumer<E> listener) {
+    HopNetwork(
+            long seed,
+            List<? extends Machine<OverlayInput<M, C>, OverlayOutput<M, E>>> machines,
+            ObjIntConsumer<E> listener) {
         CrowdWatch<M, E> watch = new CrowdWatch<>() {
             @Override
             public void sent(int from, int to, M message) {
@@ -58,7 +61,11 @@ final class HopNetwork<M, C, E> {
             }
         };
         simulation = new Crowd<>(
-                new RunSeeds(seed), machines.size(), new Links(0, HOP_MS, HOP_MS), peer -> new ObservedMachine(peer, machines.get(peer)), watch);
+                new RunSeeds(seed),
+                machines.size(),
+                new Links(0, HOP_MS, HOP_MS),
+                peer -> new ObservedMachine(peer, machines.get(peer)),
+                watch);
     }
 
     /** Returns the ids that these peers have in a scene. */
@@ -79,7 +86,8 @@ final class HopNetwork<M, C, E> {
 
     private void requireRunning(int peer) {
         if (peer >= simulation.size()) {
-            throw new IllegalArgumentException("there is no peer " + peer + "; choose one from 0 to " + (simulation.size() - 1));
+            throw new IllegalArgumentException(
+                    "there is no peer " + peer + "; choose one from 0 to " + (simulation.size() - 1));
         }
         if (hasCrashed(peer)) {
             throw new IllegalArgumentException("peer " + peer + " has crashed; choose a running peer, or start again");

@@ -89,13 +89,19 @@ final class TreeDemo implements Demo {
             }
         }
         String root = SmallMesh.names(before.stream().map(Position::root).toList());
-        long treeLinks = before.stream().filter(position -> position.uplink() == Uplink.FORWARDING).count();
+        long treeLinks = before.stream()
+                .filter(position -> position.uplink() == Uplink.FORWARDING)
+                .count();
         String text = "The tree is stable. Root: " + root + ". Links: " + treeLinks + ".";
         Map<String, Object> fields = Map.of(
-                "root", root,
-                "treeLinks", treeLinks,
-                "firstChangeSeconds", frames.isEmpty() ? 0 : Math.round(frames.getFirst().timeMs() / 1000),
-                "lastChangeSeconds", frames.isEmpty() ? 0 : Math.round(frames.getLast().timeMs() / 1000));
+                "root",
+                root,
+                "treeLinks",
+                treeLinks,
+                "firstChangeSeconds",
+                frames.isEmpty() ? 0 : Math.round(frames.getFirst().timeMs() / 1000),
+                "lastChangeSeconds",
+                frames.isEmpty() ? 0 : Math.round(frames.getLast().timeMs() / 1000));
         return new Outcome(text, fields, frames.isEmpty() ? List.of(frame(text)) : frames);
     }
 
@@ -104,7 +110,8 @@ final class TreeDemo implements Demo {
         Map<String, List<Integer>> changes = new LinkedHashMap<>();
         for (int i = 0; i < now.size(); i++) {
             if (!now.get(i).equals(before.get(i))) {
-                changes.computeIfAbsent(describeChange(before.get(i), now.get(i)), _ -> new ArrayList<>()).add(now.get(i).peer());
+                changes.computeIfAbsent(describeChange(before.get(i), now.get(i)), _ -> new ArrayList<>())
+                        .add(now.get(i).peer());
             }
         }
         return changes.entrySet().stream()
@@ -135,7 +142,10 @@ final class TreeDemo implements Demo {
             copies += hop.packets().size();
         }
         int reached = informed.cardinality() - 1;
-        String missed = SmallMesh.names(bridges.positions().stream().map(Position::peer).filter(peer -> !informed.get(peer)).toList());
+        String missed = SmallMesh.names(bridges.positions().stream()
+                .map(Position::peer)
+                .filter(peer -> !informed.get(peer))
+                .toList());
         return new Outcome(
                 "Peers reached: " + reached + ". Copies: " + copies + ". The message missed " + missed + ".",
                 Map.of("reached", reached, "copies", copies, "missed", missed),
@@ -154,7 +164,8 @@ final class TreeDemo implements Demo {
             }
         }
         reached.forEach(informed::set);
-        String text = "The message reaches " + SmallMesh.names(reached) + "." + (lost.isEmpty() ? "" : " It is lost at " + SmallMesh.names(lost) + ".");
+        String text = "The message reaches " + SmallMesh.names(reached) + "."
+                + (lost.isEmpty() ? "" : " It is lost at " + SmallMesh.names(lost) + ".");
         return new Frame(elapsedMs(), text, packets, scene());
     }
 
@@ -174,13 +185,26 @@ final class TreeDemo implements Demo {
                 case FORWARDING -> Tone.SUCCESS;
                 case BROKEN -> Tone.FAILURE;
             };
-            nodes.set(peer, Scene.Node.numbered(peer, isRoot ? "root" : "", informed.get(peer) ? Tone.ACTIVE : Tone.PLAIN));
-            rows.add(Scene.Row.of(tone, peer, position.root(), isRoot ? "none" : String.valueOf(position.parent()), position.uplink().name().toLowerCase(Locale.ROOT)));
+            nodes.set(
+                    peer,
+                    Scene.Node.numbered(peer, isRoot ? "root" : "", informed.get(peer) ? Tone.ACTIVE : Tone.PLAIN));
+            rows.add(Scene.Row.of(
+                    tone,
+                    peer,
+                    position.root(),
+                    isRoot ? "none" : String.valueOf(position.parent()),
+                    position.uplink().name().toLowerCase(Locale.ROOT)));
             if (!isRoot) {
-                links.put(SmallMesh.edge(peer, position.parent()), new Scene.Link(HopNetwork.ids(peer, position.parent()), tone));
+                links.put(
+                        SmallMesh.edge(peer, position.parent()),
+                        new Scene.Link(HopNetwork.ids(peer, position.parent()), tone));
             }
         }
-        Scene.Table table = new Scene.Table("The tree", List.of("peer", "its root", "its parent", "link to the parent"), rows, "All peers have crashed.");
+        Scene.Table table = new Scene.Table(
+                "The tree",
+                List.of("peer", "its root", "its parent", "link to the parent"),
+                rows,
+                "All peers have crashed.");
         return new Scene(nodes, SmallMesh.links(links), List.of(), List.of(table));
     }
 }

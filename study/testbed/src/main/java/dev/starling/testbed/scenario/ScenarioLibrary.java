@@ -40,7 +40,8 @@ public final class ScenarioLibrary {
             "lesson-server");
 
     /** The names of the lessons on demonstrations, which {@link DemoScenario} parses. */
-    public static final List<String> DEMOS = List.of("lesson-gnutella", "lesson-gossip", "lesson-tree", "lesson-nat", "lesson-kademlia", "lesson-offline");
+    public static final List<String> DEMOS = List.of(
+            "lesson-gnutella", "lesson-gossip", "lesson-tree", "lesson-nat", "lesson-kademlia", "lesson-offline");
 
     private static final Map<String, String> TITLES = Map.ofEntries(
             Map.entry("lesson-spreading", "How a message spreads"),

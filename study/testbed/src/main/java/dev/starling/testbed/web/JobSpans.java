@@ -47,7 +47,10 @@ public final class JobSpans implements TraceSource {
     }
 
     private static Optional<Integer> peerOf(List<Span> spans, String name) {
-        return spans.stream().filter(span -> span.name().equals(name)).map(Span::peer).findFirst();
+        return spans.stream()
+                .filter(span -> span.name().equals(name))
+                .map(Span::peer)
+                .findFirst();
     }
 
     private List<Trace> stored(String search, int most) {

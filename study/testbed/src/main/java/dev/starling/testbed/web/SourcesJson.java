@@ -62,7 +62,14 @@ final class SourcesJson {
                 json,
                 "traces",
                 () -> traces.forEach(each -> row(
-                        json, each.id(), each.name(), each.startNs(), each.durationNs(), each.spans(), each.peers(), source.title(each)))));
+                        json,
+                        each.id(),
+                        each.name(),
+                        each.startNs(),
+                        each.durationNs(),
+                        each.spans(),
+                        each.peers(),
+                        source.title(each)))));
     }
 
     static byte[] spans(String id, List<TraceSource.Span> spans) {

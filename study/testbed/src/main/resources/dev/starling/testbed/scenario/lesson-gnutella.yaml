@@ -26,7 +26,7 @@ event:
     expect: {reached: 8, copies: 13, missed: peers 9 and 10}
     check: The Query has reached the peers within three hops
     say: >-
-      Peers 3, 4 and 5 now forward the Query with a TTL of 1. Will it ever reach both peers that have the song?
+      Peers 3, 4 and 5 now forward the Query with a TTL of 1. Will the Query ever reach both peers that have the song?
     see: >-
       No. Peers 6, 7 and 8 lower the TTL to 0, so they search their own files but do not forward the Query. It misses {missed}. The TTL
       limits the cost of a search, and also what the search can find.
@@ -35,7 +35,7 @@ event:
     expect: {hits: 1, hitPath: 7 → 4 → 1 → 0, copies: 13}
     check: The flood has ended, and the hit takes the reverse path
     say: >-
-      Peer 7 has the song, but the Query does not say which peer is searching. How can its QueryHit find peer 0?
+      Peer 7 has the song, but the Query does not say which peer is searching. How can peer 7's QueryHit find peer 0?
     see: >-
       It takes the reverse path, {hitPath}. The QueryHit has the Query's GUID, and each peer passes it to the neighbour in the table. It
       contains peer 7's address, from which peer 0 can download the song directly over HTTP.

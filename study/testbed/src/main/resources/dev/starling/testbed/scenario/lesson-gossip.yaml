@@ -17,7 +17,7 @@ event:
     expect: {informed: 32}
     check: Push reaches every peer
     say: >-
-      Half of the peers are sending now, so there is a copy for each remaining peer. Will one more round be enough?
+      At least half of the peers are sending now, so there is a copy for each remaining peer. Will one more round be enough?
     see: >-
       No, the last peer gets the message in round {rounds}. The senders do not know which peers lack it, so {duplicates} of the {copies}
       copies were duplicates. Even when all others send, they miss the last peer in about a third of the rounds.

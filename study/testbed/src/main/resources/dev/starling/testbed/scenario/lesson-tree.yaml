@@ -8,7 +8,8 @@ event:
     check: The peers agree on one tree
     say: >-
       These 11 peers run Ethernet's Spanning Tree Protocol (STP, IEEE 802.1D). Each first takes itself for the root. They exchange hellos,
-      accept the lowest number as the root, and choose the neighbour nearest to it as their parent. How many of the 15 links will they use?
+      accept the lowest number as the root, and choose the neighbour nearest to it as their parent. How many of the 15 links will the peers
+      use?
     see: >-
       They use {treeLinks}, one from each peer to its parent, and block the others. The peers agree within a second, but a link waits
       {lastChangeSeconds} s before it forwards. That prevents loops while the tree may still change.
@@ -25,9 +26,9 @@ event:
     expect: {reached: 3, missed: "peers 3, 4, 6, 7, 9 and 10"}
     check: A crash cuts off a whole subtree
     say: >-
-      Peer 1 crashes without notice. Links still connect all other peers. Will the next message reach them?
+      Peer 1 crashes without notice. Links still connect all other peers. Will the next message reach every running peer?
     see: >-
-      No. It misses {missed}, which are all below peer 1. The spare links are still blocked, and the tree never sends this message again.
+      No. It misses {missed}, which form peer 1's subtree. The spare links are still blocked, and the tree never sends this message again.
   - do: settle; broadcast 0
     press: Wait for the repair
     expect: {root: peer 0, treeLinks: 9, reached: 9, copies: 9}
@@ -52,7 +53,7 @@ event:
     check: RSTP repairs the same failure
     say: >-
       The Rapid Spanning Tree Protocol (RSTP) gives up on a neighbour after three missed hellos, and replaces the wait of 30 s with a
-      handshake. How long will it need after the crash of peer 1?
+      handshake. How long will RSTP need after the crash of peer 1?
     see: >-
       It needs {lastChangeSeconds} s, nearly all of it to notice the crash. Messages are still lost in that time. Plumtree recovers them
       too, because it announces each message on the spare links.

@@ -101,7 +101,8 @@ class DemoLessonsTest {
     void a_query_loses_one_ttl_per_hop_and_its_hit_follows_the_first_copies_back(long seed) {
         List<Step> steps = lesson("lesson-gnutella", seed);
         assertThat(report(steps.get(0))).contains("TTL of 3, and is new to peers 1 and 2.");
-        assertThat(report(steps.get(1))).contains("TTL of 2, and is new to peers 3, 4 and 5.", "dropped by peers 1, 2 and 4.");
+        assertThat(report(steps.get(1)))
+                .contains("TTL of 2, and is new to peers 3, 4 and 5.", "dropped by peers 1, 2 and 4.");
         assertThat(report(steps.get(2))).contains("TTL of 1, and is new to peers 6, 7 and 8.");
         assertThat(report(steps.get(3)))
                 .containsPattern("(?s) 1 +peer 0 .* 4 +peer 1 .* 7 +peer 4 ")
@@ -124,7 +125,8 @@ class DemoLessonsTest {
         assertThat(number(steps.get(2), "requests"))
                 .isEqualTo(32 * number(steps.get(2), "rounds"))
                 .isGreaterThan(2 * number(steps.get(2), "copies"));
-        // A share that shrinks by the factor e needs about ln 1000 = 6.9 rounds, and one that is squared log2 log2 1000 = 3.3.
+        // A share that shrinks by the factor e needs about ln 1000 = 6.9 rounds, and one that is squared log2 log2 1000
+        // = 3.3.
         assertThat((double) field(steps.get(4), "pushSecondHalf")).isBetween(6.0, 9.0);
         assertThat((double) field(steps.get(4), "pullSecondHalf")).isBetween(2.5, 4.0);
     }
@@ -144,8 +146,11 @@ class DemoLessonsTest {
         long rapidlyNoticed = number(steps.get(5), "firstChangeSeconds");
         assertThat(rapidlyNoticed).as("three hellos").isBetween(4L, 6L);
         assertThat(number(steps.get(5), "lastChangeSeconds")).isBetween(rapidlyNoticed, rapidlyNoticed + 1);
-        assertThat(number(run("tree", "start rstp; settle; crash 1; broadcast 0").getLast(), "reached")).isEqualTo(3);
-        assertThat(field(run("tree", "settle; crash 1; crash 2; settle").getLast(), "root")).isEqualTo("peers 0 and 3");
+        assertThat(number(
+                        run("tree", "start rstp; settle; crash 1; broadcast 0").getLast(), "reached"))
+                .isEqualTo(3);
+        assertThat(field(run("tree", "settle; crash 1; crash 2; settle").getLast(), "root"))
+                .isEqualTo("peers 0 and 3");
     }
 
     private static List<Step> run(String demo, String... lines) {
@@ -178,9 +183,12 @@ class DemoLessonsTest {
                         new Verdict(false, "the peers do not know their public addresses yet; run stun or turn first"));
         assertThat(run("offline", "join bob", "leave 9-11", "wait 2h", "publish 0s x", "leave alice; publish 1h x"))
                 .allMatch(step -> !step.answer().ok());
-        assertThat(run("gnutella", "hop", "finish", "push", "query 0", "query 8", "crash 11")).allMatch(step -> !step.answer().ok());
-        assertThat(run("gossip", "spread 0", "spread 101%", "spread 100%; spread 100%")).allMatch(step -> !step.answer().ok());
-        assertThat(run("tree", "broadcast 11", "crash 3; broadcast 3", "crash 3")).allMatch(step -> !step.answer().ok());
+        assertThat(run("gnutella", "hop", "finish", "push", "query 0", "query 8", "crash 11"))
+                .allMatch(step -> !step.answer().ok());
+        assertThat(run("gossip", "spread 0", "spread 101%", "spread 100%; spread 100%"))
+                .allMatch(step -> !step.answer().ok());
+        assertThat(run("tree", "broadcast 11", "crash 3; broadcast 3", "crash 3"))
+                .allMatch(step -> !step.answer().ok());
     }
 
     @Test

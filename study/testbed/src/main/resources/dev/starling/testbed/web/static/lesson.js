@@ -84,6 +84,7 @@ export async function choose() {
     $('lessons').replaceChildren(...all.filter(each => each.lesson).map(line));
     $('scenarios').replaceChildren(...all.filter(each => !each.lesson).map(line));
     $('dialog-lessons').showModal();
+    $('lessons').querySelector('button').focus();
   } catch (problem) {
     tools.toast(problem.message, false);
   }

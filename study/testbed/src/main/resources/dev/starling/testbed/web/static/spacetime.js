@@ -40,6 +40,9 @@ async function loadMore() {
     await read();
     dirty ||= events.next !== before;
     offerKinds();
+    if (isFramed && events.sent[0] > t1) {
+      resumeFollowing(); // The log has dropped the command's messages.
+    }
   } catch (problem) {
     $('st-status').textContent = problem.message;
   } finally {
@@ -464,7 +467,8 @@ function frame() {
 
 let last = 0;
 onChange((what, messages, obeyed) => {
-  if (isFramed && (what.has('all') || what.has('past') && store.past && !store.snapshot)) {
+  const userMovesTime = what.has('past') && store.past && !store.snapshot || (obeyed ?? []).some(([, command]) => command.startsWith('step'));
+  if (what.has('all') || isFramed && userMovesTime) {
     resumeFollowing();
     framedAction = null;
   }
@@ -474,7 +478,6 @@ onChange((what, messages, obeyed) => {
     refreshCuts();
   }
   if (what.has('all')) {
-    own = null;
     t0 = Math.max(0, store.timeNs - FOLLOWED_NS);
     t1 = store.timeNs;
     $('st-kind').replaceChildren(new Option('all', ''));
