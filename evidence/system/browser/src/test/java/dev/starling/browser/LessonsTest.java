@@ -192,6 +192,7 @@ final class LessonsTest {
             Page page = chromium.page(1440, 900, ColorScheme.LIGHT);
             page.navigate(terminal.page());
             page.click("#learn");
+            page.waitForSelector("#dialog-lessons[open]");
             page.setInputFiles("#own-file", Files.writeString(folder.resolve("wrong.yaml"), lesson + "pears: 3"));
             Chromium.sees(page, "#own-problem", "wrong.yaml", "pears");
             page.setInputFiles("#own-file", Files.writeString(folder.resolve("mine.yaml"), lesson));

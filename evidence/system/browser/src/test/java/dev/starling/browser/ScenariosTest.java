@@ -21,6 +21,7 @@ final class ScenariosTest {
 
     private void play(Page page, String text) throws IOException {
         page.click("#learn");
+        page.waitForSelector("#dialog-lessons[open]");
         page.setInputFiles("#own-file", Files.writeString(folder.resolve("mine.yaml"), text));
     }
 
