@@ -149,6 +149,7 @@ final class CommandDispatcher {
         try {
             return command.run(console);
         } finally {
+            shell.statusLine().erase();
             console.out().flushLast();
         }
     }

@@ -56,6 +56,10 @@ public final class Starling {
             System.exit(ExitCode.USAGE);
         }
         Shell shell = shell(environment, worlds);
+        if (shell.errIsTerminal()) {
+            // Loggers and stack traces use System.err.
+            System.setErr(new PrintStream(shell.statusLine().wrapTerminal(System.err), true, System.err.charset()));
+        }
         if (args.length == 2 && args[0].equals("--man-pages")) {
             ManPages.write(Path.of(args[1]), shell);
             System.exit(ExitCode.DONE);

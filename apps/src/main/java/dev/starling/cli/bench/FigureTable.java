@@ -2,7 +2,6 @@ package dev.starling.cli.bench;
 
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
-import dev.starling.cli.frame.Progress;
 import dev.starling.testbed.srp.Measurement;
 import java.util.List;
 import java.util.Locale;
@@ -17,14 +16,12 @@ public final class FigureTable implements Consumer<Measurement> {
                     + " the last line {\"event\":\"summary\",\"aims\",\"missed\"}.";
 
     private final Console console;
-    private final Progress progress;
     private boolean begun;
     private int aims;
     private int missed;
 
-    public FigureTable(Console console, Progress progress) {
+    public FigureTable(Console console) {
         this.console = console;
-        this.progress = progress;
     }
 
     /**
@@ -51,7 +48,6 @@ public final class FigureTable implements Consumer<Measurement> {
 
     @Override
     public void accept(Measurement figure) {
-        progress.clear();
         String head = begun ? "" : row("claim", "source", "measured", "target", "runs", "") + "\n";
         begun = true;
         aims += figure.aim().isSet() ? 1 : 0;

@@ -67,7 +67,7 @@ final class SrpBenchCommand extends CliCommand {
         checkValues();
         List<SrpBenchmark.Part> parts = parts();
         Progress progress = new Progress(shell(), true);
-        FigureTable table = new FigureTable(console, progress);
+        FigureTable table = new FigureTable(console);
         SrpBenchmark.Meters meters = new SrpBenchmark.Meters(
                 () -> shell().worlds().open(console::note),
                 ManagementFactory.getThreadMXBean()::getCurrentThreadCpuTime,

@@ -75,10 +75,8 @@ final class JobReporter implements UnitListener {
         }
     }
 
-    /** Prints a message without garbling the progress line. */
     @Override
     public void note(String sentence) {
-        progress.clear();
         console.note(sentence);
     }
 
@@ -141,9 +139,7 @@ final class JobReporter implements UnitListener {
                                                 status.units() - units.known().size())));
     }
 
-    void clear() {
-        progress.clear();
-    }
+    void clear() {}
 
     /** Prints the summary and returns the exit code. */
     int finish(long computations, String more) throws IOException {
@@ -158,7 +154,6 @@ final class JobReporter implements UnitListener {
     }
 
     private void last(long computations, String more) {
-        progress.clear();
         console.result(
                 () -> JsonLine.event("summary")
                         .with("units", all)

@@ -34,7 +34,7 @@ public final class Console {
         this.commandName = commandName;
         this.json = json;
         paint = color.on(shell, shell.outIsTerminal()) ? TextStyle.ANSI : TextStyle.PLAIN;
-        output = new Output(shell.out());
+        output = new Output(shell.outForResults());
     }
 
     /** Returns whether {@code --json} was given. */
@@ -63,6 +63,7 @@ public final class Console {
 
     /** Redirects terminal output to a line editor, or ends the redirection if {@code above} is null. */
     void redirectTo(@Nullable Consumer<String> above) {
+        shell.statusLine().erase();
         editor = above;
     }
 

@@ -2,7 +2,6 @@ package dev.starling.cli.frame;
 
 /** Shows progress on stderr: one updating line on a terminal, and one line per step otherwise. */
 public final class Progress implements dev.starling.testbed.Progress {
-    public static final String CLEAR = "\r\u001b[2K";
     private static final long REDRAW_NS = 100_000_000L;
 
     private final Shell shell;
@@ -26,7 +25,7 @@ public final class Progress implements dev.starling.testbed.Progress {
             long now = System.nanoTime();
             if (done == of || now - drawnNs > REDRAW_NS || !next.equals(step)) {
                 drawnNs = now;
-                Console.write(shell, CLEAR + next + " " + done + "/" + of);
+                shell.statusLine().show(next + " " + done + "/" + of);
             }
         } else if (!quiet && done == of && !next.equals(step)) {
             Console.write(shell, next + " " + done + "/" + of + "\n");
@@ -34,10 +33,8 @@ public final class Progress implements dev.starling.testbed.Progress {
         step = next;
     }
 
-    /** Erases the progress line. */
-    public synchronized void clear() {
-        if (shell.errIsTerminal()) {
-            Console.write(shell, CLEAR);
-        }
+    /** Ends the display. This is unnecessary before other output and at the end of a command. */
+    public void clear() {
+        shell.statusLine().erase();
     }
 }

@@ -16,6 +16,7 @@ import java.util.Map;
  * @param outIsTerminal whether stdout is a terminal
  * @param errIsTerminal whether stderr is a terminal
  * @param worlds the access to network, files and signals
+ * @param statusLine the progress line, which each write to the terminal erases
  */
 public record Shell(
         InputStream in,
@@ -24,7 +25,30 @@ public record Shell(
         Map<String, String> environment,
         boolean outIsTerminal,
         boolean errIsTerminal,
-        CommandEnvironment worlds) {
+        CommandEnvironment worlds,
+        StatusLine statusLine) {
+    public Shell {
+        out = outIsTerminal ? statusLine.wrapTerminal(out) : out;
+        err = statusLine.wrapTerminal(err);
+    }
+
+    /** Creates a shell with a status line on {@code err}. */
+    public Shell(
+            InputStream in,
+            OutputStream out,
+            OutputStream err,
+            Map<String, String> environment,
+            boolean outIsTerminal,
+            boolean errIsTerminal,
+            CommandEnvironment worlds) {
+        this(in, out, err, environment, outIsTerminal, errIsTerminal, worlds, new StatusLine(err, errIsTerminal));
+    }
+
+    /** Returns stdout for results. Unlike a file's content, they also erase the status line if stdout is a pipe. */
+    OutputStream outForResults() {
+        return outIsTerminal ? out : statusLine.wrapPipe(out);
+    }
+
     /** Returns stdout for a remote peer's bytes: a new {@link TerminalSafeOutputStream} on a terminal, and otherwise {@link #out}. */
     public OutputStream outForRemoteBytes() {
         return outIsTerminal ? new TerminalSafeOutputStream(out) : out;

@@ -104,12 +104,9 @@ public final class PerfCommand extends CliCommand {
             Connection connection = PeerLookupOptions.preferUnlimited(session, console, reached.connection());
             for (int run = 1; run <= runs; run++) {
                 Measured measured = measure(session, connection, progress);
-                progress.clear();
                 print(run, measured, reached, console);
             }
             return ExitCode.DONE;
-        } finally {
-            progress.clear();
         }
     }
 

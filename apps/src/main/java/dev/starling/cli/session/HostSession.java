@@ -5,11 +5,9 @@ import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
-import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.StoppableCall;
-import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.frame.TlsFiles;
 import dev.starling.discovery.DnsaddrMachine;
 import dev.starling.encoding.Multiaddr;
@@ -279,14 +277,11 @@ public final class HostSession implements AutoCloseable {
 
     /** Waits for a connection attempt like {@link #await}, and shows a status line on a terminal meanwhile. */
     public <T> T awaitConnection(String target, Supplier<T> attempt) {
-        if (!shell.errIsTerminal()) {
-            return await("connect", attempt);
-        }
-        Console.write(shell, "connecting to " + TerminalText.inline(target) + " …");
+        shell.statusLine().show("connecting to " + target + " …");
         try {
             return await("connect", attempt);
         } finally {
-            Console.write(shell, Progress.CLEAR);
+            shell.statusLine().erase();
         }
     }
 

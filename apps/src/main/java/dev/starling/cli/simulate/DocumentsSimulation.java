@@ -68,7 +68,6 @@ final class DocumentsSimulation extends Simulation {
         boolean right = true;
         for (int i = 0; i < runs; i++) {
             DocumentsExperiment.Run run = DocumentsExperiment.run(settings, firstSeed + i, progress);
-            progress.clear();
             printRun(console, run);
             right &= run.isRight();
         }

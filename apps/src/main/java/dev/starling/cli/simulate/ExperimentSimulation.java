@@ -124,11 +124,9 @@ abstract class ExperimentSimulation extends Simulation implements DistributableR
         progress.at("simulating", 0, count);
         runs.accept(outcome -> {
             outcomes.add(outcome);
-            progress.clear();
             console.result(() -> OutcomeFormatter.run(outcome), () -> OutcomeFormatter.text(commandName(), outcome));
             progress.at("simulating", outcomes.size(), count);
         });
-        progress.clear();
         Summary summary = new Summary(outcomes);
         console.result(() -> OutcomeFormatter.summary(summary), () -> OutcomeFormatter.text(commandName(), summary));
         return outcomes.stream().allMatch(this::holds);

@@ -73,7 +73,6 @@ final class HostsSimulation extends Simulation {
         List<HostsExperiment.Run> done = new ArrayList<>();
         for (int i = 0; i < runs; i++) {
             HostsExperiment.Run run = HostsExperiment.run(settings, firstSeed + i, progress);
-            progress.clear();
             done.add(run);
             printRun(console, run);
         }

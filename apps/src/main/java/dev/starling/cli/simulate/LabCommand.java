@@ -308,7 +308,6 @@ public final class LabCommand extends CliCommand {
             List<Outcome> outcomes = new ArrayList<>();
             Series.run(experiment, 1, runs, threads, outcomes::add);
             Summary summary = new Summary(outcomes);
-            progress.clear();
             console.result(
                     () -> JsonLine.event("way")
                             .with("way", method)

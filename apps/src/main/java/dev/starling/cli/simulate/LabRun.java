@@ -64,7 +64,6 @@ record LabRun(@Nullable Claim claim, Path out, boolean fresh) implements Distrib
     public boolean runAndReport(Console console, Progress progress, Crew crew) {
         if (claim != null) {
             Finding finding = Laboratory.begin(claim, crew).finding(progress);
-            progress.clear();
             report(console, finding, false);
             return true;
         }
@@ -106,7 +105,6 @@ record LabRun(@Nullable Claim claim, Path out, boolean fresh) implements Distrib
                 left -= one.points().size();
             }
             findings.add(finding);
-            progress.clear();
             report(console, finding, earlier.containsKey(one.name()));
         }
         store.report(findings);

@@ -32,7 +32,6 @@ final class NatAimsSimulation extends Simulation {
         noteFixedPeers(console);
         List<TraversalTargets.Figure> all = new ArrayList<>();
         TraversalTargets.run(firstSeed, runs, progress, figure -> {
-            progress.clear();
             all.add(figure);
             console.result(() -> json(figure), () -> text(figure));
         });

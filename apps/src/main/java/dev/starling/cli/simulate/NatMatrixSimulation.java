@@ -91,7 +91,6 @@ final class NatMatrixSimulation extends Simulation {
         noteFixedPeers(console);
         checkSettings();
         NatMatrix matrix = NatMatrix.run(transport(), kinds(), Duration.ofMillis(latencyMs), firstSeed, runs, progress);
-        progress.clear();
         if (svg != null) {
             draw(svg, matrix);
         }

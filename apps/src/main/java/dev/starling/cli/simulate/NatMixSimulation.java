@@ -49,7 +49,6 @@ final class NatMixSimulation extends Simulation {
         for (int i = 0; i < runs; i++) {
             long seed = firstSeed + i;
             NatMeshExperiment mix = NatMeshExperiment.run(peers(), hard, seed, progress);
-            progress.clear();
             console.result(() -> json(seed, mix), () -> text(seed, mix));
             allConnected &= mix.connected() == mix.pairs();
         }

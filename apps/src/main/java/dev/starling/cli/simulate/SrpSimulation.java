@@ -147,7 +147,6 @@ final class SrpSimulation extends Simulation {
             progress.at("simulating", i, runs);
             SrpExperiment.Run run = SrpExperiment.run(settings, firstSeed + i);
             done.add(run);
-            progress.clear();
             printRun(console, run);
         }
         summary(console, done);

@@ -94,13 +94,12 @@ final class TopicsSimulation extends Simulation {
         List<TopicsExperiment.Run> runs = new ArrayList<>();
         double cpuSum = 0;
         for (int i = 0; i < count; i++) {
+            progress.at("simulating", i, count);
             long beganNs = CPU.getCurrentThreadCpuTime();
             TopicsExperiment.Run run = TopicsExperiment.run(settings, firstSeed + i);
             double cpuSeconds = (CPU.getCurrentThreadCpuTime() - beganNs) / 1e9;
             cpuSum += cpuSeconds;
             runs.add(run);
-            progress.at("runs", i + 1, count);
-            progress.clear();
             console.result(
                     () -> fields(JsonLine.event("run").with("seed", run.seed()), run)
                             .with("cpuSeconds", cpuSeconds),

@@ -40,16 +40,11 @@ final class WorkerPool implements AutoCloseable {
                 .toList();
         progress.at("joining the cluster", 0, 1);
         try {
-            Cluster cluster = Cluster.join(endpoints, BuildInfo.load().name(), crew, note -> {
-                progress.clear();
-                console.note(note);
-            });
-            progress.clear();
+            Cluster cluster = Cluster.join(endpoints, BuildInfo.load().name(), crew, console::note);
             console.note(sentence(cluster));
             return new WorkerPool(crew, cluster);
         } catch (Crew.Refused e) {
             crew.close();
-            progress.clear();
             throw new CommandFailed(String.valueOf(e.getMessage()));
         } catch (NoClassDefFoundError e) {
             throw withoutHazelcast(e);

@@ -109,7 +109,6 @@ public final class CreateTorrentCommand extends CliCommand {
                         privateTorrent,
                         read -> progress.at("MiB read", (int) (read >> 20), (int) (bytes >> 20)));
             }
-            progress.clear();
             given.notes().forEach(console::note);
             reportLosses(given.contents().listing(), console);
             Path file = output == null ? Path.of(made.name() + ".torrent") : output;
@@ -127,8 +126,6 @@ public final class CreateTorrentCommand extends CliCommand {
             throw new CommandFailed("cannot write the torrent file: " + FileProblems.text(e));
         } catch (PeerException | IllegalArgumentException e) {
             throw new CommandFailed(String.valueOf(e.getMessage()));
-        } finally {
-            progress.clear();
         }
     }
 

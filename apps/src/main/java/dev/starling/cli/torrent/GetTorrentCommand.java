@@ -118,7 +118,7 @@ public final class GetTorrentCommand extends CliCommand {
             options.applyTo(download)
                     .onMetadata(known -> console.result(
                             () -> TorrentFormatter.json("torrent", known), () -> TorrentFormatter.text(known)))
-                    .onNotice(notice -> note(console, notice))
+                    .onNotice(notice -> console.note(notice))
                     .onStall((stalled, idle) -> reportStall(stalled, idle.toSeconds(), console));
             peers.forEach(download::peer);
             if (!destination.folder()) {
@@ -145,17 +145,13 @@ public final class GetTorrentCommand extends CliCommand {
         String problem = download.progress().peers() == 0
                 ? "no peers found so far"
                 : "no data has arrived for " + seconds + " s";
-        note(console, problem + "; still searching, press Ctrl-C to stop");
-        sources.forEach(source -> note(console, source.describe()));
+        console.note(problem + "; still searching, press Ctrl-C to stop");
+        sources.forEach(source -> console.note(source.describe()));
         if (console.json()) {
             console.result(
                     () -> TorrentFormatter.withSources(JsonLine.event("stalled").with("seconds", seconds), sources),
                     () -> "");
         }
-    }
-
-    private void note(Console console, String sentence) {
-        TransferProgressLine.note(shell(), console, sentence);
     }
 
     private static void received(TorrentDownload download, Path saved, Console console) {

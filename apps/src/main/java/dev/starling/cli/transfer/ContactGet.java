@@ -124,7 +124,6 @@ final class ContactGet extends InboxReport {
 
     @Override
     void result(Supplier<JsonLine> line, Supplier<String> text) {
-        TransferProgressLine.erase(command.shell());
         try {
             console.result(line, text);
         } catch (Output.Closed | CommandFailed e) {
@@ -134,7 +133,7 @@ final class ContactGet extends InboxReport {
 
     @Override
     public void note(String sentence) {
-        TransferProgressLine.note(command.shell(), console, sentence);
+        console.note(sentence);
     }
 
     @Override

@@ -91,12 +91,11 @@ final class ContactSend implements Delivery.Listener {
 
     @Override
     public void note(String sentence) {
-        TransferProgressLine.note(command.shell(), console, sentence);
+        console.note(sentence);
     }
 
     @Override
     public void delivered(boolean earlier) {
-        TransferProgressLine.erase(command.shell());
         console.result(
                 () -> JsonLine.event("sent")
                         .with("name", listing.name())

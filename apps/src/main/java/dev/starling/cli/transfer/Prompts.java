@@ -29,6 +29,8 @@ final class Prompts {
             }
         } catch (IOException gone) {
             return Optional.empty();
+        } finally {
+            shell.statusLine().promptAnswered();
         }
         return Optional.of(line.toString(StandardCharsets.UTF_8));
     }

@@ -1,10 +1,9 @@
 package dev.starling.cli.transfer;
 
-import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
-import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.display.SizeText;
+import dev.starling.transfer.Progress;
 import java.time.Duration;
 import java.util.function.Supplier;
 
@@ -15,13 +14,13 @@ public final class TransferProgressLine implements AutoCloseable {
     private static final int SAMPLES = 15;
 
     private final Shell shell;
-    private final Supplier<dev.starling.transfer.Progress> progress;
+    private final Supplier<Progress> progress;
     private final long[] bytes = new long[SAMPLES];
     private final long[] atNs = new long[SAMPLES];
     private int count;
     private final Thread drawing;
 
-    private TransferProgressLine(Shell shell, boolean shown, Supplier<dev.starling.transfer.Progress> progress) {
+    private TransferProgressLine(Shell shell, boolean shown, Supplier<Progress> progress) {
         this.shell = shell;
         this.progress = progress;
         drawing = Thread.ofVirtual().name("progress").unstarted(this::draw);
@@ -31,32 +30,17 @@ public final class TransferProgressLine implements AutoCloseable {
     }
 
     /** Starts the display, unless it is quiet or stderr is not a terminal. */
-    public static TransferProgressLine begin(
-            Shell shell, boolean quiet, Supplier<dev.starling.transfer.Progress> progress) {
+    public static TransferProgressLine begin(Shell shell, boolean quiet, Supplier<Progress> progress) {
         return new TransferProgressLine(shell, shell.errIsTerminal() && !quiet, progress);
     }
 
     /** Like {@link #begin}, for a transfer with a contact. It shows the label in place of the path, and nothing while it waits. */
-    static TransferProgressLine withContact(
-            Shell shell, boolean quiet, Supplier<dev.starling.transfer.Progress> progress, String label) {
+    static TransferProgressLine withContact(Shell shell, boolean quiet, Supplier<Progress> progress, String label) {
         return begin(shell, quiet, () -> {
-            dev.starling.transfer.Progress now = progress.get();
-            return new dev.starling.transfer.Progress(
+            Progress now = progress.get();
+            return new Progress(
                     now.total(), now.done(), now.kept(), now.receivers() > 0 ? label : "", now.receivers(), 0);
         });
-    }
-
-    /** Erases the line, if there is one, before other output. */
-    static void erase(Shell shell) {
-        if (shell.errIsTerminal()) {
-            Console.write(shell, Progress.CLEAR);
-        }
-    }
-
-    /** Prints a note in place of the line. */
-    public static void note(Shell shell, Console console, String sentence) {
-        erase(shell);
-        console.note(sentence);
     }
 
     private void draw() {
@@ -65,7 +49,7 @@ public final class TransferProgressLine implements AutoCloseable {
                 Thread.sleep(EVERY_MS);
                 String text = text(progress.get(), System.nanoTime());
                 if (!text.isEmpty()) {
-                    Console.write(shell, Progress.CLEAR + text);
+                    shell.statusLine().show(text);
                 }
             }
         } catch (InterruptedException end) {
@@ -73,7 +57,7 @@ public final class TransferProgressLine implements AutoCloseable {
         }
     }
 
-    String text(dev.starling.transfer.Progress now, long nowNs) {
+    String text(Progress now, long nowNs) {
         if (now.total() == 0 || now.way().isEmpty()) {
             return "";
         }
@@ -108,7 +92,7 @@ public final class TransferProgressLine implements AutoCloseable {
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
-            Console.write(shell, Progress.CLEAR);
+            shell.statusLine().erase();
         }
     }
 }

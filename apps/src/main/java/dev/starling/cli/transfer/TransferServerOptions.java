@@ -138,7 +138,7 @@ final class TransferServerOptions {
         if (timeout.isPositive()) {
             options.connectTimeout(timeout);
         }
-        options.acceptDirectConnections(!noListen).onStatus(note -> TransferProgressLine.note(shell, console, note));
+        options.acceptDirectConnections(!noListen).onStatus(console::note);
         if (verify) {
             options.verificationPrompt(verifier ->
                     Prompts.confirm(shell, "verifier: " + verifier + "\nDoes the other side show the same?", false));

@@ -4,7 +4,6 @@ import dev.starling.cli.address.NamedPeer;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.host.StreamPipe;
@@ -103,11 +102,11 @@ final class ForwardRun implements ProfileSession.Listener {
         if (quiet || !shell.errIsTerminal()) {
             return connecting(route, attempt);
         }
-        Console.write(shell, "connecting to " + TerminalText.inline(route.peer().label()) + " …");
+        shell.statusLine().show("connecting to " + route.peer().label() + " …");
         try {
             return attempt.get();
         } finally {
-            Console.write(shell, Progress.CLEAR);
+            shell.statusLine().erase();
         }
     }
 
@@ -132,7 +131,7 @@ final class ForwardRun implements ProfileSession.Listener {
     /** Connects stdin and stdout to the service, until both directions have ended. */
     int pipe(boolean keepOpen) {
         Route route = routes.getFirst();
-        beginNotesWith(Progress.CLEAR);
+        beginNotesWith("");
         TunnelHost.OpenService service;
         try {
             service = open(route);

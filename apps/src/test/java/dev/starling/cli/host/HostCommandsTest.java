@@ -233,7 +233,9 @@ class HostCommandsTest {
     void a_terminal_is_shown_how_far_it_is_and_nothing_of_it_is_left() {
         Result result = new Cli().onTerminal().call("perf", tcp, "--upload", "3MiB", "--download", "0");
         assertThat(result.exitCode()).isZero();
-        assertThat(result.err()).contains("connecting to " + tcp, "MiB moved").endsWith("\r\u001b[2K");
+        assertThat(result.err())
+                .contains("connecting to /ip4/127.0.0.1/tcp/", "MiB moved")
+                .endsWith("\r\u001b[2K");
         assertThat(Cli.run("perf", tcp, "--upload", "3MiB", "--download", "0").err())
                 .isEmpty();
     }
