@@ -47,6 +47,11 @@ public final class GnutellaMachine
         default boolean asksInTurn() {
             return false;
         }
+
+        /** Returns whether successive responses to Pings use the cached Pongs of different neighbours, so that all neighbours become known. */
+        default boolean rotatesPongs() {
+            return false;
+        }
     }
 
     private final GnutellaConfig config;

@@ -2,12 +2,10 @@ package dev.starling.gnutella;
 
 import dev.starling.core.Bytes;
 import dev.starling.gnutella.GnutellaMessage.Result;
-import java.util.ArrayList;
+import dev.starling.keyword.KeywordIndex;
+import dev.starling.keyword.KeywordTokenizer;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 
 /** A library that indexes files by the words of their names. */
 final class KeywordLibrary implements Library {
@@ -15,7 +13,7 @@ final class KeywordLibrary implements Library {
     private static final int NAME_BYTES_MAX = 4_096;
 
     private final List<Result> files;
-    private final Map<String, TreeSet<Integer>> filesByWord = new TreeMap<>();
+    private final KeywordIndex index = new KeywordIndex();
 
     KeywordLibrary(List<Result> files) {
         this.files = List.copyOf(files);
@@ -25,9 +23,7 @@ final class KeywordLibrary implements Library {
                 throw new IllegalArgumentException("the name of a shared file must be at most " + NAME_BYTES_MAX
                         + " bytes, not " + file.name().length());
             }
-            for (String word : KeywordTokenizer.of(file.name())) {
-                filesByWord.computeIfAbsent(word, none -> new TreeSet<>()).add(i);
-            }
+            index.add(i, KeywordTokenizer.of(file.name()));
         }
     }
 
@@ -43,27 +39,19 @@ final class KeywordLibrary implements Library {
 
     @Override
     public List<Result> find(Bytes text, int max) {
-        Set<Integer> left = null;
-        for (String word : KeywordTokenizer.of(text)) {
-            Set<Integer> having = filesByWord.getOrDefault(word, new TreeSet<>());
-            if (left == null) {
-                left = new TreeSet<>(having);
-            } else {
-                left.retainAll(having);
-            }
-        }
-        List<Result> found = new ArrayList<>();
-        for (int position : left == null ? Set.<Integer>of() : left) {
-            if (found.size() == max) {
-                break;
-            }
-            found.add(files.get(position));
-        }
-        return found;
+        return index.find(KeywordTokenizer.of(text))
+                .limit(max)
+                .map(position -> files.get(position.intValue()))
+                .toList();
     }
 
     @Override
     public Set<String> words() {
-        return filesByWord.keySet();
+        return index.words();
+    }
+
+    @Override
+    public Set<String> matchingTerms() {
+        return index.matchingTerms();
     }
 }

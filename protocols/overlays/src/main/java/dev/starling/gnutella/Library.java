@@ -2,6 +2,7 @@ package dev.starling.gnutella;
 
 import dev.starling.core.Bytes;
 import dev.starling.gnutella.GnutellaMessage.Result;
+import dev.starling.keyword.KeywordTokenizer;
 import java.util.List;
 import java.util.Set;
 
@@ -37,7 +38,7 @@ public interface Library {
     long kilobytes();
 
     /**
-     * Returns the files whose names contain all words of a query.
+     * Returns the files whose names match all words of a query.
      *
      * @param max the maximum number of results
      */
@@ -52,11 +53,17 @@ public interface Library {
         return find(text, max);
     }
 
-    /** Returns the words of all file names, as split by {@link #words(Bytes)}, for building a query routing table. */
+    /** Returns the words of all file names, as split by {@link #words(Bytes)}. */
     Set<String> words();
 
+    /** Returns the query words that can match a file, for building a query routing table. By default, these are {@link #words()}. */
+    default Set<String> matchingTerms() {
+        return words();
+    }
+
     /**
-     * Returns a library of the given files, indexed by the words of their names.
+     * Returns a library of the given files, indexed by the words of their names. A query word matches the beginning of a word,
+     * but not a part of a number.
      *
      * @throws IllegalArgumentException if a name is longer than 4,096 bytes
      */

@@ -17,6 +17,8 @@ final class NeighbourTable {
         final RouteTable.Assembler table;
         /** The earliest time at which the neighbour's next Ping is answered. */
         long answersFromNs = Long.MIN_VALUE;
+        /** The index of the neighbour whose cached Pongs begin the next response, or -1 before the first. */
+        int nextPongSource = -1;
 
         NeighbourState(Role role, GnutellaConfig config) {
             this.role = role;

@@ -51,6 +51,9 @@ final class RouteTable {
                 for (int cut = 0; cut <= CUT_CHARS_MAX && word.length() - cut >= WORD_CHARS_MIN; cut++) {
                     table.set(slot(word.substring(0, word.length() - cut), slots), true);
                 }
+            } else if (Bytes.utf8(word).length() >= WORD_CHARS_MIN) {
+                // A foreign ultrapeer may measure the length of a word in bytes.
+                table.set(slot(word, slots), true);
             }
         }
         return table;

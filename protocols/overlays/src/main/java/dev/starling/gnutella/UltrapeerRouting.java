@@ -54,7 +54,7 @@ final class UltrapeerRouting {
     void onNeighbourAdded(int peer, Role role, Env<? super OverlayOutput<GnutellaMessage, GnutellaEvent>> env) {
         if (config.role() == Role.LEAF && role == Role.ULTRAPEER) {
             if (table == null) {
-                table = RouteTable.of(library.words(), config.tables().slots())
+                table = RouteTable.of(library.matchingTerms(), config.tables().slots())
                         .messages(Guid.random(env.random()), config.tables());
             }
             for (GnutellaMessage message : table) {
@@ -104,9 +104,14 @@ final class UltrapeerRouting {
             return;
         }
         int left = config.pongs().answered() - 1;
+        int first = 0;
+        if (self.rotatesPongs()) {
+            first = asker.nextPongSource < 0 ? env.random().nextInt(peers.size()) : asker.nextPongSource;
+            asker.nextPongSource = (first + left) % peers.size();
+        }
         for (int rank = 0; rank < config.pongs().kept() && left > 0; rank++) {
             for (int i = 0; i < peers.size() && left > 0; i++) {
-                left -= sendCachedPong(from, peers.at(i), rank, ping, env) ? 1 : 0;
+                left -= sendCachedPong(from, peers.at((first + i) % peers.size()), rank, ping, env) ? 1 : 0;
             }
         }
     }

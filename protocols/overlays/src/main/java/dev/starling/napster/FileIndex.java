@@ -1,20 +1,19 @@
 package dev.starling.napster;
 
 import dev.starling.core.IpAddress;
+import dev.starling.keyword.KeywordIndex;
+import dev.starling.keyword.KeywordTokenizer;
 import dev.starling.napster.NapsterMessage.Login;
 import dev.starling.napster.NapsterMessage.Result;
 import dev.starling.napster.NapsterMessage.Search;
 import dev.starling.napster.NapsterMessage.Tune;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The server's index: the logged-in users, and the (file, user, address) tuples by the words of the file names. */
@@ -38,7 +37,7 @@ final class FileIndex {
     private final Map<Integer, User> byPeer = new TreeMap<>();
     private final Map<String, User> byNick = new TreeMap<>();
     private final Map<Long, Entry> entries = new TreeMap<>();
-    private final Map<String, TreeSet<Long>> words = new TreeMap<>();
+    private final KeywordIndex words = new KeywordIndex();
     private long nextEntry;
     private long bytes;
 
@@ -90,47 +89,30 @@ final class FileIndex {
         user.files.put(tune.file(), id);
         entries.put(id, new Entry(user, tune));
         bytes += tune.size();
-        for (String word : wordsOf(tune.file())) {
-            words.computeIfAbsent(word, none -> new TreeSet<>()).add(id);
-        }
+        words.add(id, wordsOf(tune.file()));
     }
 
     void remove(User user, String file) {
         Long id = user.files.remove(file);
         Entry entry = id == null ? null : entries.remove(id);
-        if (entry == null) {
+        if (id == null || entry == null) {
             return;
         }
         bytes -= entry.tune().size();
-        for (String word : wordsOf(file)) {
-            TreeSet<Long> having = words.get(word);
-            if (having != null && having.remove(id) && having.isEmpty()) {
-                words.remove(word);
-            }
-        }
+        words.remove(id);
     }
 
     List<Result> find(Search search, int max) {
-        List<TreeSet<Long>> sets = new ArrayList<>();
-        for (String word : wordsOf(search.words())) {
-            sets.add(words.getOrDefault(word, new TreeSet<>()));
-        }
-        List<Result> results = new ArrayList<>();
-        if (sets.isEmpty()) {
-            return results;
-        }
-        sets.sort((one, other) -> Integer.compare(one.size(), other.size()));
-        for (long id : sets.getFirst()) {
-            if (results.size() == max) {
-                break;
-            }
-            Entry entry = entries.get(id);
-            if (entry != null && sets.stream().allMatch(set -> set.contains(id)) && matches(search, entry)) {
-                Login owner = entry.owner().login;
-                results.add(new Result(entry.tune(), owner.nick(), entry.owner().ip, owner.link()));
-            }
-        }
-        return results;
+        return words.find(wordsOf(search.words()))
+                .map(id -> Objects.requireNonNull(entries.get(id)))
+                .filter(entry -> matches(search, entry))
+                .limit(Math.max(0, max))
+                .map(entry -> new Result(
+                        entry.tune(),
+                        entry.owner().login.nick(),
+                        entry.owner().ip,
+                        entry.owner().login.link()))
+                .toList();
     }
 
     /** Returns the files that a user shares, in the order in which they were shared. */
@@ -150,14 +132,7 @@ final class FileIndex {
         return search.conditions().stream().allMatch(condition -> condition.holds(entry.tune(), link));
     }
 
-    /** Returns the distinct words of a name in lower case. A word is a run of letters, digits and apostrophes. */
-    static Set<String> wordsOf(String name) {
-        Set<String> found = new LinkedHashSet<>();
-        for (String word : name.toLowerCase(Locale.ROOT).split("[^\\p{L}\\p{N}']+", -1)) {
-            if (!word.isEmpty()) {
-                found.add(word);
-            }
-        }
-        return found;
+    private static Set<String> wordsOf(String name) {
+        return KeywordTokenizer.allWords(NapsterCodec.readable(name));
     }
 }

@@ -14,7 +14,9 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -58,6 +60,8 @@ public final class HandshakeMachine implements Machine<LayerInput, LayerOutput<A
     private final Standing self;
     private final Manners features;
     private final String userAgent;
+    private final Map<String, String> extraHeaders = new TreeMap<>();
+    private Optional<Head> remoteHead = Optional.empty();
     private String program = "";
     private boolean theyInflate;
     private boolean theyDeflate;
@@ -84,6 +88,16 @@ public final class HandshakeMachine implements Machine<LayerInput, LayerOutput<A
         this.self = self;
         this.userAgent = userAgent;
         this.features = features;
+    }
+
+    /** Adds a header to the first block that this side sends in protocol 0.6. Call it before the handshake begins. */
+    public void addHeader(String name, String value) {
+        extraHeaders.put(name, value);
+    }
+
+    /** Returns a header of the remote peer's first block. */
+    public Optional<String> remoteHeader(String name) {
+        return remoteHead.flatMap(head -> head.value(name));
     }
 
     /** Returns the remote peer's {@code User-Agent}, or an empty string if it sent none. */
@@ -168,6 +182,7 @@ public final class HandshakeMachine implements Machine<LayerInput, LayerOutput<A
     }
 
     private void onHead(Head head, Env<? super LayerOutput<Agreed>> env) {
+        remoteHead = Optional.of(remoteHead.orElse(head));
         tries = addresses(head.value("X-Try-Ultrapeers").orElse(""));
         program = head.value("User-Agent").orElse(program);
         theyInflate |=
@@ -283,7 +298,15 @@ public final class HandshakeMachine implements Machine<LayerInput, LayerOutput<A
         if (features.remote.isPresent()) {
             head = head.with("Remote-IP", features.remote.get().toString());
         }
-        return head.with("Listen-IP", self.listen().toString());
+        return withExtraHeaders(head.with("Listen-IP", self.listen().toString()));
+    }
+
+    private Head withExtraHeaders(Head standard) {
+        Head head = standard;
+        for (Map.Entry<String, String> header : extraHeaders.entrySet()) {
+            head = head.with(header.getKey(), header.getValue());
+        }
+        return head;
     }
 
     /** Adds {@code Content-Encoding} to the last outgoing header block if the messages after it will be compressed. */
@@ -293,7 +316,7 @@ public final class HandshakeMachine implements Machine<LayerInput, LayerOutput<A
     }
 
     private Head refusal() {
-        Head head = new Head(STATUS_06 + "503 Service Unavailable");
+        Head head = withExtraHeaders(new Head(STATUS_06 + "503 Service Unavailable"));
         return self.others().isEmpty()
                 ? head
                 : head.with(

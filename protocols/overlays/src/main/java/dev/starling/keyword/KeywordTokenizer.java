@@ -1,4 +1,4 @@
-package dev.starling.gnutella;
+package dev.starling.keyword;
 
 import dev.starling.core.Bytes;
 import java.text.Normalizer;
@@ -13,7 +13,7 @@ import java.util.Set;
  * gtk-gnutella: case is folded, accents are removed, compatibility forms are decomposed, and a change of script starts
  * a new word.
  */
-final class KeywordTokenizer {
+public final class KeywordTokenizer {
     /** The minimum length of an ASCII word. In other scripts, a single character may be a word. */
     private static final int ASCII_CHARS_MIN = 2;
 
@@ -28,14 +28,21 @@ final class KeywordTokenizer {
 
     private KeywordTokenizer() {}
 
-    static Set<String> of(Bytes text) {
-        String all = text.text();
+    /** Returns Gnutella's keywords, which exclude single ASCII characters. */
+    public static Set<String> of(Bytes text) {
+        Set<String> words = allWords(text.text());
+        words.removeIf(word -> word.length() < ASCII_CHARS_MIN && isAscii(word));
+        return words;
+    }
+
+    /** Returns the distinct words of any length. */
+    public static Set<String> allWords(String all) {
         String plain = isAscii(all) ? all.toLowerCase(Locale.ROOT) : normalize(all);
         Set<String> words = new LinkedHashSet<>();
         int begin = 0;
         for (int at = 0; at <= plain.length(); at++) {
             if (at == plain.length() || isSeparator(plain.charAt(at))) {
-                if (at - begin >= ASCII_CHARS_MIN || (at > begin && plain.charAt(begin) >= 128)) {
+                if (at > begin) {
                     words.add(plain.substring(begin, at));
                 }
                 begin = at + 1;
