@@ -71,9 +71,10 @@ public final class LiveGnutellaCommand extends CliCommand {
             names = "--role",
             paramLabel = "ROLE",
             order = 3,
-            description = "This node's role: leaf (searches through ultrapeers), ultrapeer"
-                    + " (forwards searches for others), or servent (protocol 0.4,"
-                    + " where all peers are equal). Default: leaf with --connect," + " otherwise ultrapeer.")
+            description =
+                    "This node's role: leaf (searches through ultrapeers), ultrapeer"
+                            + " (forwards searches for others), or servent (protocol 0.4,"
+                            + " where all peers are equal). Default: ultrapeer, or leaf if --connect is combined with --search or --firewalled.")
     private @Nullable Position position;
 
     @Mixin
@@ -94,7 +95,9 @@ public final class LiveGnutellaCommand extends CliCommand {
     @Override
     public int run(Console console) {
         options.check(this);
-        Position own = position != null ? position : connect.isEmpty() ? Position.ULTRAPEER : Position.LEAF;
+        Position own = position != null
+                ? position
+                : Position.byDefault(connect.isEmpty(), options.search == null && !options.firewalled);
         if (own == Position.LEAF && connect.isEmpty()) {
             throw usage(
                     "a node with --role leaf searches through an ultrapeer, so it needs --connect HOST:PORT with the address of one");

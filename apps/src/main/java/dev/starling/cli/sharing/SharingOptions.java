@@ -26,7 +26,7 @@ final class SharingOptions {
             names = "--search",
             paramLabel = "WORDS",
             order = 11,
-            description = "Search for file names with these words, print the results, and exit.")
+            description = "Search for file names with words that begin with these, print the results, and exit.")
     @Nullable
     String search;
 
@@ -37,13 +37,14 @@ final class SharingOptions {
             names = "--firewalled",
             order = 13,
             description =
-                    "Use this if a firewall or NAT blocks inbound connections. This peer then uploads by connecting to the downloader.")
+                    "Announce that this peer accepts no inbound connections, so that downloaders ask it to connect to them without trying first.")
     boolean firewalled;
 
     @Option(
             names = "--private",
             order = 14,
-            description = "Also connect to private addresses that other peers report; for use in your own network.")
+            description =
+                    "Also connect to private addresses that may have come from the internet. Use it only if you trust all peers.")
     boolean nearby;
 
     /** The validated value of {@code --output}. */

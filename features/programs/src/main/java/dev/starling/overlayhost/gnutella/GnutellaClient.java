@@ -39,6 +39,16 @@ public final class GnutellaClient implements AutoCloseable {
             this.role = role;
         }
 
+        /**
+         * Returns the default role. Every peer that can relay does so, because a network with one ultrapeer would end with it.
+         *
+         * @param first whether the peer has no address to connect to
+         * @param canRelay whether the peer stays for more than one search, and is not known to be firewalled
+         */
+        public static Position byDefault(boolean first, boolean canRelay) {
+            return first || canRelay ? ULTRAPEER : LEAF;
+        }
+
         private static Position of(Role role) {
             return switch (role) {
                 case LEAF -> LEAF;
@@ -79,7 +89,7 @@ public final class GnutellaClient implements AutoCloseable {
      * @param listen the listen address
      * @param first the bootstrap servents
      * @param firewalled whether the client accepts no inbound connections
-     * @param nearby whether to dial private addresses that other servents supply
+     * @param nearby whether to dial private addresses from any source
      */
     public record Settings(
             Position position, Multiaddr listen, List<Endpoint> first, boolean firewalled, boolean nearby) {}
@@ -140,7 +150,7 @@ public final class GnutellaClient implements AutoCloseable {
                 listener.found(new FoundFile(
                         wanted.name(),
                         wanted.bytes(),
-                        hit.address().toString(),
+                        PushConnections.owner(hit),
                         result.sha1(),
                         new FileDownload.Source(hit.address(), wanted, who.connector(hit, result.index()))));
             }

@@ -2,14 +2,14 @@ package dev.starling.overlayhost.gnutella;
 
 import dev.starling.core.Endpoint;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** A servent's known addresses, and those that it is dialing or connected to. Guarded by the servent's lock. */
-final class HostCache {
+/** The dial policy of the testbed's servents, which can always get live addresses from a web cache. It forgets an address after one use. */
+final class HostCache implements DialPolicy {
     private static final int KNOWN_MAX = 200;
     private static final int SOME = 10;
 
@@ -17,38 +17,62 @@ final class HostCache {
     private final Supplier<List<Endpoint>> bootstrap;
     private final TreeSet<Endpoint> known = new TreeSet<>();
     private final TreeSet<Endpoint> taken = new TreeSet<>();
+    private final TreeSet<Endpoint> dialing = new TreeSet<>();
+    private final int wanted;
+    private boolean exhausted;
 
-    HostCache(Endpoint self, Supplier<List<Endpoint>> bootstrap) {
+    HostCache(Endpoint self, int wanted, Supplier<List<Endpoint>> bootstrap) {
         this.self = self;
+        this.wanted = wanted;
         this.bootstrap = bootstrap;
     }
 
-    void add(Endpoint host) {
+    @Override
+    public void add(Endpoint host, long nowNs) {
         if (known.size() < KNOWN_MAX && !host.equals(self) && !taken.contains(host)) {
             known.add(host);
         }
     }
 
-    /** Takes a random address to dial. It is not returned again before {@link #left}. */
-    Optional<Endpoint> next(RandomGenerator random) {
-        if (known.isEmpty()) {
-            bootstrap.get().forEach(this::add);
+    @Override
+    public List<Endpoint> due(Collection<Neighbour> neighbours, long nowNs, RandomGenerator random) {
+        List<Endpoint> due = new ArrayList<>();
+        exhausted = false;
+        while (neighbours.size() + dialing.size() < wanted) {
+            if (known.isEmpty()) {
+                bootstrap.get().forEach(host -> add(host, nowNs));
+            }
+            if (known.isEmpty()) {
+                exhausted = true;
+                break;
+            }
+            Endpoint chosen = new ArrayList<>(known).get(random.nextInt(known.size()));
+            known.remove(chosen);
+            taken.add(chosen);
+            dialing.add(chosen);
+            due.add(chosen);
         }
-        if (known.isEmpty()) {
-            return Optional.empty();
-        }
-        Endpoint chosen = new ArrayList<>(known).get(random.nextInt(known.size()));
-        known.remove(chosen);
-        taken.add(chosen);
-        return Optional.of(chosen);
+        return due;
     }
 
-    /** Forgets an address after a failed dial or a disconnect. It may be learned again. */
-    void left(Endpoint host) {
+    @Override
+    public boolean needsTimer() {
+        return exhausted;
+    }
+
+    @Override
+    public void connected(Endpoint host) {
+        dialing.remove(host);
+    }
+
+    @Override
+    public void ended(Endpoint host, long nowNs) {
+        dialing.remove(host);
         taken.remove(host);
     }
 
-    List<Endpoint> some() {
+    @Override
+    public List<Endpoint> suggestions(Collection<Neighbour> neighbours) {
         return known.stream().limit(SOME).toList();
     }
 }

@@ -3,31 +3,29 @@ package dev.starling.overlayhost.gnutella;
 import dev.starling.core.Endpoint;
 import dev.starling.gnutella.GnutellaMessage.QueryHit;
 import dev.starling.gnutella.Guid;
+import dev.starling.overlayhost.transfer.ConnectionRace;
 import dev.starling.overlayhost.transfer.ServedFiles;
 import dev.starling.overlayhost.transfer.SourceConnector;
 import dev.starling.overlayhost.transfer.UploadHandler;
 import dev.starling.peer.link.LinkDriver;
-import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.runner.ByteLink;
 import dev.starling.peer.runner.TimedDial;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Gnutella push connections, which a firewalled uploader opens to the downloader. This class both requests and opens
- * them.
+ * them. {@link LinkAddresses} has already removed the addresses that must not be dialed.
  */
 final class PushConnections {
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     /** The limit on concurrent push dials, because untrusted peers choose the addresses. */
     private static final int AT_ONCE = 8;
 
@@ -36,20 +34,13 @@ final class PushConnections {
     private final LinkDriver links;
     private final Guid self;
     private final ServedFiles files;
-    private final Predicate<Endpoint> permitted;
-    private final Map<String, SourceConnector.Caller> waiting = new ConcurrentHashMap<>();
+    private final Map<String, ConnectionRace> waiting = new ConcurrentHashMap<>();
     private final AtomicInteger calling = new AtomicInteger();
 
-    /**
-     * Creates the handler.
-     *
-     * @param permitted the filter for addresses that untrusted peers supply
-     */
-    PushConnections(LinkDriver links, Guid self, ServedFiles files, Predicate<Endpoint> permitted) {
+    PushConnections(LinkDriver links, Guid self, ServedFiles files) {
         this.links = links;
         this.self = self;
         this.files = files;
-        this.permitted = permitted;
     }
 
     /**
@@ -60,48 +51,35 @@ final class PushConnections {
      */
     SourceConnector connector(QueryHit hit, LongConsumer ask, long index) {
         return caller -> {
-            if (hit.firewalled() || !permitted.test(hit.address())) {
-                await(hit, caller, ask, index);
-                return;
+            String servent = hit.servent().toString();
+            ConnectionRace race = new ConnectionRace(links, caller, ended -> waiting.remove(servent, ended));
+            ConnectionRace before = waiting.put(servent, race);
+            if (before != null) {
+                before.fail("a newer request to the same peer replaced this one");
             }
-            TimedDial.begin(
-                    links,
-                    hit.address(),
-                    link -> ByteLink.begin(link, caller.handler(false)),
-                    (code, reason) -> await(hit, caller, ask, index));
+            boolean hidden = hit.address().ip().isWildcard();
+            race.start(
+                    owner(hit),
+                    hidden || hit.firewalled() ? Optional.empty() : Optional.of(hit.address()),
+                    () -> ask.accept(index),
+                    hidden
+                            ? ". If the owner is in your own network, connect to it with 'starling gnutella --connect HOST:PORT'"
+                            : "");
         };
     }
 
-    private void await(QueryHit hit, SourceConnector.Caller caller, LongConsumer ask, long index) {
-        String servent = hit.servent().toString();
-        SourceConnector.Caller before = waiting.put(servent, caller);
-        if (before != null) {
-            before.unreachable("a newer request to the same peer replaced this one");
-        }
-        links.hostLoop().execute(() -> {
-            LinkLoop.Timer timer = links.hostLoop().timer(() -> {
-                if (waiting.remove(servent, caller)) {
-                    caller.unreachable(hit.address()
-                            + (permitted.test(hit.address()) || hit.firewalled()
-                                    ? " cannot be reached"
-                                    : " is a private address, which is dialed only with --private")
-                            + ", and it did not answer a push request"
-                            + (hit.firewalled() && hit.address().ip().isPrivate()
-                                    ? "; on a network of your own, its owner needs --private"
-                                    : ""));
-                }
-            });
-            timer.at(links.hostLoop().nowNs() + TIMEOUT.toNanos());
-        });
-        ask.accept(index);
+    /** Names the sender of a hit by its address, or by its servent id if it has no usable address. */
+    static String owner(QueryHit hit) {
+        return hit.address().ip().isWildcard()
+                ? "servent " + hit.servent().toString().substring(0, 8)
+                : hit.address().toString();
     }
 
     /** Handles the GIV line of an inbound connection. Returns null if no push was requested from that servent. */
     ByteLink.@Nullable Handler onGiv(String givLine) {
         Matcher who = GIV_LINE.matcher(givLine);
-        SourceConnector.Caller caller =
-                who.matches() ? waiting.remove(who.group(1).toLowerCase(Locale.ROOT)) : null;
-        return caller == null ? null : caller.handler(true);
+        ConnectionRace race = who.matches() ? waiting.get(who.group(1).toLowerCase(Locale.ROOT)) : null;
+        return race == null ? null : race.acceptPush();
     }
 
     /**
@@ -109,7 +87,7 @@ final class PushConnections {
      * follows names the file.
      */
     void onPush(long index, Endpoint address) {
-        if (files.offered().isEmpty() || !permitted.test(address)) {
+        if (files.offered().isEmpty()) {
             return;
         }
         if (calling.incrementAndGet() > AT_ONCE) {

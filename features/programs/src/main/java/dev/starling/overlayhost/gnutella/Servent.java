@@ -22,17 +22,18 @@ import dev.starling.gnutella.handshake.DeflatedMessages;
 import dev.starling.gnutella.handshake.HandshakeMachine;
 import dev.starling.gnutella.handshake.Standing;
 import dev.starling.overlayhost.TrafficCounter;
+import dev.starling.overlayhost.transfer.Downloads;
 import dev.starling.overlayhost.transfer.ServedFiles;
 import dev.starling.overlayhost.transfer.SourceConnector;
 import dev.starling.overlayhost.transfer.UploadHandler;
 import dev.starling.peer.World;
+import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.runner.ByteLink;
 import dev.starling.peer.runner.MachineRunner;
 import dev.starling.peer.runner.TimedDial;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +41,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -76,14 +78,14 @@ public final class Servent implements AutoCloseable {
      * A servent's network settings.
      *
      * @param listen the listen address
-     * @param modern whether to compress links where possible and, as an ultrapeer, to have many neighbours and use
-     *     dynamic querying
-     * @param nearby whether to dial any private address that other servents supply, and not only a neighbour's
+     * @param modern whether to compress links where possible, detect silent neighbours, follow {@link MeshDialPolicy} and, as an
+     *     ultrapeer of a large network, use dynamic querying
+     * @param nearby whether to dial private addresses from any source, and not only those that {@link LinkAddresses} admits
      * @param firewalled whether to advertise that it accepts no inbound connections
-     * @param pause the backoff after a failed dial
+     * @param pause the first backoff after a failed dial
      */
     public record Settings(Multiaddr listen, boolean modern, boolean nearby, boolean firewalled, Duration pause) {
-        private boolean isEverywhere() {
+        boolean isEverywhere() {
             return listen.endpoint().map(at -> at.ip().isWildcard()).orElse(false);
         }
 
@@ -113,8 +115,8 @@ public final class Servent implements AutoCloseable {
         }
     }
 
-    /** The lowest private port that is dialed, to protect other services. */
-    private static final int PORT_MIN = 1024;
+    /** The handshake header by which a servent recognizes a connection to itself. */
+    private static final String NONCE_HEADER = "X-Connection-Nonce";
 
     private static final Duration AGAIN = Duration.ofSeconds(1);
     private static final int DISCOVER_TTL = 2;
@@ -126,13 +128,11 @@ public final class Servent implements AutoCloseable {
     private final Endpoint address;
     private final Settings settings;
     private final PushConnections pushes;
-    /** The advertised address. With a wildcard listener, it is learned from neighbours. */
-    private volatile Endpoint advertised;
-
+    private final String nonce;
     private final ServedFiles files;
     private final TrafficCounter traffic;
     private final Listener listener;
-    private final HostCache hosts;
+    private final DialPolicy hosts;
     private final LinkLoop.Timer again;
     private final MachineRunner<
                     OverlayInput<GnutellaMessage, GnutellaCommand>, OverlayOutput<GnutellaMessage, GnutellaEvent>>
@@ -143,19 +143,10 @@ public final class Servent implements AutoCloseable {
     /** The neighbours that the machine already knows, and that a search therefore reaches. */
     private final Set<Integer> met = new TreeSet<>();
 
-    private int dialing;
+    private final SplittableRandom pushIds;
+    private final AtomicLong filtered = new AtomicLong();
     private int nextLink;
     private volatile boolean closed;
-
-    private record Neighbour(
-            ByteLink link,
-            Contact contact,
-            Optional<Endpoint> dialed,
-            @Nullable DeflatedMessages deflated) {
-        Role role() {
-            return contact.role();
-        }
-    }
 
     /**
      * Starts a servent without neighbours.
@@ -206,19 +197,25 @@ public final class Servent implements AutoCloseable {
                 .getFirst()
                 .endpoint()
                 .orElseThrow();
-        advertised = address;
-        hosts = new HostCache(address, bootstrap);
+        hosts = settings.modern
+                ? new MeshDialPolicy(degree.wanted(), settings.pause, bootstrap.get())
+                : new HostCache(address, degree.wanted(), bootstrap);
         Guid self = Guid.random(random);
-        pushes = new PushConnections(links, self, files, this::mayConnect);
-        GnutellaMachine machine = new GnutellaMachine(config(role), self, new Self(), library);
+        pushes = new PushConnections(links, self, files);
+        pushIds = new SplittableRandom(self.hashCode());
+        nonce = Long.toHexString(pushIds.nextLong());
+        GnutellaMachine machine = new GnutellaMachine(config(role, settings), self, new Self(), library);
         run = new MachineRunner<>(world, counted(machine), new OverlayInput.Tick<>(), random, this::perform);
         run.start("servent " + number);
     }
 
-    private static GnutellaConfig config(Role role) {
+    private static GnutellaConfig config(Role role, Settings settings) {
         return switch (role) {
             case SERVENT -> GnutellaConfig.SERVENT;
-            case ULTRAPEER -> GnutellaConfig.ULTRAPEER;
+            case ULTRAPEER ->
+                settings.modern
+                        ? GnutellaConfig.ULTRAPEER.pongs(NeighbourPinger.PONG_CACHING)
+                        : GnutellaConfig.ULTRAPEER;
             case LEAF -> GnutellaConfig.LEAF;
         };
     }
@@ -259,30 +256,19 @@ public final class Servent implements AutoCloseable {
     public SourceConnector connector(GnutellaMessage.QueryHit hit, long index) {
         return pushes.connector(
                 hit,
-                wanted -> run.submit(new OverlayInput.Command<>(new GnutellaCommand.AskPush(
-                        Guid.random(new SplittableRandom()), hit.servent(), wanted, advertised))),
+                wanted -> run.submit(new OverlayInput.Command<>(
+                        new GnutellaCommand.AskPush(newPushId(), hit.servent(), wanted, address))),
                 index);
     }
 
-    /** Tests whether an address from an untrusted source may be dialed. */
-    private boolean mayConnect(Endpoint other) {
-        IpAddress ip = other.ip().unwrapIpv4();
-        if (ip.isWildcard() || ip.isMulticastOrReserved() || other.port() == 0 || other.equals(advertised)) {
-            return false;
-        }
-        // A neighbour on the local network relays addresses from the whole internet, so only its own is trusted.
-        return settings.nearby || !(ip.isPrivate() || ip.isLoopback()) || (other.port() >= PORT_MIN && isNeighbour(ip));
-    }
-
-    private synchronized boolean isNeighbour(IpAddress ip) {
-        return neighbours.values().stream()
-                .anyMatch(one -> one.contact().address().ip().equals(ip));
+    private synchronized Guid newPushId() {
+        return Guid.random(pushIds);
     }
 
     private final class Self implements GnutellaMachine.Self {
         @Override
         public Endpoint address() {
-            return advertised;
+            return address;
         }
 
         @Override
@@ -290,10 +276,23 @@ public final class Servent implements AutoCloseable {
             return settings.firewalled;
         }
 
+        /** Dynamic querying takes seconds for each neighbour, and saves little in a small network. */
         @Override
         public boolean asksInTurn() {
+            synchronized (Servent.this) {
+                return hosts.isNetworkLarge();
+            }
+        }
+
+        @Override
+        public boolean rotatesPongs() {
             return settings.modern;
         }
+    }
+
+    /** Returns the number of Pongs and Pushes that were dropped because their addresses must not be dialed. */
+    long filtered() {
+        return filtered.get();
     }
 
     /** Returns the number of neighbours that a search reaches. */
@@ -328,24 +327,22 @@ public final class Servent implements AutoCloseable {
     }
 
     private void seek() {
-        List<Endpoint> chosen = new ArrayList<>();
+        LinkLoop loop = links.hostLoop();
+        List<Endpoint> chosen;
         synchronized (this) {
-            while (!closed && neighbours.size() + dialing < degree.wanted()) {
-                Optional<Endpoint> next = hosts.next(links.hostLoop().random());
-                if (next.isEmpty()) {
-                    again.at(links.hostLoop().nowNs() + AGAIN.toNanos());
-                    break;
-                }
-                dialing++;
-                chosen.add(next.get());
+            if (closed) {
+                return;
+            }
+            chosen = hosts.due(neighbours.values(), loop.nowNs(), loop.random());
+            if (hosts.needsTimer()) {
+                again.at(loop.nowNs() + AGAIN.toNanos());
             }
         }
         for (Endpoint other : chosen) {
             TimedDial.begin(
                     links,
                     other,
-                    link -> ByteLink.begin(
-                            link, ServentLink.outbound(new ConnectionOwner(Optional.of(other)), link.remoteAddress())),
+                    link -> ByteLink.begin(link, ServentLink.outbound(new ConnectionOwner(Optional.of(other)), link)),
                     (code, reason) -> over(other, reason));
         }
     }
@@ -353,22 +350,45 @@ public final class Servent implements AutoCloseable {
     /** Handles a failed dial or a closed connection. */
     private void over(Endpoint other, String why) {
         synchronized (this) {
-            dialing--;
-            hosts.left(other);
+            hosts.ended(other, links.hostLoop().nowNs());
         }
         listener.refused(other, why);
-        links.hostLoop().execute(() -> {
-            if (settings.pause.isZero()) {
-                seek();
-            } else {
-                again.at(links.hostLoop().nowNs() + settings.pause.toNanos());
-            }
-        });
+        links.hostLoop().execute(this::seek);
+    }
+
+    private synchronized void learn(Endpoint host) {
+        hosts.add(host, links.hostLoop().nowNs());
+    }
+
+    private synchronized Standing standing(Endpoint local) {
+        int leaves =
+                (int) neighbours.values().stream().filter(Neighbour::isLeaf).count();
+        // Ultrapeers behind NATs may have no other peer to connect to, so they can use the free slots for leaves.
+        int spare = settings.modern ? Math.max(0, degree.leavesMax() - leaves) : 0;
+        // The role is fixed, so the servent always reports that more ultrapeers are needed and none is demoted.
+        return new Standing(
+                role,
+                local,
+                Math.max(leaves, degree.leavesMax() / 2),
+                degree.leavesMax(),
+                Math.max(0, neighbours.size() - leaves - spare),
+                degree.equalsMax(),
+                hosts.suggestions(neighbours.values()));
+    }
+
+    /** Returns the listener's address on the interface of a connection. */
+    private Endpoint localAddress(Link link) {
+        return link.localAddress()
+                .endpoint()
+                .filter(local -> settings.isEverywhere() && local.ip().v4())
+                .map(local -> new Endpoint(local.ip(), address.port()))
+                .orElse(address);
     }
 
     /** The servent as the owner of one connection. */
     private final class ConnectionOwner implements ServentLink.Owner {
         private final Optional<Endpoint> dialed;
+        private @Nullable NeighbourPinger pinger;
         private String refusal = "it closed the connection";
 
         ConnectionOwner(Optional<Endpoint> dialed) {
@@ -376,35 +396,42 @@ public final class Servent implements AutoCloseable {
         }
 
         @Override
-        public Standing standing() {
-            synchronized (Servent.this) {
-                int leaves = (int) neighbours.values().stream()
-                        .filter(one -> one.role() == Role.LEAF)
-                        .count();
-                // The user chooses the role, so the servent always reports that more ultrapeers are needed and none is
-                // demoted.
-                return new Standing(
-                        role,
-                        advertised,
-                        Math.max(leaves, degree.leavesMax() / 2),
-                        degree.leavesMax(),
-                        neighbours.size() - leaves,
-                        degree.equalsMax(),
-                        hosts.some());
+        public HandshakeMachine handshake(Link link) {
+            HandshakeMachine handshake = new HandshakeMachine(
+                    dialed.isPresent(),
+                    standing(localAddress(link)),
+                    Downloads.USER_AGENT,
+                    settings.modern
+                            ? new HandshakeMachine.Manners(
+                                    true, true, link.remoteAddress().endpoint().map(Endpoint::ip))
+                            : HandshakeMachine.Manners.PLAIN);
+            if (settings.modern) {
+                handshake.addHeader(NONCE_HEADER, nonce);
             }
+            if (!settings.nearby) {
+                handshake.addHeader(LinkAddresses.FILTER_HEADER, LinkAddresses.FILTER_VERSION);
+            }
+            return handshake;
         }
 
         @Override
-        public HandshakeMachine.Manners manners(Optional<IpAddress> remote) {
-            return settings.modern ? new HandshakeMachine.Manners(true, true, remote) : HandshakeMachine.Manners.PLAIN;
+        public boolean isSelf(HandshakeMachine handshake) {
+            return handshake.remoteHeader(NONCE_HEADER).equals(Optional.of(nonce));
+        }
+
+        private Endpoint remote(ByteLink link) {
+            return dialed.or(() -> link.link().remoteAddress().endpoint()).orElse(new Endpoint(IpAddress.ANY, 0));
+        }
+
+        private LinkAddresses addresses(ByteLink link, HandshakeMachine handshake) {
+            return new LinkAddresses(
+                    remote(link).ip(), dialed, localAddress(link.link()), settings, handshake::remoteHeader);
         }
 
         @Override
-        public void refused(String why, List<Endpoint> tries) {
+        public void refused(ByteLink link, String why, HandshakeMachine handshake) {
             refusal = why;
-            synchronized (Servent.this) {
-                tries.stream().filter(Servent.this::mayConnect).forEach(hosts::add);
-            }
+            addresses(link, handshake).admit(handshake.tries()).forEach(Servent.this::learn);
         }
 
         @Override
@@ -412,38 +439,24 @@ public final class Servent implements AutoCloseable {
             return pushes.onGiv(words);
         }
 
-        /** Learns the advertised address of a wildcard listener, but only from servents that it has dialed. */
-        private void learn(ByteLink link, Agreed agreed) {
-            if (dialed.isPresent() && settings.isEverywhere()) {
-                Optional<IpAddress> seen = agreed.head()
-                        .value("Remote-IP")
-                        .flatMap(Servent::ip)
-                        .or(() -> link.link().localAddress().endpoint().map(Endpoint::ip));
-                seen.ifPresent(ip -> advertised = new Endpoint(ip, address.port()));
-            }
-        }
-
         @Override
-        public int agreed(ByteLink link, Agreed agreed, String program, @Nullable DeflatedMessages deflated) {
-            learn(link, agreed);
-            Contact contact = new Contact(
-                    dialed.or(() -> link.link().remoteAddress().endpoint()).orElse(address),
-                    agreed.other(),
-                    program,
-                    deflated != null);
+        public int agreed(
+                ByteLink link, Agreed agreed, HandshakeMachine handshake, @Nullable DeflatedMessages deflated) {
+            Contact contact = new Contact(remote(link), agreed.other(), handshake.program(), deflated != null);
+            Neighbour neighbour = new Neighbour(link, contact, dialed, addresses(link, handshake), deflated);
             int made;
             synchronized (Servent.this) {
                 made = nextLink++;
-                neighbours.put(made, new Neighbour(link, contact, dialed, deflated));
-                if (dialed.isPresent()) {
-                    dialing--;
-                }
+                neighbours.put(made, neighbour);
+                dialed.ifPresent(hosts::connected);
             }
             run.submitUnbounded(
                     role == Role.SERVENT
                             ? new OverlayInput.LinkUp<>(made)
                             : new OverlayInput.Command<>(new GnutellaCommand.Meet(made, agreed.other())));
-            if (role == Role.SERVENT && dialed.isPresent()) {
+            if (settings.modern) {
+                pinger = NeighbourPinger.start(neighbour, traffic);
+            } else if (role == Role.SERVENT && dialed.isPresent()) {
                 // Pongs fill the host cache before it is needed.
                 run.submit(new OverlayInput.Command<>(
                         new GnutellaCommand.Discover(Guid.random(link.loop().random()), DISCOVER_TTL)));
@@ -457,17 +470,43 @@ public final class Servent implements AutoCloseable {
 
         @Override
         public void received(int from, GnutellaMessage message) {
+            Neighbour sender = neighbour(from);
+            if (sender == null) {
+                return;
+            }
+            if (pinger != null) {
+                pinger.onMessage();
+            }
+            sender.addresses()
+                    .inbound(message)
+                    .ifPresentOrElse(admitted -> deliver(from, sender, admitted), filtered::incrementAndGet);
+        }
+
+        private void deliver(int from, Neighbour sender, GnutellaMessage message) {
+            if (settings.modern && message instanceof GnutellaMessage.Pong pong) {
+                if (sender.isLeaf()) {
+                    return;
+                }
+                learn(pong.address());
+                // Only a neighbour's own Pong is cached, so the address of a peer that has left does not circulate.
+                if (role != Role.SERVENT && pong.hops() > 0) {
+                    return;
+                }
+            }
             run.submit(new OverlayInput.Received<>(from, message));
         }
 
         @Override
         public void gone(ByteLink link, Optional<Integer> from) {
+            if (pinger != null) {
+                pinger.stop();
+            }
             if (from.isPresent()) {
                 Neighbour gone;
                 synchronized (Servent.this) {
                     gone = neighbours.remove(from.get());
                     met.remove(from.get());
-                    dialed.ifPresent(hosts::left);
+                    dialed.ifPresent(other -> hosts.ended(other, link.loop().nowNs()));
                 }
                 if (gone != null && !closed) {
                     listener.lost(gone.contact());
@@ -490,16 +529,7 @@ public final class Servent implements AutoCloseable {
             case OverlayOutput.Send<GnutellaMessage, GnutellaEvent> send -> {
                 Neighbour to = neighbour(send.to());
                 if (to != null) {
-                    byte[] bytes = GnutellaCodec.encode(send.message()).backingArray();
-                    traffic.sent(bytes.length);
-                    DeflatedMessages deflated = to.deflated();
-                    if (deflated == null) {
-                        to.link().send(bytes);
-                    } else {
-                        synchronized (deflated) {
-                            to.link().send(deflated.deflate(bytes));
-                        }
-                    }
+                    traffic.sent(to.send(send.message()));
                 }
             }
             case OverlayOutput.Notify<GnutellaMessage, GnutellaEvent> notify -> onEvent(notify.event());
@@ -513,13 +543,7 @@ public final class Servent implements AutoCloseable {
     private void onEvent(GnutellaEvent event) {
         switch (event) {
             case GnutellaEvent.Hit e -> listener.hit(this, e.hit());
-            case GnutellaEvent.PeerFound e -> {
-                if (mayConnect(e.address())) {
-                    synchronized (this) {
-                        hosts.add(e.address());
-                    }
-                }
-            }
+            case GnutellaEvent.PeerFound e -> learn(e.address());
             case GnutellaEvent.Broken e -> {
                 Neighbour broken = neighbour(e.peer());
                 if (broken != null) {
@@ -528,14 +552,6 @@ public final class Servent implements AutoCloseable {
             }
             case GnutellaEvent.Asked e -> {}
             case GnutellaEvent.PushAsked e -> pushes.onPush(e.index(), e.address());
-        }
-    }
-
-    private static Optional<IpAddress> ip(String text) {
-        try {
-            return Optional.of(IpAddress.parse(text.strip()));
-        } catch (IllegalArgumentException noAddress) {
-            return Optional.empty();
         }
     }
 

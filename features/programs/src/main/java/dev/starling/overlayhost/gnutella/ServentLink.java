@@ -1,25 +1,20 @@
 package dev.starling.overlayhost.gnutella;
 
-import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
-import dev.starling.core.IpAddress;
 import dev.starling.core.LayerInput;
 import dev.starling.core.LayerOutput;
-import dev.starling.encoding.Multiaddr;
 import dev.starling.gnutella.GnutellaCodec;
 import dev.starling.gnutella.GnutellaMessage;
 import dev.starling.gnutella.handshake.Agreed;
 import dev.starling.gnutella.handshake.DeflatedMessages;
 import dev.starling.gnutella.handshake.HandshakeMachine;
-import dev.starling.gnutella.handshake.Standing;
-import dev.starling.overlayhost.transfer.Downloads;
+import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
 import dev.starling.peer.runner.ByteLink;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -27,22 +22,21 @@ import org.jspecify.annotations.Nullable;
 final class ServentLink {
     /** The servent that owns a connection. */
     interface Owner {
-        /** Returns the servent's current role and load. */
-        Standing standing();
+        /** Creates the local side of the handshake, with the servent's current role and load. */
+        HandshakeMachine handshake(Link link);
 
-        /** Returns the options that the handshake offers. */
-        HandshakeMachine.Manners manners(Optional<IpAddress> remote);
+        /** Returns whether the handshake shows that the servent has connected to itself. */
+        boolean isSelf(HandshakeMachine handshake);
 
         /**
          * Called when the handshake is complete. Returns the link's number.
          *
-         * @param program the remote User-Agent
          * @param deflated the compressor for outbound messages, or null
          */
-        int agreed(ByteLink link, Agreed agreed, String program, @Nullable DeflatedMessages deflated);
+        int agreed(ByteLink link, Agreed agreed, HandshakeMachine handshake, @Nullable DeflatedMessages deflated);
 
         /** Called when the handshake has failed. */
-        void refused(String why, List<Endpoint> tries);
+        void refused(ByteLink link, String why, HandshakeMachine handshake);
 
         /** Handles the GIV line of a push connection. Returns null if none was requested. */
         ByteLink.@Nullable Handler called(String words);
@@ -64,8 +58,8 @@ final class ServentLink {
     }
 
     /** Returns the handler for an outbound connection. */
-    static ByteLink.Handler outbound(Owner owner, Multiaddr remote) {
-        return new Handshake(owner, true, remote);
+    static ByteLink.Handler outbound(Owner owner, Link link) {
+        return new Handshake(owner, link);
     }
 
     private record ProtocolDetector(Owner owner) implements ByteLink.Handler {
@@ -88,7 +82,7 @@ final class ServentLink {
                     switch (word) {
                         case "GET ", "HEAD" -> owner.upload();
                         case "GIV " -> new GivReader(owner);
-                        default -> new Handshake(owner, false, link.link().remoteAddress());
+                        default -> new Handshake(owner, link.link());
                     });
         }
 
@@ -141,13 +135,9 @@ final class ServentLink {
         private LinkLoop.@Nullable Timer timer;
         private boolean failed;
 
-        Handshake(Owner owner, boolean initiator, Multiaddr remote) {
+        Handshake(Owner owner, Link link) {
             this.owner = owner;
-            machine = new HandshakeMachine(
-                    initiator,
-                    owner.standing(),
-                    Downloads.USER_AGENT,
-                    owner.manners(remote.endpoint().map(Endpoint::ip)));
+            machine = owner.handshake(link);
         }
 
         @Override
@@ -188,7 +178,7 @@ final class ServentLink {
             @Nullable
             DeflatedMessages stream =
                     machine.sendsDeflated() || machine.receivesDeflated() ? new DeflatedMessages() : null;
-            int number = owner.agreed(link, agreed, machine.program(), machine.sendsDeflated() ? stream : null);
+            int number = owner.agreed(link, agreed, machine, machine.sendsDeflated() ? stream : null);
             return new Messages(owner, number, stream, machine.receivesDeflated());
         }
 
@@ -199,17 +189,25 @@ final class ServentLink {
                     o.data().get(bytes);
                     link.send(bytes);
                 }
-                case LayerOutput.Ready<Agreed> o -> link.become(agreed(link, o.result()));
+                case LayerOutput.Ready<Agreed> o -> {
+                    if (owner.isSelf(machine)) {
+                        fail(link, "that is this peer's own address");
+                    } else {
+                        link.become(agreed(link, o.result()));
+                    }
+                }
                 // Messages after the handshake remain in the buffer for the next handler.
                 case LayerOutput.Up<Agreed> o -> {}
                 case LayerOutput.End<Agreed> o -> {}
-                case LayerOutput.Fail<Agreed> o -> {
-                    // The link stays open briefly, so that the remote side can read the rejection.
-                    failed = true;
-                    owner.refused(o.reason(), machine.tries());
-                    link.finish();
-                }
+                case LayerOutput.Fail<Agreed> o -> fail(link, o.reason());
             }
+        }
+
+        private void fail(ByteLink link, String reason) {
+            // The link stays open briefly, so that the remote side can read the rejection.
+            failed = true;
+            owner.refused(link, reason, machine);
+            link.finish();
         }
     }
 

@@ -71,6 +71,7 @@ public final class NapsterPeer implements AutoCloseable {
     private final TrafficCounter traffic;
     private final Listener listener;
     private final AtomicReference<@Nullable ByteLink> up = new AtomicReference<>();
+    private volatile boolean keepsAlive;
     private final AtomicBoolean loggedIn = new AtomicBoolean();
     private final MachineRunner<
                     OverlayInput<NapsterMessage, NapsterCommand>, OverlayOutput<NapsterMessage, NapsterEvent>>
@@ -150,6 +151,28 @@ public final class NapsterPeer implements AutoCloseable {
         return loggedIn.get();
     }
 
+    /** Enables the {@link KeepAlive}. Call it once, before {@link #join}. */
+    void keepAlive() {
+        keepsAlive = true;
+        links.hostLoop().execute(this::sendKeepAlive);
+    }
+
+    private void sendKeepAlive() {
+        if (loggedIn.get()) {
+            send(KeepAlive.REQUEST);
+        }
+        if (keepsAlive) {
+            links.hostLoop().timer(this::sendKeepAlive).at(links.hostLoop().nowNs() + KeepAlive.INTERVAL.toNanos());
+        }
+    }
+
+    private void restartTimeout() {
+        ByteLink link = up.get();
+        if (keepsAlive && link != null) {
+            link.abortAfter(KeepAlive.TIMEOUT);
+        }
+    }
+
     /** Connects to the server, logs in and announces the shared files. */
     public void join() {
         TimedDial.begin(
@@ -159,11 +182,16 @@ public final class NapsterPeer implements AutoCloseable {
                     ByteLink made = ByteLink.begin(
                             link,
                             new NapsterLinkHandler(
-                                    this::received, () -> serverGone("the server closed the connection")));
+                                    this::received, () -> serverGone("the connection was closed or has timed out")));
                     up.set(made);
+                    restartTimeout();
                     run.submitUnbounded(new OverlayInput.LinkUp<>(SERVER));
-                    run.submit(new OverlayInput.Command<>(new NapsterCommand.Enter(
-                            new NapsterMessage.Login(self.nick, "x", self.firewalled ? 0 : port, "starling", CABLE))));
+                    run.submit(new OverlayInput.Command<>(new NapsterCommand.Enter(new NapsterMessage.Login(
+                            self.nick,
+                            "x",
+                            self.firewalled ? 0 : port,
+                            keepsAlive ? KeepAlive.PROGRAM : "starling",
+                            CABLE))));
                     return made;
                 },
                 (code, reason) -> serverGone(reason));
@@ -178,6 +206,7 @@ public final class NapsterPeer implements AutoCloseable {
     }
 
     private void received(NapsterMessage message) {
+        restartTimeout();
         listener.onMessage(this, message);
         if (!(message instanceof NapsterMessage.Other other && transfers.onPushRequest(other))) {
             run.submit(new OverlayInput.Received<>(SERVER, message));
@@ -249,6 +278,7 @@ public final class NapsterPeer implements AutoCloseable {
     /** Closes all sockets without notice, as if the process had been killed. */
     @Override
     public void close() {
+        keepsAlive = false;
         run.close();
         links.close();
     }

@@ -19,6 +19,7 @@ import dev.starling.peer.runner.ByteLink;
 import dev.starling.peer.runner.MachineRunner;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -34,6 +35,7 @@ public final class NapsterServerRunner implements AutoCloseable {
     private final Endpoint address;
     private final TrafficCounter traffic;
     private final Map<Integer, ByteLink> clients = new ConcurrentHashMap<>();
+    private final Set<Integer> keepingAlive = ConcurrentHashMap.newKeySet();
     private final AtomicInteger numbers = new AtomicInteger();
     private final MachineRunner<
                     OverlayInput<NapsterMessage, NapsterCommand>, OverlayOutput<NapsterMessage, NapsterEvent>>
@@ -63,15 +65,21 @@ public final class NapsterServerRunner implements AutoCloseable {
 
     private ByteLink taken(Link link) {
         int number = numbers.getAndIncrement();
-        ByteLink made = ByteLink.begin(
-                link,
-                new NapsterLinkHandler(message -> run.submit(new OverlayInput.Received<>(number, message)), () -> {
-                    clients.remove(number);
-                    run.submitUnbounded(new OverlayInput.LinkDown<>(number));
-                }));
+        ByteLink made = ByteLink.begin(link, new NapsterLinkHandler(message -> received(number, message), () -> {
+            clients.remove(number);
+            keepingAlive.remove(number);
+            run.submitUnbounded(new OverlayInput.LinkDown<>(number));
+        }));
         clients.put(number, made);
         made.abortAfter(LOGIN);
         return made;
+    }
+
+    private void received(int client, NapsterMessage message) {
+        if (message instanceof NapsterMessage.Login login && login.client().equals(KeepAlive.PROGRAM)) {
+            keepingAlive.add(client);
+        }
+        run.submit(new OverlayInput.Received<>(client, message));
     }
 
     /** Returns a client's remote address, from which others download its files. */
@@ -86,8 +94,14 @@ public final class NapsterServerRunner implements AutoCloseable {
         if (output instanceof OverlayOutput.Send<NapsterMessage, NapsterEvent> send) {
             ByteLink to = clients.get(send.to());
             if (to != null) {
-                if (send.message() instanceof NapsterMessage.LoginAccepted) {
-                    to.loop().execute(to::cancelTimeout);
+                // Only a client that is logged in gets these responses, so no other can extend its time.
+                if (send.message() instanceof NapsterMessage.LoginAccepted
+                        || send.message() instanceof NapsterMessage.Statistics) {
+                    to.loop()
+                            .execute(
+                                    keepingAlive.contains(send.to())
+                                            ? () -> to.abortAfter(KeepAlive.TIMEOUT)
+                                            : to::cancelTimeout);
                 }
                 NapsterCodec.answer(send.message()).ifPresent(bytes -> {
                     traffic.sent(bytes.length());

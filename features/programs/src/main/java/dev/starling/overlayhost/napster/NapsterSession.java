@@ -98,6 +98,7 @@ public final class NapsterSession implements AutoCloseable {
                 random,
                 new TrafficCounter(),
                 new PeerEvents());
+        peer.keepAlive();
     }
 
     public void join() {

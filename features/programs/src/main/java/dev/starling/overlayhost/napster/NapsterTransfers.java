@@ -7,25 +7,26 @@ import dev.starling.napster.NapsterCodec;
 import dev.starling.napster.NapsterMessage;
 import dev.starling.napster.NapsterMessage.DownloadAccepted;
 import dev.starling.napster.NapsterUpload;
+import dev.starling.overlayhost.transfer.ConnectionRace;
 import dev.starling.overlayhost.transfer.ServedFiles;
 import dev.starling.overlayhost.transfer.SourceConnector;
 import dev.starling.overlayhost.transfer.UploadHandler;
 import dev.starling.peer.link.LinkDriver;
-import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.runner.ByteLink;
 import dev.starling.peer.runner.TimedDial;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The transfer connections between Napster clients. A downloader dials the uploader; a firewalled uploader dials the
- * downloader instead.
+ * The transfer connections between Napster clients. A downloader dials the uploader, and asks an uploader that it cannot
+ * reach to dial it instead.
  */
 final class NapsterTransfers {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -36,7 +37,7 @@ final class NapsterTransfers {
 
     private static final int SEND_LINE_BYTES_MAX = 2_048;
 
-    private record Awaited(SourceConnector.Caller caller, long bytes) {}
+    private record Awaited(ConnectionRace race, long bytes) {}
 
     private final LinkDriver links;
     private final NapsterPeer.Self self;
@@ -70,60 +71,49 @@ final class NapsterTransfers {
      */
     SourceConnector connector(String nick, String file, long bytes, Runnable ask) {
         return caller -> {
-            Awaited mine = new Awaited(caller, bytes);
-            Awaited before = wanted.put(key(nick, file), mine);
+            String key = key(nick, file);
+            ConnectionRace race =
+                    new ConnectionRace(links, caller, ended -> wanted.remove(key, new Awaited(ended, bytes)));
+            Awaited before = wanted.put(key, new Awaited(race, bytes));
             if (before != null) {
-                before.caller.unreachable("a newer request for the same file replaced this one");
+                before.race.fail("a newer request for the same file replaced this one");
             }
-            links.hostLoop().execute(() -> {
-                LinkLoop.Timer timer = links.hostLoop().timer(() -> {
-                    if (wanted.remove(key(nick, file), mine)) {
-                        caller.unreachable(nick + " does not answer");
-                    }
-                });
-                timer.at(links.hostLoop().nowNs() + TIMEOUT.toNanos());
-            });
+            race.failAfter(TIMEOUT, nick + " does not answer");
             ask.run();
         };
     }
 
     /** Handles the server's response with an owner's address. Returns whether a download was waiting for it. */
     boolean accepted(DownloadAccepted where) {
-        String key = key(where.nick(), where.file());
-        if (where.port() == 0) {
-            if (self.firewalled()) {
-                Awaited vain = wanted.remove(key);
-                if (vain != null) {
-                    vain.caller.unreachable(
-                            "neither " + where.nick() + " nor this machine accepts inbound connections; one"
-                                    + " of the two must be reachable at its listening port");
-                }
-                return vain != null;
-            }
-            if (wanted.containsKey(key)) {
-                toServer.accept(NapsterCodec.askCall(where.nick(), where.file()));
-                return true;
-            }
-            return false;
-        }
-        Awaited mine = wanted.remove(key);
+        Awaited mine = wanted.get(key(where.nick(), where.file()));
         if (mine == null) {
             return false;
         }
         Endpoint owner = new Endpoint(where.ip(), where.port());
-        if (!mayConnect(owner)) {
-            mine.caller.unreachable(where.nick() + " is at the private address " + owner
-                    + (owner.ip().isLoopback()
-                            ? ": that user must connect to the server by the address that others use"
-                            : "; 'starling napster --private' connects to it"));
+        if (owner.port() == 0 && self.firewalled()) {
+            mine.race.fail("neither " + where.nick() + " nor this machine accepts inbound connections; one"
+                    + " of the two must be reachable at its listening port");
             return true;
         }
-        TimedDial.begin(
-                links,
-                owner,
-                link -> ByteLink.begin(link, mine.caller.handler(false)),
-                (code, reason) -> mine.caller.unreachable(reason));
+        mine.race.start(
+                where.nick(),
+                Optional.of(owner).filter(address -> address.port() != 0 && mayConnect(address)),
+                () -> toServer.accept(NapsterCodec.askCall(where.nick(), where.file())),
+                advice(owner));
         return true;
+    }
+
+    private String advice(Endpoint owner) {
+        if (owner.port() == 0) {
+            return "";
+        }
+        if (mayConnect(owner)) {
+            return ". On an opennap server, a push also requires that the owner runs 'starling napster --firewalled'";
+        }
+        return ". The owner has the private address " + owner
+                + (owner.ip().isLoopback()
+                        ? ", and should connect to the server by the address that others use"
+                        : ", to which 'starling napster --private' connects");
     }
 
     /** Fails the pending downloads of a file. */
@@ -131,7 +121,7 @@ final class NapsterTransfers {
         for (String key : List.copyOf(wanted.keySet())) {
             Awaited gone = key.startsWith(file + "\n") ? wanted.remove(key) : null;
             if (gone != null) {
-                gone.caller.unreachable(why);
+                gone.race.fail(why);
             }
         }
     }
@@ -203,9 +193,11 @@ final class NapsterTransfers {
             Matcher brings = SEND_LINE.matcher(words);
             String key = brings.matches() ? key(brings.group(1), brings.group(2)) : "";
             Awaited mine = wanted.get(key);
-            if (mine != null && mine.bytes == Long.parseLong(brings.group(3)) && wanted.remove(key, mine)) {
+            ByteLink.Handler next =
+                    mine != null && mine.bytes == Long.parseLong(brings.group(3)) ? mine.race.acceptPush() : null;
+            if (next != null) {
                 data.position(data.limit());
-                link.become(mine.caller.handler(true));
+                link.become(next);
             }
         }
 

@@ -48,7 +48,7 @@ public final class FileDownload implements DownloadHandler.Owner, AutoCloseable 
     private static final int BUSY_SECONDS_MAX = 60;
     /** The total time to wait for a source whose upload slots are full. */
     private static final Duration QUEUE_TIMEOUT = Duration.ofMinutes(15);
-    /** The number of times that all sources may fail in turn without progress. */
+    /** The number of times that all sources may fail in turn without progress, once one of them has been connected. */
     private static final int ROUNDS = 3;
 
     private static final int UNWRITTEN_MAX = 8 << 20;
@@ -74,6 +74,7 @@ public final class FileDownload implements DownloadHandler.Owner, AutoCloseable 
     private int failuresInARow;
     private Duration waited = Duration.ZERO;
     private int wrong;
+    private boolean connected;
     private boolean whole;
     private boolean closed;
 
@@ -119,7 +120,9 @@ public final class FileDownload implements DownloadHandler.Owner, AutoCloseable 
                 plan.file.bytes(),
                 offset,
                 kept,
-                present == null ? (waited.isZero() ? "" : "waiting for an upload slot") : "from " + source().address,
+                present == null
+                        ? (waited.isZero() ? "" : "waiting for an upload slot")
+                        : "from " + present.link().remoteAddress().endpoint().orElse(source().address),
                 1,
                 0);
     }
@@ -140,6 +143,7 @@ public final class FileDownload implements DownloadHandler.Owner, AutoCloseable 
             @Override
             public ByteLink.Handler handler(boolean called) {
                 synchronized (FileDownload.this) {
+                    connected = true;
                     return new DownloadHandler(
                             called
                                     ? plan.protocol.pushedClient(source.address, source.file, offset)
@@ -166,7 +170,7 @@ public final class FileDownload implements DownloadHandler.Owner, AutoCloseable 
             if (next % sources.size() == 0 && pause.isZero()) {
                 pause = RETRY_DELAY;
             }
-            if (!closed && failuresInARow >= ROUNDS * sources.size()) {
+            if (!closed && failuresInARow >= (connected ? ROUNDS : 1) * sources.size()) {
                 fail(new PeerException(PeerException.Code.UNREACHABLE, plan.file.name() + ": " + why));
             }
             if (closed) {

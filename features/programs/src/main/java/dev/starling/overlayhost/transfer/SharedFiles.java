@@ -186,6 +186,11 @@ public final class SharedFiles implements ServedFiles, Library, AutoCloseable {
     }
 
     @Override
+    public Set<String> matchingTerms() {
+        return names.matchingTerms();
+    }
+
+    @Override
     public List<Result> find(Bytes text, int max) {
         return names.find(text, max).stream().map(this::withDigest).toList();
     }
