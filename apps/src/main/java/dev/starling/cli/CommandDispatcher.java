@@ -96,7 +96,10 @@ final class CommandDispatcher {
         if (entry == null) {
             throw new ParameterException(
                     CommandModel.root(shell),
-                    "there is no command \"" + name + "\"" + CommandTable.COMMANDS.suggestionFor(name));
+                    "there is no command \"" + name + "\""
+                            + SubjectIndex.adviceFor(name)
+                                    .map(advice -> "; " + advice)
+                                    .orElseGet(() -> CommandTable.COMMANDS.suggestionFor(name)));
         }
         String called = CommandModel.PROGRAM + " " + entry.name();
         CliCommand command = entry.make().apply(shell);

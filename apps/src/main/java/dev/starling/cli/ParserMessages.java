@@ -1,9 +1,11 @@
 package dev.starling.cli;
 
+import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Suggestions;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Model.ArgSpec;
@@ -46,13 +48,17 @@ final class ParserMessages {
         }
         Matcher extra = EXTRA.matcher(message);
         if (extra.matches()) {
+            Optional<String> advice = error.getCommandLine().getCommandSpec().userObject() instanceof CliCommand command
+                    ? command.adviceForExtraArgument()
+                    : Optional.empty();
             return "unexpected argument \"" + extra.group(1) + "\"; "
-                    + (error.getCommandLine()
-                                    .getCommandSpec()
-                                    .positionalParameters()
-                                    .isEmpty()
-                            ? "this command takes only options, so put the option's name before it"
-                            : "remove it, or put quotes around an argument that contains spaces")
+                    + advice.orElse(
+                            error.getCommandLine()
+                                            .getCommandSpec()
+                                            .positionalParameters()
+                                            .isEmpty()
+                                    ? "this command takes only options, so put the option's name before it"
+                                    : "remove it, or put quotes around an argument that contains spaces")
                     + Suggestions.forOption(error);
         }
         return message.replaceFirst(

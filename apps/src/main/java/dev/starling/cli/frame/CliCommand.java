@@ -174,4 +174,9 @@ public abstract class CliCommand {
     public final ParameterException usage(String problem) {
         return new ParameterException(model().commandLine(), problem);
     }
+
+    /** Returns the advice for an unexpected argument, if the command can tell what the user has meant. */
+    public Optional<String> adviceForExtraArgument() {
+        return Optional.empty();
+    }
 }

@@ -4,6 +4,7 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.SecretFile;
 import dev.starling.srp.ClusterKeys;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
@@ -83,5 +84,10 @@ final class GroupOptions {
             throw command.usage(
                     "--secret is empty; give a secret, or leave the option out to use the group's name as the secret");
         }
+    }
+
+    /** Other commands take the name of a room or topic as an argument, so users try that here too. */
+    Optional<String> adviceForExtraArgument() {
+        return cluster == null ? Optional.of("give the group's name with --cluster NAME") : Optional.empty();
     }
 }

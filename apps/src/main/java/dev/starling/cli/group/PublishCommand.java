@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -103,6 +104,11 @@ public final class PublishCommand extends CliCommand {
 
     public PublishCommand(Shell shell) {
         super(shell);
+    }
+
+    @Override
+    public Optional<String> adviceForExtraArgument() {
+        return group.adviceForExtraArgument();
     }
 
     @Override

@@ -83,6 +83,11 @@ public final class SubscribeCommand extends CliCommand {
     }
 
     @Override
+    public Optional<String> adviceForExtraArgument() {
+        return group.adviceForExtraArgument();
+    }
+
+    @Override
     public void checkValues() {
         network.check(this);
         group.check(this);

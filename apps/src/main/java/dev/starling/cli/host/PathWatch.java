@@ -78,13 +78,14 @@ final class PathWatch {
         after.ifPresentOrElse(time -> line.with(name, time.toNanos() / (double) MS), () -> line.withNull(name));
     }
 
-    /** Describes the path as text, or returns an empty string if no relay was used. */
+    /** Describes the path as text. */
     String text(Connection first) {
         Duration since = direct.get(first.remote());
-        if (!relayed.containsKey(first.remote())) {
-            return "";
+        Connection now = best(first);
+        if (!now.relayed() && (!first.relayed() || since == null)) {
+            return ", direct (" + Connectivity.pathKind(session.peer(), now).code() + ")";
         }
-        if (since != null && best(first).relayed()) {
+        if (since != null && now.relayed()) {
             return " through a relay; the direct path was lost";
         }
         return since == null
@@ -96,6 +97,6 @@ final class PathWatch {
                         Locale.ROOT,
                         " through a relay, directly after %.1f ms (%s)",
                         since.toNanos() / (double) MS,
-                        Connectivity.pathKind(session.peer(), best(first)).code());
+                        Connectivity.pathKind(session.peer(), now).code());
     }
 }

@@ -124,7 +124,8 @@ abstract class ExperimentSimulation extends Simulation implements DistributableR
         progress.at("simulating", 0, count);
         runs.accept(outcome -> {
             outcomes.add(outcome);
-            console.result(() -> OutcomeFormatter.run(outcome), () -> OutcomeFormatter.text(commandName(), outcome));
+            printUnlessRedundant(
+                    console, () -> OutcomeFormatter.run(outcome), () -> OutcomeFormatter.text(commandName(), outcome));
             progress.at("simulating", outcomes.size(), count);
         });
         Summary summary = new Summary(outcomes);

@@ -117,7 +117,7 @@ final class HostsSimulation extends Simulation {
                         run.traceHash()));
     }
 
-    private static void summary(Console console, List<HostsExperiment.Run> runs) {
+    private void summary(Console console, List<HostsExperiment.Run> runs) {
         double cpu = runs.stream()
                 .mapToDouble(HostsExperiment.Run::cpuSeconds)
                 .average()
@@ -130,7 +130,8 @@ final class HostsSimulation extends Simulation {
                 .with("failed", failed)
                 .with("cpuSeconds", cpu)
                 .with("heapBytesMax", heap);
-        console.result(
+        printUnlessRedundant(
+                console,
                 line,
                 () -> String.format(
                         Locale.ROOT,

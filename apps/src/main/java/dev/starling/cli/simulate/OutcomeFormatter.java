@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.StringJoiner;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 
 /** Formats experiment outcomes: as JSON with all values, or as text with those that fit a line. */
 final class OutcomeFormatter {
@@ -94,15 +95,18 @@ final class OutcomeFormatter {
         Map<Spread, String> shown = new LinkedHashMap<>();
         for (Spread spread : summary.spreads()) {
             if (spread.missing() < summary.runs() && Double.isFinite(spread.mean())) {
-                String name = spread.name();
-                shown.put(
-                        spread,
-                        label(simulation, name)
-                                .map(label -> label + " (" + name + ")")
-                                .orElse(name));
+                shown.put(spread, heading(simulation, spread.name()));
             }
         }
-        int width = shown.values().stream().mapToInt(String::length).max().orElse(0);
+        // With several runs, the line of each run shows its series.
+        Map<String, String> series = new LinkedHashMap<>();
+        if (summary.runs() == 1) {
+            summary.rows().forEach((name, numbers) -> series.put(heading(simulation, name), row(numbers)));
+        }
+        int width = Stream.concat(shown.values().stream(), series.keySet().stream())
+                .mapToInt(String::length)
+                .max()
+                .orElse(0);
         StringJoiner lines = new StringJoiner("\n", runs(summary.runs()) + ":\n", "");
         for (Map.Entry<Spread, String> row : shown.entrySet()) {
             Spread spread = row.getKey();
@@ -125,7 +129,13 @@ final class OutcomeFormatter {
                     text(spread.p90()),
                     missing));
         }
+        series.forEach(
+                (heading, numbers) -> lines.add("  " + heading + " ".repeat(width - heading.length() + 2) + numbers));
         return lines.toString();
+    }
+
+    private static String heading(String simulation, String name) {
+        return label(simulation, name).map(label -> label + " (" + name + ")").orElse(name);
     }
 
     private static Optional<String> label(String simulation, String name) {

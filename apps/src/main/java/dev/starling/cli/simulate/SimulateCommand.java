@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
             "Each simulation takes --peers, --runs, --seed and options of its own, which its --help explains.",
             "",
             "Prints one line per run, each with its own random seed, and then a summary with the mean, sd, min, p50, p90, p99"
-                    + " and max of each value. The same options and seed always give the same results, on any number of threads."
+                    + " and max of each value. A single run prints each value once. The same options and seed always give the same results, on any number of threads."
                     + " The manual's page \"Results of the simulations\" defines the values."
         },
         footer = {
@@ -38,7 +38,7 @@ public final class SimulateCommand extends CliCommand {
             new Commands.Entry("gossip", GossipSimulation::new),
             new Commands.Entry("rumor", RumorSimulation::new),
             new Commands.Entry("flood", FloodSimulation::new),
-            new Commands.Entry("tree", TreeSimulation::new),
+            new Commands.Entry("tree", TreeSimulation::new, List.of("spanning-tree")),
             new Commands.Entry("anti-entropy", AntiEntropySimulation::new),
             new Commands.Entry("bimodal", BimodalSimulation::new),
             new Commands.Entry("membership", MembershipSimulation::new),
@@ -48,11 +48,11 @@ public final class SimulateCommand extends CliCommand {
             new Commands.Entry("freeriders", FreeRidersSimulation::new),
             new Commands.Entry("reputation", ReputationSimulation::new),
             new Commands.Entry("volunteers", VolunteersSimulation::new),
-            new Commands.Entry("kademlia", KademliaSimulation::new),
+            new Commands.Entry("kademlia", KademliaSimulation::new, List.of("dht")),
             new Commands.Entry("anonymity", AnonymitySimulation::new),
-            new Commands.Entry("snapshots", SnapshotSimulation::new),
+            new Commands.Entry("snapshots", SnapshotSimulation::new, List.of("chandy-lamport")),
             new Commands.Entry("hosts", HostsSimulation::new),
-            new Commands.Entry("topics", TopicsSimulation::new),
+            new Commands.Entry("topics", TopicsSimulation::new, List.of("gossipsub")),
             new Commands.Entry("documents", DocumentsSimulation::new),
             new Commands.Entry("nat-matrix", NatMatrixSimulation::new),
             new Commands.Entry("nat-mix", NatMixSimulation::new),

@@ -4,9 +4,11 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.testbed.lab.Crew;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -57,6 +59,13 @@ abstract class Simulation extends CliCommand {
      * @throws IllegalArgumentException if the options are invalid
      */
     abstract boolean run(Console console, Progress progress, long firstSeed, int count);
+
+    /** Prints a result whose text would only repeat other lines if there is a single run. JSON always has both the runs and the summary. */
+    final void printUnlessRedundant(Console console, Supplier<JsonLine> line, Supplier<String> text) {
+        if (console.json() || count() > 1) {
+            console.result(line, text);
+        }
+    }
 
     final int peers() {
         return peers;

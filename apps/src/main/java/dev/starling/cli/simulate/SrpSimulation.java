@@ -203,7 +203,7 @@ final class SrpSimulation extends Simulation {
                         run.cpuSeconds()));
     }
 
-    private static void summary(Console console, List<SrpExperiment.Run> runs) {
+    private void summary(Console console, List<SrpExperiment.Run> runs) {
         double early = mean(runs, SrpExperiment.Run::coverageAt2500ms);
         double late = mean(runs, SrpExperiment.Run::coverage);
         double worst =
@@ -221,7 +221,8 @@ final class SrpSimulation extends Simulation {
                 .with("datagramsPerNodePerMessage", mean(runs, SrpExperiment.Run::datagramsPerNodePerMessage))
                 .with("idleDatagramsPerNodePerSec", mean(runs, SrpExperiment.Run::idleDatagramsPerNodePerSec))
                 .with("cpuSeconds", mean(runs, SrpExperiment.Run::cpuSeconds));
-        console.result(
+        printUnlessRedundant(
+                console,
                 line,
                 () -> String.format(
                         Locale.ROOT,

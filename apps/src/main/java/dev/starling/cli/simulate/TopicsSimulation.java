@@ -121,7 +121,8 @@ final class TopicsSimulation extends Simulation {
         double least =
                 runs.stream().mapToDouble(TopicsExperiment.Run::delivered).min().orElse(Double.NaN);
         double cpu = cpuSum / count;
-        console.result(
+        printUnlessRedundant(
+                console,
                 () -> JsonLine.event("summary")
                         .with("runs", runs.size())
                         .with("deliveredMin", least)

@@ -118,7 +118,7 @@ public final class GetTorrentCommand extends CliCommand {
             options.applyTo(download)
                     .onMetadata(known -> console.result(
                             () -> TorrentFormatter.json("torrent", known), () -> TorrentFormatter.text(known)))
-                    .onNotice(notice -> console.note(notice))
+                    .onNotice(console::note)
                     .onStall((stalled, idle) -> reportStall(stalled, idle.toSeconds(), console));
             peers.forEach(download::peer);
             if (!destination.folder()) {

@@ -147,7 +147,8 @@ class HostCommandsTest {
         assertThat(result.lines()).hasSize(3);
         assertThat(result.lines().getFirst()).matches("pong 1 from " + peerId + ": [0-9.]+ ms");
         assertThat(result.lines().getLast())
-                .matches("2 of 2 answered, min/mean/max [0-9.]+/[0-9.]+/[0-9.]+ ms, connected in [0-9.]+ ms");
+                .matches(
+                        "2 of 2 answered, min/mean/max [0-9.]+/[0-9.]+/[0-9.]+ ms, connected in [0-9.]+ ms, direct \\([a-z-]+\\)");
     }
 
     @ParameterizedTest

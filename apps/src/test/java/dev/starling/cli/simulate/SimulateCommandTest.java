@@ -147,7 +147,7 @@ class SimulateCommandTest {
             tree --loss 0.1 | srp, gossip, rumor, flood, anti-entropy, bimodal, membership, snapshots and documents take it
             gossip --mod push | did you mean --mode?
             gosip | there is no simulation "gosip"; did you mean gossip?
-            dht | there is no simulation "dht"; choose one of srp, srp-claims, gossip,
+            weather | there is no simulation "weather"; choose one of srp, srp-claims, gossip,
             gossip rumor | 'rumor'
             """)
     void what_does_not_fit_is_refused_with_what_would(String arguments, String reason) {

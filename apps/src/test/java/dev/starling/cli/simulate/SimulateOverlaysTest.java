@@ -113,7 +113,8 @@ class SimulateOverlaysTest {
                 .containsEntry("event", "cost")
                 .containsKeys("cpuSeconds", "heapBytes");
         assertThat(Cli.run("simulate", "rumor", "--peers", "50", "--runs", "1").out())
-                .contains("seed 1: Share of peers not reached = ", "1 run:")
+                .startsWith("1 run:")
+                .containsOnlyOnce("Share of peers not reached")
                 .doesNotContain("cost");
     }
 
