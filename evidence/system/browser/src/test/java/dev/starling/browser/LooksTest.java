@@ -36,7 +36,7 @@ final class LooksTest {
             Page page = chromium.page(
                     Browsers.selected(Host.LOCAL),
                     new Browser.NewContextOptions()
-                            .setViewportSize(1038, 780)
+                            .setViewportSize(1038, 762)
                             .setDeviceScaleFactor(1.6)
                             .setColorScheme(ColorScheme.LIGHT));
             page.navigate(terminal.page());
