@@ -22,7 +22,10 @@ import dev.starling.srp.sending.SeenPackets;
 import dev.starling.srp.sending.SendClass;
 import dev.starling.srp.sending.SendQueue;
 import dev.starling.srp.sketch.SyncNote;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -465,5 +468,18 @@ final class SrpContext {
         return SrpPacket.of(type)
                 .message(message)
                 .packetId(PacketIds.control(SrpPacket.UNSET, message, SrpPacket.UNSET));
+    }
+
+    static SrpMachine.Link linkOf(KnownPeer peer) {
+        SrpEvent.Path path = peer.direct() ? SrpEvent.Path.DIRECT : SrpEvent.Path.PROXIED;
+        return new SrpMachine.Link(peer.id, peer.endpoint, peer.natBits, path, peer.indexed);
+    }
+
+    /** Returns the connected peers, sorted by id. */
+    List<SrpMachine.Link> links() {
+        List<SrpMachine.Link> found = new ArrayList<>();
+        peers.where(KnownPeer::connected).forEach(peer -> found.add(linkOf(peer)));
+        found.sort(Comparator.comparing(SrpMachine.Link::peerId));
+        return found;
     }
 }

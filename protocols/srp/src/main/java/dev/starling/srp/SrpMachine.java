@@ -497,7 +497,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
 
     /** Returns the connected peers, sorted by id. */
     public List<Link> links() {
-        return Links.sorted(context.peers);
+        return context.links();
     }
 
     /** Returns the number of connected peers. */
@@ -508,7 +508,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
     /** Returns the connected peer with this id, if there is one. */
     public Optional<Link> link(Bytes peerId) {
         KnownPeer peer = context.peers.get(peerId);
-        return peer != null && peer.connected() ? Optional.of(Links.of(peer)) : Optional.empty();
+        return peer != null && peer.connected() ? Optional.of(SrpContext.linkOf(peer)) : Optional.empty();
     }
 
     /** Returns the id of the known peer at this endpoint, whether or not it is connected. */

@@ -85,7 +85,11 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable, PeerObservers.
         operations = new AsyncOperations(this.driver);
         id = identity.srpId();
         problems = new ProblemLog((level, message) -> driver.logProblem(level, "peer " + label() + ": " + message));
-        linger = new Linger(this.driver, problems, () -> isIsolated() || isDrainOverdue());
+        linger = new Linger(
+                driver::mayBlock,
+                time -> driver.waitPoint().await(() -> false, time),
+                problems,
+                () -> isIsolated() || isDrainOverdue());
         srp = options.isSrpEnabled()
                 ? new SrpHost(identity, label(), options, this.driver, problems, linger, () -> streamHost != null)
                 : null;

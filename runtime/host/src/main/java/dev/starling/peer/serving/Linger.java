@@ -4,7 +4,6 @@ import dev.starling.peer.DrainReport;
 import dev.starling.peer.DrainReport.CutOff;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.host.WorldDriver;
 import dev.starling.peer.problems.ProblemLog;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.time.Duration;
@@ -17,8 +16,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Delays a close while one peer has data that no other peer holds, like {@code SO_LINGER}, and logs the data that it abandons.
@@ -51,7 +50,8 @@ public final class Linger {
 
     private static final Duration POLL = Duration.ofMillis(20);
 
-    private final @Nullable WorldDriver driver;
+    private final BooleanSupplier mayBlock;
+    private final Consumer<Duration> sleep;
     private final ProblemLog log;
     private final BooleanSupplier futile;
     /** In order of registration, so that a simulation flushes in the same order each time. */
@@ -60,15 +60,16 @@ public final class Linger {
     private volatile boolean disabled;
 
     /** @param futile tests whether the deadline of a drain has passed, or the peer has neither a neighbour nor a means to find one */
-    public Linger(@Nullable WorldDriver driver, ProblemLog log, BooleanSupplier futile) {
-        this.driver = driver;
+    public Linger(BooleanSupplier mayBlock, Consumer<Duration> sleep, ProblemLog log, BooleanSupplier futile) {
+        this.mayBlock = mayBlock;
+        this.sleep = sleep;
         this.log = log;
         this.futile = futile;
     }
 
     /** Returns an instance for a host without a peer, which neither waits nor logs. */
     public static Linger detached() {
-        return new Linger(null, ProblemLog.silent(), () -> true);
+        return new Linger(() -> false, time -> {}, ProblemLog.silent(), () -> true);
     }
 
     public static Linger of(ProtocolHost host) {
@@ -153,7 +154,7 @@ public final class Linger {
 
     private static void poll(
             List<Linger> all, Function<Linger, Collection<?>> owners, Duration stall, Duration longest) {
-        if (!all.stream().allMatch(linger -> linger.driver != null && linger.driver.mayBlock())) {
+        if (!all.stream().allMatch(linger -> linger.mayBlock.getAsBoolean())) {
             return;
         }
         long fewest = Long.MAX_VALUE;
@@ -204,7 +205,7 @@ public final class Linger {
     /** Returns false if the thread is interrupted or the peer has closed. */
     private boolean pause() {
         try {
-            Objects.requireNonNull(driver).waitPoint().await(() -> false, POLL);
+            sleep.accept(POLL);
             return true;
         } catch (PeerException interruptedOrClosed) {
             return false;
