@@ -24,7 +24,7 @@ class LingerSimulationTest {
     private boolean done;
 
     /** The other nodes get no faults, because the crash of a holder may lose what it has confirmed. */
-    @SimulationTest(seeds = 4)
+    @SimulationTest(seeds = 4, regressions = "10,kill:writer@13132+54")
     void what_a_close_does_not_log_arrives(Simulation simulation) {
         SharedData data = new Variety(simulation).oneOf("data", List.of(SharedData.values()));
         simulation.seedNode().excludeFaults(FaultKind.values());

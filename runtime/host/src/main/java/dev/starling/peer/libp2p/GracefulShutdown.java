@@ -63,9 +63,22 @@ final class GracefulShutdown {
         Uninterrupted.get(() -> handlers.awaitNone(HANDLER_GRACE));
         owner.ifPresent(this::drain);
         connections.all().forEach(HostedConnection::end);
-        awaitDelivery(connections::isEmpty, connections::isAwaited, connections::takenBytes);
+        awaitDelivery(connections::isEmpty, this::endLateAndCheckAwaited, connections::takenBytes);
         reportUnconfirmed();
         cleanups.forEach(cleanup -> Uninterrupted.get(() -> cleanup.await(limited(CLEANUP_TIMEOUT))));
+    }
+
+    /**
+     * Ends the connections whose handshake has finished during the shutdown, and returns whether any data is worth waiting for.
+     * The traffic of a relayed one would otherwise count as progress of the relay's connection until the overall limit.
+     */
+    private boolean endLateAndCheckAwaited() {
+        for (HostedConnection connection : connections.all()) {
+            if (!connection.gracefulClose().begun()) {
+                connection.end();
+            }
+        }
+        return connections.isAwaited();
     }
 
     /** Data that has left this host is not counted as undelivered, but a drain must not call its loss a success. */
