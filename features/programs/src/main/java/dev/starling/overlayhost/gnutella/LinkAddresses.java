@@ -4,9 +4,15 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.core.Subnet;
 import dev.starling.gnutella.GnutellaMessage;
+import dev.starling.gnutella.GnutellaMessage.Bye;
+import dev.starling.gnutella.GnutellaMessage.Other;
+import dev.starling.gnutella.GnutellaMessage.Ping;
 import dev.starling.gnutella.GnutellaMessage.Pong;
 import dev.starling.gnutella.GnutellaMessage.Push;
+import dev.starling.gnutella.GnutellaMessage.Query;
 import dev.starling.gnutella.GnutellaMessage.QueryHit;
+import dev.starling.gnutella.GnutellaMessage.RoutePatch;
+import dev.starling.gnutella.GnutellaMessage.RouteReset;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -92,7 +98,7 @@ final class LinkAddresses {
                         admit(hit.address(), hit.hops())
                                 .orElse(new Endpoint(
                                         IpAddress.ANY, hit.address().port()))));
-            default -> Optional.of(message);
+            case Ping _, Query _, Bye _, RouteReset _, RoutePatch _, Other _ -> Optional.of(message);
         };
     }
 
@@ -132,7 +138,7 @@ final class LinkAddresses {
             case Push m -> new Push(m.guid(), m.ttl(), m.hops(), m.servent(), m.index(), address, m.extensions());
             case QueryHit m ->
                 new QueryHit(m.guid(), m.ttl(), m.hops(), address, m.speedKbps(), m.results(), m.vendor(), m.servent());
-            default -> message;
+            case Ping _, Query _, Bye _, RouteReset _, RoutePatch _, Other _ -> message;
         };
     }
 
