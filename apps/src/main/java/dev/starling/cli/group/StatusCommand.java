@@ -78,12 +78,14 @@ public final class StatusCommand extends CliCommand {
                     .lineNow(LineWrap.fit(String.join("\n", overview), shell())
                             + (survey.hosts().isEmpty() ? "" : "\n"));
         }
+        // The addresses and connections of one host would scroll the overview off the screen.
+        boolean brief = shell().outIsTerminal() && !overview.isEmpty();
         for (JsonNode host : survey.hosts()) {
             console.out()
                     .lineNow(
                             console.json()
                                     ? JsonLine.printable(host.toString())
-                                    : LineWrap.fit(text(host, console.paint()), shell()));
+                                    : LineWrap.fit(text(host, console.paint(), brief), shell()));
         }
         if (console.json()) {
             overview.forEach(console.out()::lineNow);
@@ -109,7 +111,7 @@ public final class StatusCommand extends CliCommand {
                 .allMatch(at -> at.filter(place -> place.ip().isLoopback()).isPresent());
     }
 
-    private static String text(JsonNode status, TextStyle paint) {
+    private static String text(JsonNode status, TextStyle paint, boolean brief) {
         List<String> lines = new ArrayList<>();
         lines.add(paint.strong(status.path("command").asString() + " "
                         + status.path("peerId").asString()) + ", process "
@@ -121,7 +123,9 @@ public final class StatusCommand extends CliCommand {
                     case "by-relay" -> "from other networks through a relay";
                     default -> allLoopback(status.path("addrs")) ? "by this machine only" : "by the local network only";
                 });
-        status.path("addrs").forEach(address -> lines.add("  " + address.asString()));
+        if (!brief) {
+            status.path("addrs").forEach(address -> lines.add("  " + address.asString()));
+        }
         if (!status.path("nat").asString("").isEmpty()) {
             lines.add("seen         " + status.path("nat").asString());
         }
@@ -131,6 +135,10 @@ public final class StatusCommand extends CliCommand {
         }
         JsonNode connections = status.path("connections");
         lines.add("connections  " + connections.size());
+        if (brief) {
+            lines.add(paint.faint("(--json lists the addresses and the connections)"));
+            return String.join("\n", lines);
+        }
         int shown = 0;
         for (JsonNode connection : connections) {
             if (shown++ == CONNECTIONS_SHOWN) {

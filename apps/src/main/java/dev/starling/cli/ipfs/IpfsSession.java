@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -262,10 +263,10 @@ final class IpfsSession implements AutoCloseable {
                         .with("addrs", addresses),
                 () -> "serving at\n  " + String.join("\n  ", addresses) + "\n"
                         + console.paint().faint("(press Ctrl-C to stop)"));
-        host.world().spawn("relay addresses", () -> reportRelayAddresses(peer, Set.copyOf(addresses)));
+        host.world().spawn("relay addresses", () -> reportRelayAddresses(peer, Set.copyOf(addresses), roots));
         host.continueAfterTakeover(successor -> {
             Ipfs.on(successor, options(successor, DhtOptions.Mode.CLIENT).store(ipfs().store()));
-            host.world().spawn("relay addresses", () -> reportRelayAddresses(successor, Set.of()));
+            host.world().spawn("relay addresses", () -> reportRelayAddresses(successor, Set.of(), roots));
         });
         if (network.usesDht()) {
             roots.forEach(this::reportAnnouncement);
@@ -277,8 +278,11 @@ final class IpfsSession implements AutoCloseable {
         host.serve(new DrainOptions());
     }
 
-    /** Prints the addresses at relays, which a peer behind a NAT gets only later, until the world closes. */
-    private void reportRelayAddresses(Peer peer, Set<String> initial) {
+    /**
+     * Prints the addresses at relays, which a peer behind a NAT gets only later, until the world closes. They can fill a screen, so the
+     * roots follow them.
+     */
+    private void reportRelayAddresses(Peer peer, Set<String> initial, List<Cid> roots) {
         Set<String> printed = initial;
         while (true) {
             List<String> relayed = peer.addresses().stream()
@@ -289,7 +293,8 @@ final class IpfsSession implements AutoCloseable {
                 printed = Set.copyOf(relayed);
                 console.result(
                         () -> JsonLine.event("reached").with("addrs", relayed),
-                        () -> "other networks reach this peer at\n  " + String.join("\n  ", relayed));
+                        () -> "other networks reach this peer at\n  " + String.join("\n  ", relayed)
+ + roots.stream().map(root -> "\nserving " + root).collect(Collectors.joining()));
             }
             host.world().sleep(ADDRESS_CHECK_INTERVAL);
         }
