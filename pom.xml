@@ -486,6 +486,30 @@
             </java>
           </configuration>
         </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-antrun-plugin</artifactId>
+          <version>3.1.0</version>
+          <executions>
+            <execution>
+              <!-- A module that gives this a phase gets the property starling.commit, which is empty without Git or a repository. -->
+              <id>commit</id>
+              <phase>none</phase>
+              <goals>
+                <goal>run</goal>
+              </goals>
+              <configuration>
+                <exportAntProperties>true</exportAntProperties>
+                <target>
+                  <exec executable="git" dir="${project.basedir}" outputproperty="starling.commit" errorproperty="no.repository" failifexecutionfails="false">
+                    <arg line="describe --always --dirty --abbrev=12 --exclude=*"/>
+                  </exec>
+                  <property name="starling.commit" value=""/>
+                </target>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
       </plugins>
     </pluginManagement>
     <plugins>

@@ -160,21 +160,8 @@
         <version>3.1.0</version>
         <executions>
           <execution>
-            <!-- What starling says of its version; empty where there is no repository or no git. -->
             <id>commit</id>
             <phase>initialize</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <exportAntProperties>true</exportAntProperties>
-              <target>
-                <exec executable="git" dir="${project.basedir}" outputproperty="starling.commit" errorproperty="no.repository" failifexecutionfails="false">
-                  <arg line="describe --always --dirty --abbrev=12 --exclude=*"/>
-                </exec>
-                <property name="starling.commit" value=""/>
-              </target>
-            </configuration>
           </execution>
           <execution>
             <!--

@@ -60,7 +60,7 @@ select_jars() { # select_jars host|standard|cluster|metrics
   local jar first='' host='' others='' cluster='' metrics='' LC_ALL=C
   for jar in "${prelinked:-$lib}"/*.jar; do
     case ${jar##*/} in
-      starling-apps-*) first=$jar ;; # --version opens no other jar.
+      starling-apps-*) first=$jar ;; # It has the main class and the version.
       starling-* | picocli-* | netty-* | bcprov-* | jackson-core-* | qrcodegen-* | tomlj-*) host+=:$jar ;;
       hazelcast-*) cluster=:$jar ;;
       prometheus-*) metrics+=:$jar ;;

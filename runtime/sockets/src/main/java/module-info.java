@@ -32,6 +32,8 @@ module dev.starling.sockets {
             dev.starling.seed;
     exports dev.starling.net.udp to
             dev.starling.net;
+    exports dev.starling.net.version to
+            dev.starling.apps;
     exports dev.starling.net.websocket to
             dev.starling.net;
 }

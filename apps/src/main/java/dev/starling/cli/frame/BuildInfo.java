@@ -1,10 +1,7 @@
 package dev.starling.cli.frame;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
+import dev.starling.net.version.BuildVersion;
 import java.util.List;
-import java.util.Properties;
 
 /**
  * The version of this build.
@@ -19,19 +16,9 @@ public record BuildInfo(String version, String commit) {
     private static final List<String> LIBP2P =
             List.of("tcp", "ws", "quic-v1", "webrtc-direct", "webrtc", "noise", "tls", "yamux");
 
-    /** Reads the properties that the build generated. */
+    /** Returns the running build. */
     public static BuildInfo load() {
-        Properties properties = new Properties();
-        try (InputStream in = BuildInfo.class.getResourceAsStream("/dev/starling/cli/build.properties")) {
-            if (in != null) {
-                properties.load(in);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return new BuildInfo(
-                properties.getProperty("version", "unknown"),
-                properties.getProperty("commit", "").strip());
+        return new BuildInfo(BuildVersion.CURRENT.version(), BuildVersion.CURRENT.commit());
     }
 
     /** Returns the version with the commit. */

@@ -3,6 +3,7 @@ package dev.starling.cli.host;
 import static dev.starling.cli.group.GroupOfProcessesTest.harmless;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.cli.frame.BuildInfo;
 import dev.starling.cli.Cli;
 import dev.starling.cli.Cli.Result;
 import dev.starling.cli.Cli.Running;
@@ -182,7 +183,10 @@ class HostCommandsTest {
                 .containsEntry("earlyMuxer", true)
                 .containsEntry("record", true)
                 .containsEntry("recordVerified", true);
-        assertThat((String) line.get("agent")).startsWith("starling/");
+        assertThat((String) line.get("agent"))
+                .startsWith("starling/" + BuildInfo.load().version())
+                .endsWith(BuildInfo.load().commit())
+                .doesNotContain("unknown", "$");
         assertThat((List<?>) line.get("protocols"))
                 .hasToString(
                         "[/echo/1.0.0, /ipfs/id/1.0.0, /ipfs/id/push/1.0.0, /ipfs/kad/1.0.0, /ipfs/lan/kad/1.0.0,"

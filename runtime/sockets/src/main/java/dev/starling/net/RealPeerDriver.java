@@ -4,6 +4,7 @@ import dev.starling.net.socket.LoopThreads;
 import dev.starling.net.udp.LocalNetworks;
 import dev.starling.net.udp.UdpDatagramDriver;
 import dev.starling.net.udp.WorldClock;
+import dev.starling.net.version.BuildVersion;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.host.WorldDriver;
@@ -62,6 +63,11 @@ final class RealPeerDriver implements WorldDriver {
     private boolean inLoop() {
         LinkDriver made = madeLinks();
         return datagrams.inLoop() || (made != null && made.hostLoop().inLoop());
+    }
+
+    @Override
+    public String agentVersion() {
+        return BuildVersion.CURRENT.agentVersion();
     }
 
     @Override

@@ -54,7 +54,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class DefaultPeer implements Peer, ProtocolHost.Composable, PeerObservers.Source, InFlight.Source, Linger.Source {
     private static final int LABEL_DIGITS = 8;
-    private static final String AGENT = "starling/0.1";
     private static final Duration CONNECT_WAIT = Duration.ofSeconds(30);
 
     private final Identity identity;
@@ -225,7 +224,7 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable, PeerObservers.
                         new HostOptions(
                                 identity,
                                 options,
-                                AGENT,
+                                driver.agentVersion(),
                                 withSrp().map(SrpHost::mappableSocket).stream().toList(),
                                 problems,
                                 linger),

@@ -44,6 +44,14 @@ public interface WorldDriver {
     SortedMap<String, Long> counters();
 
     /**
+     * Returns the agent version that the peer sends in the identify protocol, which must begin with {@code starling/}. The default names no
+     * build, so that a simulated run does not depend on the commit.
+     */
+    default String agentVersion() {
+        return "starling/0.1";
+    }
+
+    /**
      * Reports a problem that no caller can be notified of to the world's failure handler. The problem also appears in
      * counters.
      *

@@ -63,6 +63,11 @@ public record ObservedDriver(WorldDriver world, PeerObservers observers) impleme
     }
 
     @Override
+    public String agentVersion() {
+        return world.agentVersion();
+    }
+
+    @Override
     public void logProblem(System.Logger.Level level, String message) {
         world.logProblem(level, message);
     }

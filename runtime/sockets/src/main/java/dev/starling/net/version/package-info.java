@@ -1,0 +1,5 @@
+/** Identifies the running build of Starling. */
+@NullMarked
+package dev.starling.net.version;
+
+import org.jspecify.annotations.NullMarked;
