@@ -58,11 +58,17 @@ step oldest 100 900 evidence/compat/run oldest
 step scenarios 140 900 evidence/compat/run scenarios
 step repeated 100 900 evidence/compat/run repeated
 
+part manual
+step guides 80 1200 evidence/manual/run guides '!command-line' '!compute' '!peer-to-peer'
+step command-line 130 1200 evidence/manual/run command-line
+step figures 120 1200 evidence/manual/run figures peer-to-peer
+# A volunteer pauses while other programs use the computer.
+step compute alone 600 evidence/manual/run compute
+
 part system
 step nat-matrix 80 1200 evidence/system/nat/run
 step fuzzer 120 1200 evidence/checks/fuzz/run 4
 step ipv6 100 600 evidence/system/ipv6/run
-step tutorial 80 600 evidence/system/tutorial/run
 step offline 60 900 evidence/system/offline/run
 step crash 100 600 evidence/system/crash/run 20 300
 # Workers run at a low priority, so other steps would starve them.

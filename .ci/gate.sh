@@ -32,6 +32,10 @@ step fleet 110 900 .ci/german evidence/system/tunnels/fleet
 step tunnels 100 900 .ci/german evidence/system/tunnels/run
 step contacts 90 900 .ci/german evidence/system/contacts/run
 
+part manual
+step readme 100 1200 evidence/manual/run readme
+step tutorials 80 900 evidence/manual/run tutorials
+
 part compat
 step extended 90 900 evidence/compat/run extended
 step stored 100 900 evidence/compat/run stored

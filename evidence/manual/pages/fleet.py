@@ -1,0 +1,50 @@
+from machine import Machine
+from network import Network
+from premises import CODE, REACHABLE, homes_with_profiles, log_in, start_seed, start_ssh_server
+
+
+def _create_fleet(network: Network, desktop: Machine, laptop: Machine) -> None:
+    desktop.run('fleet create').shows('fleet.key')
+    add = desktop.start('fleet add laptop')
+    network.placeholders['7-crossover-clockwork'] = add.shows(CODE)
+    laptop.run('fleet join')
+    add.exits()
+
+
+def grant_access_and_remove_a_machine(network: Network) -> None:
+    start_seed(network)
+    desktop, laptop = homes_with_profiles(network, 'desktop', 'laptop')
+    start_ssh_server(desktop, laptop)
+    _create_fleet(network, desktop, laptop)
+    for machine in (desktop, laptop):
+        machine.start('starling up').prints(REACHABLE)
+    laptop.run('starling contacts list').prints('desktop')
+    for words in ('expose 22', 'up.inbox ~', 'up.inbox-allow'):
+        desktop.run(words)
+    laptop.run('contacts ssh')
+    login = log_in(laptop.start('ssh desktop'), desktop)
+    photo = laptop.write_random('photo')
+    laptop.shell('starling send photo --to desktop')
+    desktop.has('Inbox/photo', photo)
+
+    desktop.run('fleet remove')
+    login.exits(255)
+    laptop.start('ssh desktop').exits(255)
+
+
+def use_a_member_as_the_seed(network: Network) -> None:
+    seed = start_seed(network)
+    desktop, laptop = homes_with_profiles(network, 'desktop', 'laptop')
+    _create_fleet(network, desktop, laptop)
+    server = network.server()
+    add = desktop.start_shell('starling fleet add server')
+    server.shell(f'starling init seed.example.org && starling fleet join {add.prints(CODE)}')
+    add.exits()
+    seed.interrupt()
+
+    server.run('up.relay')
+    server.run('--unset bootstrap')
+    server.start('starling up').prints('up as')
+    laptop.run('init server')
+    laptop.start('starling up').prints(REACHABLE)
+    desktop.shell('starling init server.example.org && starling ping laptop').prints('5 of 5 answered')

@@ -1,0 +1,13 @@
+from figures import numbers
+from network import Network
+from waiting import expect
+
+
+def topics(network: Network) -> None:
+    laptop = network.home('laptop')
+    large = laptop.start_shell(network.page.quote(r'`(\./starling simulate topics[^`]*)`'))
+    network.page.states('reaches all peers after # ms', *numbers(large, 'all within # ms'))
+    silent = laptop.start_shell('starling simulate topics ' + network.page.quote(r'`([^`]*--silent[^`]*)`'))
+    times = [numbers(silent, f'seed {seed}: .*99 % within # ms')[0] / 1000 for seed in range(1, 6)]
+    network.page.states('99 % of them within # to # s', min(times), max(times))
+    expect(numbers(silent, 'at least # % delivered') == [100], 'a message was lost')
