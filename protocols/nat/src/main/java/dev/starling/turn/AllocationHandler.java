@@ -51,6 +51,7 @@ final class AllocationHandler {
     private final RelaySockets sockets = new RelaySockets();
     private final ExpiringMap<FiveTuple, Allocation> byClient;
     private final Map<Integer, Allocation> bySocket = new HashMap<>();
+    private final Map<Endpoint, Allocation> byRelayed = new HashMap<>();
     /** The clients whose relay sockets are being opened, with the transaction id of each Allocate request. */
     private final Map<FiveTuple, Bytes> opening = new HashMap<>();
     /** The reserved second sockets of port pairs, by reservation token. */
@@ -93,6 +94,11 @@ final class AllocationHandler {
     @Nullable
     Allocation of(FiveTuple client, long nowNs) {
         return byClient.get(client, nowNs);
+    }
+
+    @Nullable
+    Allocation ofRelayedAddress(Endpoint relayed) {
+        return byRelayed.get(relayed);
     }
 
     @Nullable
@@ -266,7 +272,7 @@ final class AllocationHandler {
         int seconds = lifetimeSeconds(reply);
         byClient.put(reply.client(), allocation, env.nowNs() + seconds * SECOND);
         bySocket.put(relayPort.socket(), allocation);
-        peerFilter.onAllocated(relayed.port());
+        byRelayed.put(relayed, allocation);
         socketsByUser.merge(user, relayPort.isPair() ? 2 : 1, Integer::sum);
         Optional<Bytes> token = Optional.empty();
         if (relayPort.isPair()) {
@@ -417,7 +423,7 @@ final class AllocationHandler {
 
     private void delete(Allocation allocation, Env<? super DatagramOutput<Void>> env) {
         bySocket.remove(allocation.socket);
-        peerFilter.onReleased(allocation.relayed.port());
+        byRelayed.remove(allocation.relayed, allocation);
         releaseQuota(allocation.user, 1);
         sockets.close(allocation.socket, env);
     }

@@ -2,22 +2,19 @@ package dev.starling.turn;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
-import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
 
 /**
  * Decides which peers the clients of a TURN server may exchange data with, so that they cannot reach the server's own
- * network or machine. At the relay address, only allocated ports are allowed, which lets two clients reach each other.
+ * network or machine. A client may get a permission for the relay address, but only to reach other allocations.
  * The machine's other addresses are forbidden.
  */
 final class PeerAddressFilter {
     private IpAddress relayAddress;
     /** The addresses of the server's sockets and of its machine. */
     private final Set<IpAddress> listening = new HashSet<>();
-
-    private final BitSet allocatedPorts = new BitSet();
 
     /**
      * Creates the filter.
@@ -39,14 +36,6 @@ final class PeerAddressFilter {
 
     IpAddress relayAddress() {
         return relayAddress;
-    }
-
-    void onAllocated(int port) {
-        allocatedPorts.set(port);
-    }
-
-    void onReleased(int port) {
-        allocatedPorts.clear(port);
     }
 
     /**
@@ -72,9 +61,8 @@ final class PeerAddressFilter {
         return ip.v4() ? first == 0xa9fe : (first & 0xffc0) == 0xfe80;
     }
 
+    /** Returns whether a relay socket may send to this peer. */
     boolean allows(Endpoint peer) {
-        return peer.port() != 0
-                && allows(peer.ip())
-                && (!peer.ip().equals(relayAddress) || relayAddress.isLoopback() || allocatedPorts.get(peer.port()));
+        return peer.port() != 0 && allows(peer.ip()) && (!peer.ip().equals(relayAddress) || relayAddress.isLoopback());
     }
 }

@@ -257,14 +257,20 @@ public final class TurnServerMachine implements Machine<DatagramInput<Void>, Dat
 
     private void toPeer(FiveTuple client, Endpoint peer, byte[] content, Env<? super DatagramOutput<Void>> env) {
         Allocation allocation = allocations.of(client, env.nowNs());
+        Allocation target = allocations.ofRelayedAddress(peer);
         if (allocation == null) {
             drop(DropReason.NO_ALLOCATION);
-        } else if (!allocation.isPermitted(peer.ip(), env.nowNs()) || !peerFilter.allows(peer)) {
+        } else if (!allocation.isPermitted(peer.ip(), env.nowNs()) || (target == null && !peerFilter.allows(peer))) {
             drop(DropReason.NO_PERMISSION);
         } else if (takeQuota(allocation, content, env)) {
             toPeers++;
             bytesToPeers += content.length;
-            env.out(new DatagramOutput.Send<>(allocation.socket, peer, content));
+            if (target == null) {
+                env.out(new DatagramOutput.Send<>(allocation.socket, peer, content));
+            } else {
+                // A server behind a NAT without hairpinning cannot send to its own public address.
+                fromPeer(target.socket, allocation.relayed, content, env);
+            }
         }
     }
 

@@ -15,10 +15,9 @@ final class PeerAddressFilterTest {
         IpAddress second = IpAddress.parse("11.0.0.8");
         PeerAddressFilter peers = new PeerAddressFilter(first, List.of(first, second, IpAddress.LOOPBACK));
         peers.addListenAddress(IpAddress.ANY);
-        peers.onAllocated(50_000);
         assertThat(peers.allows(second)).isFalse();
         assertThat(peers.allows(new Endpoint(first, 53))).isFalse();
-        assertThat(peers.allows(new Endpoint(first, 50_000))).isTrue();
+        assertThat(peers.allows(first)).isTrue();
         assertThat(peers.allows(Endpoint.parse("11.0.0.9:5000"))).isTrue();
     }
 }

@@ -220,6 +220,34 @@ class TurnServerMachineTest {
     }
 
     @Test
+    void datagrams_between_two_allocations_need_both_permissions_and_no_hairpinning() {
+        Endpoint ben = Endpoint.parse("198.51.100.8:40000");
+        Endpoint annsRelay = ask(ANN, TurnCodec.ALLOCATE, UDP)
+                .xorAddress(StunAttribute.XOR_RELAYED_ADDRESS)
+                .orElseThrow();
+        Endpoint bensRelay = ask(ben, TurnCodec.ALLOCATE, UDP)
+                .xorAddress(StunAttribute.XOR_RELAYED_ADDRESS)
+                .orElseThrow();
+        ask(
+                ANN,
+                TurnCodec.CHANNEL_BIND,
+                peer(bensRelay),
+                StunAttribute.number(StunAttribute.CHANNEL_NUMBER, 0x4000 << 16));
+        byte[] datagram = TurnCodec.channelData(0x4000, new byte[] {7});
+        assertThat(give(ANN, datagram)).as("without Ben's permission").isEmpty();
+
+        ask(ben, TurnCodec.CREATE_PERMISSION, peer(annsRelay));
+        assertThat(give(ANN, datagram)).singleElement().satisfies(sent -> {
+            assertThat(sent.to()).isEqualTo(ben);
+            assertThat(StunCodec.decode(sent.data()).xorAddress(StunAttribute.XOR_PEER_ADDRESS))
+                    .contains(annsRelay);
+        });
+
+        ask(ben, TurnCodec.REFRESH, StunAttribute.number(StunAttribute.LIFETIME, 0));
+        assertThat(give(ANN, datagram)).as("after Ben's allocation has ended").isEmpty();
+    }
+
+    @Test
     void nobody_gets_to_the_servers_second_address() {
         Endpoint second = Endpoint.parse("192.0.2.2:3478");
         server.handle(new DatagramInput.SocketOpened<>(2, second), bench);
