@@ -32,7 +32,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -294,7 +293,9 @@ final class IpfsSession implements AutoCloseable {
                 console.result(
                         () -> JsonLine.event("reached").with("addrs", relayed),
                         () -> "other networks reach this peer at\n  " + String.join("\n  ", relayed)
- + roots.stream().map(root -> "\nserving " + root).collect(Collectors.joining()));
+                                + roots.stream()
+                                        .map(root -> "\nserving " + root)
+                                        .collect(Collectors.joining()));
             }
             host.world().sleep(ADDRESS_CHECK_INTERVAL);
         }

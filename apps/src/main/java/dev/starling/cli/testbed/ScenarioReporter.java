@@ -54,14 +54,12 @@ final class ScenarioReporter implements AutoCloseable {
     }
 
     void result(Supplier<JsonLine> json, Supplier<String> text) {
-        progress.clear();
         console.result(json, text);
     }
 
     /** Prints a lesson's caption, except in JSON mode. */
     void caption(String text) {
         if (!console.json() && !text.isEmpty()) {
-            progress.clear();
             console.out().line("\n" + text);
         }
     }

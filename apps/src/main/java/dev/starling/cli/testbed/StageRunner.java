@@ -66,7 +66,6 @@ final class StageRunner {
                 if (!job.start()) {
                     stage.refused("the start", "not all peers were ready and linked");
                 }
-                progress.clear();
                 console.note(scenario.name() + ": " + scenario.about());
                 live.run(
                         job,

@@ -424,7 +424,6 @@ public final class TestbedCommand extends CliCommand {
                     new LiveTestbed(world, job, log, 1, recording.and(page::record)).checking(stop::check);
             page.show(testbed, file, traces);
             int received = page.isFresh() ? firstRound(testbed, console) : 0;
-            progress.clear();
             print(console, job, received);
             MainJob.Summary summary = job.summary();
             boolean played = !page.isFresh();

@@ -39,7 +39,6 @@ final class TestbedComparison {
                 stop.check();
                 progress.at(step, done, of);
             });
-            progress.clear();
             print("real", comparison.real());
             print("simulated", comparison.simulated());
             print(comparison);

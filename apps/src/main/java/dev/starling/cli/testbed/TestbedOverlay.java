@@ -65,7 +65,6 @@ final class TestbedOverlay {
                 OptionalOverlayPage window = OptionalOverlayPage.open(console, announcer, run, this::submit)) {
             window.show(job);
             boolean started = job.start();
-            progress.clear();
             begin(world, started);
             try {
                 rounds(job);

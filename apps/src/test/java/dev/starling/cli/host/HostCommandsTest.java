@@ -3,11 +3,11 @@ package dev.starling.cli.host;
 import static dev.starling.cli.group.GroupOfProcessesTest.harmless;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.cli.frame.BuildInfo;
 import dev.starling.cli.Cli;
 import dev.starling.cli.Cli.Result;
 import dev.starling.cli.Cli.Running;
 import dev.starling.cli.Json;
+import dev.starling.cli.frame.BuildInfo;
 import dev.starling.cli.frame.ExitCode;
 import java.nio.file.Path;
 import java.util.List;
