@@ -3,7 +3,6 @@ package dev.starling.cli.frame;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import org.jline.utils.WCWidth;
 
 /**
  * The line of a terminal that shows progress. All other output passes through streams that erase it first, so commands print without regard
@@ -69,10 +68,18 @@ public final class StatusLine {
         int columns = 0;
         int cut = 0;
         for (int c : text.codePoints().toArray()) {
-            columns += Math.max(1, WCWidth.wcwidth(c));
+            columns += columnsAtMost(c);
             cut += columns < COLUMNS_MAX ? Character.charCount(c) : 0;
         }
         return columns <= COLUMNS_MAX ? text : text.substring(0, cut) + "…";
+    }
+
+    /**
+     * Unicode has no wide character before the Hangul Jamo or in its general punctuation. JLine knows the exact widths,
+     * but the launcher gives its jars only to some commands.
+     */
+    private static int columnsAtMost(int codePoint) {
+        return codePoint < 0x1100 || (codePoint >= 0x2000 && codePoint <= 0x206f) ? 1 : 2;
     }
 
     private final class ErasingStream extends OutputStream {
