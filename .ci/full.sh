@@ -60,10 +60,10 @@ step repeated 100 900 evidence/compat/run repeated
 
 part manual
 step guides 80 1200 evidence/manual/run guides '!command-line' '!compute' '!peer-to-peer'
-step command-line 130 1200 evidence/manual/run command-line
 step figures 120 1200 evidence/manual/run figures peer-to-peer
-# A volunteer pauses while other programs use the computer.
+# A volunteer pauses while other programs use the computer, and the rounds of a real overlay have deadlines.
 step compute alone 600 evidence/manual/run compute
+step command-line alone 1200 evidence/manual/run command-line
 
 part system
 step nat-matrix 80 1200 evidence/system/nat/run

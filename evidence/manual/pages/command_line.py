@@ -55,7 +55,7 @@ def group(network: Network) -> None:
 def private_dht(network: Network) -> None:
     laptop = network.home('laptop')
     network.placeholders.update(CID=CONTENT, ADDR=laptop.start('tcp/4001 &').prints(rf'/ip4/\S+/{PEER_ID}'))
-    laptop.start('starling provide').prints('announced|provid')
+    laptop.start('starling provide').prints('provider record stored')
     laptop.run('find CID').prints(PEER_ID)
     laptop.run('key generate')
     network.placeholders['k51…'] = laptop.run('name publish').prints(r'k51\w+')
@@ -76,8 +76,8 @@ def classify_a_nat(network: Network) -> None:
     laptop, office = network.home('laptop'), network.home('office', nat='sym')
     lifetime = laptop.start('--lifetime')
     laptop.run('netcheck --bootstrap').prints('endpoint-independent')
-    office.run('--reflector 203').prints('(?i)symmetric')
-    laptop.run('netcheck --router').prints('(?i)none|no ')
+    office.run('--reflector 203').prints('^A symmetric NAT')
+    laptop.run('netcheck --router').prints('port mapping +none')
     lifetime.exits(seconds=300).prints(r'at least \d+')
 
 
@@ -93,9 +93,14 @@ def run_a_test_network(network: Network) -> None:
     laptop.shell('grep -ci ping spans.jsonl')
     laptop.run('testbed scenarios').prints('split-brain')
     laptop.run('run split-brain', seconds=300)
-    laptop.start('--overlay plumtree').type('quit').exits(seconds=300).prints('(?i)plumtree')
     laptop.start('--record run.jsonl').type('quit').exits()
     laptop.run('testbed replay').prints('same|identical|match')
+
+
+def an_overlay_survives_a_failure(network: Network) -> None:
+    overlay = network.home('laptop').start('--overlay plumtree')
+    overlay.prints(r'^ +\d+ +35 +34/34 +100')
+    overlay.type('quit').exits()
 
 
 def run_simulations(network: Network) -> None:

@@ -15,7 +15,7 @@ def _gnutella(network: Network, first: Machine, second: Machine, third: Machine)
 
     third.write_random('more/third.ogg')
     session = third.start('gnutella more/')
-    session.prints('connected')
+    session.prints(r'(?s)\bconnected: .*\bconnected: ')
     session.type('search first').prints('first.ogg')
     session.type('get 1').prints('^saved')
     founder.interrupt()

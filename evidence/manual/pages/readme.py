@@ -8,7 +8,7 @@ from waiting import expect
 def first_command(network: Network) -> None:
     laptop = network.home('laptop')
     testbed = laptop.start('testbed --transport')
-    testbed.prints('Chandy.Lamport')
+    testbed.prints('20 processes.* conserved')
     address = testbed.prints(r'(http://localhost:\d+/\S*)\s*\Z')
     expect(address in testbed.screen().splitlines()[-1], "the last row does not have the page's address")
     laptop.shell(f"curl -sSf '{address}'").prints('<title>')
