@@ -6,6 +6,7 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.serving.Linger;
+import dev.starling.peer.serving.WriteBarrier;
 import dev.starling.util.Nanos;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -119,7 +120,8 @@ final class TopicBacklog implements Linger.Backlog {
         if (!unsent.isEmpty()) {
             host.eventLoop().execute(this::expire);
         }
-        if (queued == 0 && pinged < written && inTransit() > 0) {
+        // A burst is confirmed in parts, because a close stops waiting for a backlog that does not shrink.
+        if ((queued == 0 || confirmed >= pinged) && pinged < written && inTransit() > 0) {
             long upTo = written;
             pinged = upTo;
             runningPings += lastConnections.size();
@@ -129,11 +131,22 @@ final class TopicBacklog implements Linger.Backlog {
     }
 
     private void ping(HostConnection connection, long upTo) {
+        Pending<Boolean> passed = host.pending();
         try {
+            // On QUIC, the ping would overtake the messages that are still in their stream's send buffer.
+            if (host instanceof WriteBarrier barrier) {
+                barrier.afterEarlierWrites(connection, passed);
+                if (!passed.await(PING_TIMEOUT).orElse(false)) {
+                    onPingEnded(0);
+                    return;
+                }
+            }
             connection.ping(PING_TIMEOUT);
             onPingEnded(upTo);
         } catch (PeerException unanswered) {
             onPingEnded(0);
+        } finally {
+            passed.complete(false);
         }
     }
 

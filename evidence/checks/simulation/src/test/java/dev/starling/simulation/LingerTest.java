@@ -115,6 +115,24 @@ class LingerTest {
     }
 
     @Test
+    void a_close_waits_while_a_slow_link_delivers_topic_messages() {
+        world.bandwidth(2_000_000, 64_000);
+        Predicate<String> has = SharedData.TOPIC.read(peer(NatKind.OPEN));
+        Peer writer = peer(NatKind.OPEN);
+        Runnable close = SharedData.TOPIC.write(writer, "first");
+        world.sleep(ofMinutes(1));
+        List<String> texts =
+                IntStream.range(0, 150).mapToObj(i -> i + "x".repeat(20_000)).toList();
+        texts.forEach(text -> SharedData.TOPIC.write(writer, text));
+        Duration waited = timeOf(close);
+        world.crash(writer);
+        world.sleep(ofSeconds(5));
+        assertThat(losses).isEmpty();
+        assertThat(texts.stream().filter(has).count()).isEqualTo(texts.size());
+        assertThat(waited).isGreaterThan(ofSeconds(10));
+    }
+
+    @Test
     void all_peers_of_a_world_share_one_wait() {
         List<Peer> writers = List.of(peer(NatKind.PRC), peer(NatKind.PRC), peer(NatKind.PRC));
         world.crash(seed.peer());

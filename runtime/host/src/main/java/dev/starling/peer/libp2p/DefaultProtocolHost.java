@@ -51,6 +51,7 @@ import dev.starling.peer.serving.HandlerFailures;
 import dev.starling.peer.serving.HandlerInterrupts;
 import dev.starling.peer.serving.InFlight;
 import dev.starling.peer.serving.Linger;
+import dev.starling.peer.serving.WriteBarrier;
 import dev.starling.peerstore.PeerBook;
 import java.net.URI;
 import java.time.Duration;
@@ -86,6 +87,7 @@ record DefaultProtocolHost(
                 LiveOptions,
                 PeerObservers.Source,
                 ProblemLog.Source,
+                WriteBarrier,
                 ProtocolWithdrawal {
     @Override
     public ProblemLog problems() {
@@ -101,6 +103,15 @@ record DefaultProtocolHost(
     @Override
     public PeerObservers observers() {
         return host.observers();
+    }
+
+    @Override
+    public void afterEarlierWrites(HostConnection connection, Pending<Boolean> passed) {
+        if (connection instanceof HostedConnection hosted) {
+            hosted.loop().execute(() -> hosted.gracefulClose().afterEarlierWrites(passed));
+        } else {
+            passed.complete(true);
+        }
     }
 
     @Override

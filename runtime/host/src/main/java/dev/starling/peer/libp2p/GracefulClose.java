@@ -1,10 +1,12 @@
 package dev.starling.peer.libp2p;
 
 import dev.starling.core.Env;
+import dev.starling.peer.Pending;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.Traffic;
 import dev.starling.ping.PingResponder;
 import dev.starling.swarm.ConnectionInput;
+import dev.starling.swarm.ConnectionSetup;
 import dev.starling.swarm.ConnectionStack;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -97,6 +99,25 @@ final class GracefulClose {
     /** Returns the total number of written bytes that have been sent. May be called from any thread. */
     long takenBytes() {
         return takenBytes;
+    }
+
+    /** Implements {@link dev.starling.peer.serving.WriteBarrier}, for the confirmations that precede a close. */
+    void afterEarlierWrites(Pending<Boolean> passed) {
+        pollDelivery(machine.takenBytes() + machine.waitingBytes(), passed);
+    }
+
+    private void pollDelivery(long targetBytes, Pending<Boolean> passed) {
+        // Yamux has no acknowledgements, but nothing can overtake the bytes that it has sent.
+        long unarrived =
+                connection.muxer().equals(ConnectionSetup.YAMUX) ? machine.waitingBytes() : machine.unarrivedBytes();
+        if (connection.hasEnded()) {
+            passed.complete(false);
+        } else if (unarrived == 0 || machine.takenBytes() + machine.waitingBytes() - unarrived >= targetBytes) {
+            passed.complete(true);
+        } else if (!passed.isDone()) {
+            LinkLoop loop = connection.loop();
+            loop.timer(() -> pollDelivery(targetBytes, passed)).at(loop.nowNs() + CHECK_INTERVAL_NS);
+        }
     }
 
     void begin() {
