@@ -214,7 +214,7 @@ public final class HttpServer implements AutoCloseable {
         }
     }
 
-    /** Blocking sockets have a timeout for reads, but none for writes. */
+    /** Blocking sockets have no timeout for a write, or for a whole TLS record. */
     private void closeStalledConnections() {
         while (listening || !connections.isEmpty()) {
             LockSupport.parkNanos(WATCHDOG_INTERVAL.toNanos());

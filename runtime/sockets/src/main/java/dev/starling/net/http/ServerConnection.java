@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
+import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /** One accepted connection of an {@link HttpServer}: the request loop, the input buffer and the timeouts. Only its own thread writes, and only that thread or its {@link DisconnectWatch} reads. */
@@ -24,6 +25,9 @@ final class ServerConnection implements AutoCloseable {
     static final Duration LINGER_TIMEOUT = Duration.ofSeconds(1);
 
     private static final Duration WRITE_TIMEOUT = Duration.ofMinutes(2);
+    /** The time that a read gets to end by its own timeout, which permits a response. */
+    private static final Duration READ_GRACE = Duration.ofSeconds(2);
+
     private static final int READ_BYTES = 16 << 10;
     /** Longer writes are split, so that the write timeout measures progress. */
     private static final int WRITE_BYTES = 256 << 10;
@@ -56,6 +60,8 @@ final class ServerConnection implements AutoCloseable {
     private volatile @Nullable DisconnectWatch watch;
     private volatile long writeStartNs;
     private volatile boolean writing;
+    private volatile long readDeadlineNs;
+    private volatile boolean reading;
 
     /** Creates a connection. The callback must arrange for a call of {@link #startWatch}. */
     ServerConnection(Socket socket, @Nullable SelfSignedTls tls, ServerLimits limits, Runnable watchRequested) {
@@ -285,6 +291,8 @@ final class ServerConnection implements AutoCloseable {
 
     private int readSocket(byte[] into, int offset, int length, Duration timeout) throws IOException {
         socket.setSoTimeout((int) Math.max(1, timeout.toMillis()));
+        readDeadlineNs = System.nanoTime() + timeout.plus(READ_GRACE).toNanos();
+        reading = true;
         try {
             return socket.getInputStream().read(into, offset, length);
         } catch (IOException failure) {
@@ -293,6 +301,8 @@ final class ServerConnection implements AutoCloseable {
                 return -1;
             }
             throw failure;
+        } finally {
+            reading = false;
         }
     }
 
@@ -334,9 +344,14 @@ final class ServerConnection implements AutoCloseable {
         };
     }
 
-    /** Tests whether a write has been blocked for too long. Thread-safe. */
+    /**
+     * Tests whether a write or a TLS read has been blocked for too long. Each byte of an incomplete TLS record restarts the socket's own
+     * timeout. Thread-safe.
+     */
     boolean isStalled() {
-        return writing && System.nanoTime() - writeStartNs > WRITE_TIMEOUT.toNanos();
+        long nowNs = System.nanoTime();
+        return (writing && nowNs - writeStartNs > WRITE_TIMEOUT.toNanos())
+                || (reading && socket instanceof SSLSocket && nowNs - readDeadlineNs > 0);
     }
 
     /**
