@@ -36,6 +36,14 @@ class LaunchTicketTest {
     }
 
     @Test
+    void the_lifetime_begins_when_the_ticket_is_issued() {
+        nowNs += 10 * LaunchTicket.LIFETIME.toNanos();
+        String issued = issue();
+        nowNs += LaunchTicket.LIFETIME.toNanos();
+        assertThat(redeem(issued)).startsWith("200");
+    }
+
+    @Test
     void an_unused_ticket_expires() {
         String issued = issue();
         nowNs += LaunchTicket.LIFETIME.toNanos() + 1;
