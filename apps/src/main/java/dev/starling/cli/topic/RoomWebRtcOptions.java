@@ -177,12 +177,12 @@ final class RoomWebRtcOptions {
     }
 
     private static void print(String link, String room, CliCommand command, Console console) {
-        console.result(
-                () -> JsonLine.event("invitation").with("room", room).with("url", link),
-                () -> console.paint().strong(link));
         if (!console.json() && command.shell().outIsTerminal()) {
             console.out().lineNow(QrCodeRenderer.lines(link));
         }
+        console.result(
+                () -> JsonLine.event("invitation").with("room", room).with("url", link),
+                () -> console.paint().strong(link));
         console.note("this link joins the room from any network; it contains the key, so share it only with members");
     }
 }

@@ -134,15 +134,15 @@ final class PageOptions {
                 + PageHost.reachedAt(command.shell().worlds(), PageHost.EVERYWHERE)
                         .getFirst() + ":" + port + "/";
         String whole = page + "#" + URLEncoder.encode(code.text(), StandardCharsets.UTF_8);
+        if (!console.json() && command.shell().outIsTerminal()) {
+            console.out().lineNow(QrCodeRenderer.lines(whole));
+        }
         console.result(
                 () -> JsonLine.event("page")
                         .with("url", whole)
                         .with("port", port)
                         .with("code", code.text()),
                 () -> "page: " + page + "\ncode: " + TerminalText.inline(code.text()));
-        if (!console.json() && command.shell().outIsTerminal()) {
-            console.out().lineNow(QrCodeRenderer.lines(whole));
-        }
         console.note("open this page in a browser on the same network; the transfer is not encrypted");
     }
 
