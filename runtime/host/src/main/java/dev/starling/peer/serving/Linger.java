@@ -34,6 +34,11 @@ public final class Linger {
         /** Returns the number of items. */
         long size();
 
+        /** Returns the number of steps that the items still need. A wait continues while it falls. */
+        default long remainingSteps() {
+            return size();
+        }
+
         /** Sends the items or requests their confirmation, and returns false if waiting cannot help. It is called repeatedly. */
         boolean flush();
     }
@@ -102,7 +107,7 @@ public final class Linger {
         entries.remove(owner);
     }
 
-    /** Blocks until the backlogs of these owners are empty, or stop shrinking. */
+    /** Blocks until the backlogs of these owners are empty, or make no progress. */
     public void await(Collection<?> owners) {
         poll(List.of(this), linger -> owners, STALL, LONGEST);
     }
@@ -163,12 +168,12 @@ public final class Linger {
             List<Linger> busy = all.stream()
                     .filter(linger -> linger.flush(owners.apply(linger)))
                     .toList();
-            long items = all.stream()
+            long steps = all.stream()
                     .flatMap(linger -> linger.entriesOf(owners.apply(linger)).stream())
-                    .mapToLong(entry -> entry.backlog.size())
+                    .mapToLong(entry -> entry.backlog.remainingSteps())
                     .sum();
-            stalled = items < fewest ? Duration.ZERO : stalled.plus(POLL);
-            fewest = Math.min(fewest, items);
+            stalled = steps < fewest ? Duration.ZERO : stalled.plus(POLL);
+            fewest = Math.min(fewest, steps);
             // The wait points of a closed peer no longer wait, so each pause uses a peer that is still busy.
             if (busy.isEmpty()
                     || stalled.compareTo(stall) >= 0

@@ -42,6 +42,12 @@ final class PublicationBacklog implements Linger.Backlog {
         return (long) queued.get() + unconfirmed;
     }
 
+    /** Signing and encrypting a burst takes seconds in a new JVM, during which no message is confirmed. */
+    @Override
+    public long remainingSteps() {
+        return 2L * queued.get() + unconfirmed;
+    }
+
     @Override
     public boolean flush() {
         run.get().onLoop(() -> {
