@@ -67,3 +67,15 @@ serve_signalling() {
   stand_in signalling.log env PORT=4444 node "$ROOT/evidence/system/rooms/node_modules/y-webrtc/bin/server.js"
   serve_tls signalling.example.org 11.0.0.4 4444
 }
+
+# subscribe_to_signalling ROOM: logs the room's messages, as a browser would receive them.
+subscribe_to_signalling() {
+  stand_in subscriber.log env "NODE_PATH=$ROOT/evidence/system/rooms/node_modules" node -e '
+    const socket = new (require("ws"))("ws://127.0.0.1:4444")
+    const requests = [{ type: "subscribe", topics: [process.argv[1]] }, { type: "ping" }]
+    socket.on("open", () => requests.forEach(request => socket.send(JSON.stringify(request))))
+    socket.on("message", message => console.log(String(message)))' "$1"
+  wait_for_match subscriber.log pong 120 >/dev/null
+}
+
+await_announcement() { wait_for_match subscriber.log announce 120 >/dev/null; }

@@ -19,8 +19,9 @@ def _gnutella(network: Network, first: Machine, second: Machine, third: Machine)
     session.type('search first').prints('first.ogg')
     session.type('get 1').prints('^saved')
     founder.interrupt()
-    session.type('search sunrise').prints('sunrise.ogg')
-    third.has(session.type('get 1').prints(r'^saved: (\S*sunrise.ogg)'), sunrise)
+    number = session.type('search sunrise').prints(r'^(\d+) +sunrise.ogg')
+    session.type(f'get {number}').prints('^saved')
+    third.has('sunrise.ogg', sunrise)
     session.type('quit').exits()
 
 

@@ -28,14 +28,14 @@ def a_room_on_a_static_site(network: Network) -> None:
     desktop.shell('test -s site/index.html')
     desktop.write('kitchen.secret', 'our secret\n')
     cursors = desktop.start('--static-url')
+    cursors.prints('this link joins')
     link = cursors.shows(r'(https://example.org/room/\S*#\S+)\s')
     cursors.interrupt()
     desktop.start('--static-url').prints(re.escape(link))
 
 
-def keep_a_y_webrtc_document(network: Network) -> None:
+def join_a_y_webrtc_room(network: Network) -> None:
     network.has_public('signalling')
-    first, second = network.lan('desktop', 'laptop')
-    first_chat, second_chat = ('starling chat notes ' + machine.start('--y-webrtc').prints(r'--bootstrap \S+(?=\s)') for machine in (first, second))
-    first.shell(f'echo "dinner is ready" | {first_chat}')
-    second.start_shell(second_chat).prints('dinner is ready')
+    network.lab.call('subscribe_to_signalling', 'notes')
+    network.home('desktop').start('--y-webrtc')
+    network.lab.call('await_announcement')
