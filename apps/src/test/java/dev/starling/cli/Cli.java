@@ -38,6 +38,7 @@ public final class Cli {
     private Map<String, String> environment = Map.of();
     private InputStream in = InputStream.nullInputStream();
     private boolean terminal;
+    private boolean interactive;
     private Optional<World> world = Optional.empty();
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -88,6 +89,12 @@ public final class Cli {
     public Cli in(World other) {
         world = Optional.of(other);
         return this;
+    }
+
+    /** Makes stdin a terminal on which the user types this text. */
+    public Cli types(String text) {
+        interactive = true;
+        return reads(text);
     }
 
     /** stdout and stderr are seen by a person. */
@@ -300,6 +307,11 @@ public final class Cli {
             @Override
             public Statuses running(Map<String, String> variables, @Nullable Path state, Duration timeout) {
                 return real.running(variables, state, timeout);
+            }
+
+            @Override
+            public boolean isInteractive() {
+                return interactive;
             }
 
             @Override

@@ -203,6 +203,11 @@ public final class LiveGnutellaCommand extends CliCommand {
         }
 
         @Override
+        public void resultLimitReached(int limit) {
+            results.noteResultLimit("a peer", limit);
+        }
+
+        @Override
         public void met(GnutellaClient.Neighbour neighbour) {
             if (results.json()) {
                 results.print(
@@ -229,7 +234,7 @@ public final class LiveGnutellaCommand extends CliCommand {
                 }
                 unreachable.add(other);
             }
-            results.note("cannot connect to " + other + ": " + TerminalText.inline(why) + "; retrying periodically");
+            results.noteRetry("cannot connect to " + other, other, why);
         }
 
         @Override

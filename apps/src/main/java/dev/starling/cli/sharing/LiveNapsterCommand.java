@@ -209,6 +209,11 @@ public final class LiveNapsterCommand extends CliCommand {
         }
 
         @Override
+        public void resultLimitReached(int limit) {
+            results.noteResultLimit("the server", limit);
+        }
+
+        @Override
         public void searched() {
             findings.end();
         }
@@ -231,7 +236,7 @@ public final class LiveNapsterCommand extends CliCommand {
 
         @Override
         public void alone(String why) {
-            results.note("the server " + server + " is unreachable: " + why + "; retrying periodically");
+            results.noteRetry("the server " + server + " is unreachable", server, why);
         }
 
         @Override

@@ -41,6 +41,7 @@ final class SharingSession {
             peers          list the connected peers
             quit, Ctrl-C   exit""";
 
+    private static final String HINT = "type search WORDS, get N, peers or quit";
     private static final int NAMED_MAX = 20;
     private static final Duration LONG = Duration.ofDays(3650);
     private static final Duration QUIET = Duration.ofSeconds(2);
@@ -93,9 +94,17 @@ final class SharingSession {
             SharedFiles files = sharing.of(world, given.contents(), this::noteLine);
             notShared(Stream.concat(given.leftOut().stream(), files.leftOut().stream())
                     .toList());
+            noteHidden(files.hidden());
             return Optional.of(files);
         } catch (PeerException e) {
             throw new CommandFailed(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void noteHidden(List<String> hidden) {
+        if (!hidden.isEmpty()) {
+            noteLine("sharing " + (hidden.size() == 1 ? "1 hidden file, " : hidden.size() + " hidden files, such as ")
+                    + hidden.getFirst() + "; move private files out of the folder and restart");
         }
     }
 
@@ -117,6 +126,9 @@ final class SharingSession {
         String words = options.search;
         if (words != null) {
             return once(network, words);
+        }
+        if (shell.worlds().isInteractive()) {
+            console.note(HINT);
         }
         Thread.ofVirtual().name("what is typed").start(() -> read(network, shares));
         try {
@@ -222,8 +234,7 @@ final class SharingSession {
                 }
             }
             case "get" -> get(network, words.length < 2 ? "" : words[1]);
-            default ->
-                console.note("there is no command \"" + words[0] + "\"; type search WORDS, get N, peers or quit");
+            default -> console.note("there is no command \"" + words[0] + "\"; " + HINT);
         }
     }
 

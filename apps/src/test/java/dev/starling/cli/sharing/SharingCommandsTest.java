@@ -9,6 +9,7 @@ import dev.starling.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -17,6 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Gnutella and Napster as their users have them. */
 @Timeout(60)
@@ -68,6 +71,73 @@ class SharingCommandsTest {
         Result ended = owner.stop();
         assertThat(ended.err()).contains("empty.ogg is empty", "a peer has downloaded Für Elise.ogg");
         assertThat(ended.exitCode()).isEqualTo(130);
+    }
+
+    private Result gnutella(Cli cli) {
+        return cli.call("gnutella", music.toString(), "--listen", "127.0.0.1:0");
+    }
+
+    @Test
+    void hidden_files_are_shared_with_a_note() throws IOException {
+        assertThat(gnutella(new Cli().reads("quit\n")).err()).doesNotContain("hidden");
+        Files.writeString(music.resolve(".env"), "a");
+        assertThat(gnutella(new Cli().reads("quit\n")).err()).contains("sharing 1 hidden file, .env;");
+        Files.writeString(Files.createDirectories(music.resolve("code/.git")).resolve("config"), "b");
+        Result result = gnutella(new Cli().reads("quit\n"));
+        assertThat(result.err()).containsOnlyOnce("sharing 2 hidden files, such as .env;");
+        assertThat(result.out()).contains("sharing 3 files");
+    }
+
+    @Test
+    void only_a_session_on_a_terminal_names_its_commands() {
+        assertThat(gnutella(new Cli().types("peers\nquit\n")).err())
+                .containsOnlyOnce("type search WORDS, get N, peers or quit");
+        assertThat(gnutella(new Cli().reads("peers\nquit\n")).err()).doesNotContain("type search");
+    }
+
+    @ParameterizedTest
+    @Tag("system")
+    @CsvSource({"gnutella, --connect, 64", "napster, --server, 100"})
+    void a_search_that_reaches_the_limit_suggests_a_narrower_one(String command, String option, int limit)
+            throws Exception {
+        for (int i = 1; i <= limit + 1; i++) {
+            // Long names spread the results over several QueryHits.
+            Files.writeString(music.resolve((i < limit ? "piano" : "cello") + " sonata " + "x".repeat(100) + i), "la");
+        }
+        Running hub = command.equals("napster")
+                ? new Cli().start(command, "--serve", "--listen", "127.0.0.1:0")
+                : new Cli().start(command, music.toString(), "--listen", "127.0.0.1:0");
+        String at = address(hub);
+        Optional<Running> owner = command.equals("napster")
+                ? Optional.of(new Cli()
+                        .start(command, music.toString(), option, at, "--listen", "127.0.0.1:0", "--nick", "anna"))
+                : Optional.empty();
+        owner.ifPresent(running -> running.until("joined"));
+        Result typed =
+                new Cli().reads("search piano\nsearch sonata\n").call(command, option, at, "--listen", "127.0.0.1:0");
+        if (owner.isPresent()) {
+            owner.get().stop();
+        }
+        hub.stop();
+        assertThat(typed.exitCode()).as(typed.err()).isZero();
+        assertThat(typed.lines()).filteredOn(line -> line.contains("sonata")).hasSize(2 * limit - 1);
+        assertThat(typed.err())
+                .containsOnlyOnce("limit of " + limit + " results")
+                .contains("narrow the search");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"gnutella, --connect, cannot connect", "napster, --server, unreachable"})
+    void a_failed_connection_is_stated_once(String command, String option, String failure) throws Exception {
+        Running stopped = new Cli().start("napster", "--serve", "--listen", "127.0.0.1:0");
+        String at = address(stopped);
+        stopped.stop();
+        Running client = new Cli().start(command, option, at, "--listen", "127.0.0.1:0");
+        client.until("retrying periodically");
+        assertThat(client.stop().err())
+                .containsOnlyOnce(failure)
+                .containsOnlyOnce(at)
+                .doesNotContain("/ip4/");
     }
 
     /** A Napster server confirms no offer. */

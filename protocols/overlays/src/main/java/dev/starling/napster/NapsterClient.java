@@ -16,7 +16,8 @@ public final class NapsterClient
     /** The timeout of a search. */
     public static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    private static final int RESULTS_MAX = 100;
+    /** The maximum number of results that the client requests and accepts for one search. */
+    public static final int RESULTS_MAX = 100;
 
     private final int server;
     private boolean up = true;

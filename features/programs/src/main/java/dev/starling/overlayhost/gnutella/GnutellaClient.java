@@ -2,6 +2,7 @@ package dev.starling.overlayhost.gnutella;
 
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.gnutella.GnutellaConfig;
 import dev.starling.gnutella.GnutellaConfig.Role;
 import dev.starling.gnutella.GnutellaMessage.QueryHit;
 import dev.starling.gnutella.GnutellaMessage.Result;
@@ -15,14 +16,17 @@ import dev.starling.overlayhost.transfer.ServedFiles;
 import dev.starling.overlayhost.transfer.SharedFiles;
 import dev.starling.peer.World;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
 /** A Gnutella client that shares a folder, searches the network and reports the files that it can download. */
 public final class GnutellaClient implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofSeconds(2);
+    private static final int RESULTS_MAX = GnutellaConfig.SERVENT.resultsMax();
 
     /** The client's role in the network. */
     public enum Position {
@@ -75,6 +79,9 @@ public final class GnutellaClient implements AutoCloseable {
         /** Reports a result of the latest search. */
         void found(FoundFile file);
 
+        /** Reports, once per search, that a peer has sent as many results as a Starling peer returns at most. */
+        default void resultLimitReached(int limit) {}
+
         void met(Neighbour neighbour);
 
         void lost(Neighbour neighbour);
@@ -97,7 +104,7 @@ public final class GnutellaClient implements AutoCloseable {
     private final Listener listener;
     private final SplittableRandom random;
     private final Servent servent;
-    private volatile Guid currentQuery = new Guid(0, 0);
+    private volatile Search currentSearch = new Search(new Guid(0, 0));
 
     /** Starts listening. {@link #join} connects to the network. */
     public GnutellaClient(
@@ -134,14 +141,37 @@ public final class GnutellaClient implements AutoCloseable {
     /** Starts a search. Results of earlier searches are no longer reported. */
     public synchronized void search(String words) {
         Guid guid = Guid.random(random);
-        currentQuery = guid;
+        currentSearch = new Search(guid);
         servent.search(guid, words);
+    }
+
+    /** Counts the results of one search per servent, because a response may span several QueryHits. */
+    private static final class Search {
+        private static final int SERVENTS_MAX = 10_000;
+
+        final Guid guid;
+        private final Map<Guid, Integer> results = new HashMap<>();
+        private boolean limitReached;
+
+        Search(Guid guid) {
+            this.guid = guid;
+        }
+
+        /** Returns whether this hit is the first with which a servent reaches the limit. */
+        synchronized boolean count(QueryHit hit) {
+            if (limitReached || results.size() == SERVENTS_MAX) {
+                return false;
+            }
+            limitReached = results.merge(hit.servent(), hit.results().size(), Integer::sum) >= RESULTS_MAX;
+            return limitReached;
+        }
     }
 
     private final class ServentEvents implements Servent.Listener {
         @Override
         public void hit(Servent who, QueryHit hit) {
-            if (!hit.guid().equals(currentQuery)) {
+            Search search = currentSearch;
+            if (!hit.guid().equals(search.guid)) {
                 return;
             }
             for (Result result : hit.results()) {
@@ -153,6 +183,9 @@ public final class GnutellaClient implements AutoCloseable {
                         PushConnections.owner(hit),
                         result.sha1(),
                         new FileDownload.Source(hit.address(), wanted, who.connector(hit, result.index()))));
+            }
+            if (search.count(hit)) {
+                listener.resultLimitReached(RESULTS_MAX);
             }
         }
 

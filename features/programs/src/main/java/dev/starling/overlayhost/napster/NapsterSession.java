@@ -37,6 +37,9 @@ public final class NapsterSession implements AutoCloseable {
     public interface Listener {
         void found(FoundFile file);
 
+        /** Reports, before {@link #searched}, that the search has returned the maximum number of results. */
+        default void resultLimitReached(int limit) {}
+
         /** Reports that the latest search is complete. */
         void searched();
 
@@ -134,6 +137,9 @@ public final class NapsterSession implements AutoCloseable {
                                 new Endpoint(result.ip(), 0),
                                 new Downloads.RemoteFile(0, path, bytes),
                                 who.connector(result.nick(), path, bytes))));
+            }
+            if (found.results().size() >= NapsterClient.RESULTS_MAX) {
+                listener.resultLimitReached(NapsterClient.RESULTS_MAX);
             }
             listener.searched();
         }

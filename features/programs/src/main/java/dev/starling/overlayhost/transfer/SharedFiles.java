@@ -115,6 +115,14 @@ public final class SharedFiles implements ServedFiles, Library, AutoCloseable {
         return List.copyOf(leftOut);
     }
 
+    /** Returns the paths of the shared files whose name, or that of a subfolder on their path, begins with a dot. */
+    public List<String> hidden() {
+        return locations.values().stream()
+                .map(location -> location.entry.path())
+                .filter(path -> path.startsWith(".") || path.contains("/."))
+                .toList();
+    }
+
     /** Starts to compute the hashes by which downloaders verify the files. */
     public SharedFiles digesting() {
         world.spawn("digests of shared files", () -> {
