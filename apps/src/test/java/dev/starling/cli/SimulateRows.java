@@ -13,7 +13,7 @@ final class SimulateRows {
     static Stream<Arguments> simulate() {
         return Stream.of(
                 row("simulate", "srp"),
-                row("simulate dht", "dht"),
+                row("simulate chord", "chord"),
                 row("simulate hosts --links 0", "links", "0"),
                 row("simulate nat-changes --kind cone", "unknown NAT type", "cone"),
                 row("simulate nat-changes --within 0", "--within", "not 0"),

@@ -1,6 +1,5 @@
 package dev.starling.cli.frame;
 
-import dev.starling.net.version.BuildVersion;
 import java.util.List;
 
 /**
@@ -18,7 +17,7 @@ public record BuildInfo(String version, String commit) {
 
     /** Returns the running build. */
     public static BuildInfo load() {
-        return new BuildInfo(BuildVersion.CURRENT.version(), BuildVersion.CURRENT.commit());
+        return RealEnvironment.buildInfo();
     }
 
     /** Returns the version with the commit. */

@@ -18,6 +18,7 @@ import dev.starling.net.files.SeededFiles;
 import dev.starling.net.page.ExportedRoomPage;
 import dev.starling.net.page.FilePage;
 import dev.starling.net.page.MonitoringServer;
+import dev.starling.net.version.BuildVersion;
 import dev.starling.net.web.MailboxWebServer;
 import dev.starling.net.web.RoomPage;
 import dev.starling.net.web.RoomServer;
@@ -61,6 +62,10 @@ public final class RealEnvironment implements CommandEnvironment {
     /** Starts preloading the network stack, for a command that opens a host at once. */
     public static RealEnvironment withPreloading() {
         return new RealEnvironment(NetworkPreloader.begin(RealWorld::open)::await);
+    }
+
+    static BuildInfo buildInfo() {
+        return new BuildInfo(BuildVersion.CURRENT.version(), BuildVersion.CURRENT.commit());
     }
 
     @Override
