@@ -24,11 +24,15 @@ public final class Options {
                 .filter(method -> method.getName().equals("tree"))
                 .findFirst()
                 .orElseThrow();
-        Constructor<?> shell = tree.getParameterTypes()[0].getDeclaredConstructors()[0];
+        OutputStream discard = OutputStream.nullOutputStream();
+        Object[] parts = {InputStream.nullInputStream(), discard, discard, Map.of(), false, false, null};
+        Constructor<?> shell = Arrays.stream(tree.getParameterTypes()[0].getDeclaredConstructors())
+                .filter(constructor -> constructor.getParameterCount() == parts.length)
+                .findFirst()
+                .orElseThrow();
         tree.setAccessible(true);
         shell.setAccessible(true);
-        OutputStream discard = OutputStream.nullOutputStream();
-        Object quiet = shell.newInstance(InputStream.nullInputStream(), discard, discard, Map.of(), false, false, null);
+        Object quiet = shell.newInstance(parts);
         print("starling", ((CommandLine) tree.invoke(null, quiet)).getCommandSpec());
     }
 
