@@ -39,7 +39,7 @@ def paired_homes(network: Network) -> list[Machine]:
 def start_ssh_server(server: Machine, client: Machine) -> None:
     client.shell("ssh-keygen -q -t ed25519 -N '' -f ~/.ssh/id_ed25519")
     server.write('.ssh/authorized_keys', client.read('.ssh/id_ed25519.pub'))
-    server.start_shell("ssh-keygen -q -t ed25519 -N '' -f /tmp/host-key && /usr/sbin/sshd -D -e -f /dev/null -h /tmp/host-key -o PidFile=none",
+    server.start_shell("ssh-keygen -q -t ed25519 -N '' -f ~/host-key && $(type -P sshd) -D -e -f /dev/null -h ~/host-key -o PidFile=none",
                        as_root=True).prints('Server listening')
 
 
