@@ -83,9 +83,16 @@ module dev.starling.host {
             dev.starling.testbed;
     exports dev.starling.peer.problems to
             dev.starling.apps,
+            dev.starling.chat,
+            dev.starling.documents,
             dev.starling.ipfs,
             dev.starling.net,
-            dev.starling.sockets;
+            dev.starling.node,
+            dev.starling.seed,
+            dev.starling.services,
+            dev.starling.sockets,
+            dev.starling.transfer,
+            dev.starling.webrtc;
     exports dev.starling.peer.protocol;
     exports dev.starling.peer.proxy to
             dev.starling.sockets,

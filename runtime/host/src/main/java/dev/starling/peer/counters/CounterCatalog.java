@@ -444,6 +444,14 @@ public final class CounterCatalog {
                             "events",
                             "All other events, including those that an application's protocol counts")));
 
+    private static final Section LIMITS = new Section(
+            "Limits",
+            List.of(counter(
+                    "limits.LIMIT",
+                    "limits.reached",
+                    "events",
+                    "Refusals, evictions and losses that a limit caused; the log names its value and its setting")));
+
     private static final Section SRP = new Section(
             "The Stream Relay Protocol",
             List.of(
@@ -459,7 +467,7 @@ public final class CounterCatalog {
                             "Packets delivered to this application")));
 
     public static final List<Section> SECTIONS =
-            List.of(CONNECTIONS, TRANSPORTS, DISCOVERY, NAT_TRAVERSAL, APPLICATIONS, SRP);
+            List.of(CONNECTIONS, TRANSPORTS, DISCOVERY, NAT_TRAVERSAL, APPLICATIONS, LIMITS, SRP);
 
     /** Applies to a name that no other definition matches, such as the counter of a custom transport. */
     public static final CounterDefinition OTHER = gauge("NAME", "other", "values", "Counters without a definition");

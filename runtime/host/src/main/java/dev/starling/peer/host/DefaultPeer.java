@@ -362,6 +362,7 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable, PeerObservers.
         if (made != null) {
             status.counters().putAll(made.counters());
         }
+        status.counters().putAll(problems.limits().counters());
         return status;
     }
 

@@ -13,6 +13,7 @@ public final class ProblemLog {
         ProblemLog problems();
     }
 
+    private final LimitLog limits = new LimitLog(this::warn);
     private volatile BiConsumer<Level, String> output;
     private volatile boolean closed;
 
@@ -37,6 +38,11 @@ public final class ProblemLog {
                 of(host).output = output;
             }
         };
+    }
+
+    /** Returns the log of the refusals, evictions and losses that the peer's limits cause. */
+    public LimitLog limits() {
+        return limits;
     }
 
     /** Discards further lines, because a peer that closes loses everything on purpose. */
