@@ -12,6 +12,7 @@ import dev.starling.net.KeyFile;
 import dev.starling.net.torrent.TorrentOptions;
 import dev.starling.net.web.RoomServer;
 import dev.starling.peer.PeerOptions;
+import dev.starling.relay.RelayLimits;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -132,7 +133,11 @@ class AdviceTest {
     @Test
     void each_hint_names_a_java_method_and_becomes_an_option_only_for_a_command_that_has_it() {
         List<String> methods = Stream.of(
-                        PeerOptions.class, TorrentOptions.class, KeyFile.class, RoomServer.Settings.class)
+                        PeerOptions.class,
+                        TorrentOptions.class,
+                        KeyFile.class,
+                        RoomServer.Settings.class,
+                        RelayLimits.class)
                 .flatMap(type ->
                         Stream.of(type.getMethods()).map(method -> type.getSimpleName() + "." + method.getName()))
                 .toList();

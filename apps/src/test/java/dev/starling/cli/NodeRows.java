@@ -71,7 +71,10 @@ final class NodeRows {
                         row(seed + service + "-total-rate fast", service + "-total-rate", "fast")));
         Stream<Arguments> limits = Stream.of(
                         "--relay-max-reservations",
+                        "--relay-max-reservations-per-ip",
                         "--relay-max-circuits",
+                        "--relay-max-circuits-per-peer",
+                        "--relay-max-connections",
                         "--mailbox-max-connections",
                         "--mailbox-max-mailboxes",
                         "--mailbox-max-storage",

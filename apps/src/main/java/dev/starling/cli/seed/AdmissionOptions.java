@@ -26,7 +26,9 @@ final class AdmissionOptions {
     static final Set<String> NAMES = Set.of(
             "--relay-allow",
             "--relay-max-reservations",
+            "--relay-max-reservations-per-ip",
             "--relay-max-circuits",
+            "--relay-max-circuits-per-peer",
             "--relay-total-rate",
             "--mailbox-allow",
             "--mailbox-max-connections",
@@ -41,6 +43,10 @@ final class AdmissionOptions {
             "--turn-total-rate");
 
     private static final int RESERVATIONS_MAX = 65_536;
+    /** Each circuit has two of the host's 32,768 streams. */
+    private static final int CIRCUITS_MAX = 16_384;
+
+    private static final int CIRCUITS_OF_PEER_MAX = 4096;
 
     /** The limit for transit connections and TURN allocations, each of which has a socket. */
     private static final int SOCKETS_MAX = 20_000;
@@ -68,8 +74,25 @@ final class AdmissionOptions {
             names = "--relay-max-circuits",
             paramLabel = "N",
             order = 42,
-            description = "Maximum number of simultaneous connections through the relay. Default and maximum: 4096.")
+            description =
+                    "Maximum number of simultaneous connections through the relay. Default: 4096; maximum: 16384.")
     private @Nullable Integer relayCircuits;
+
+    @Option(
+            names = "--relay-max-reservations-per-ip",
+            paramLabel = "N",
+            order = 41,
+            description =
+                    "Maximum number of registered peers at one IP address. Default: no limit; when the relay is full, the address with the most peers loses one.")
+    private @Nullable Integer relayReservationsOfIp;
+
+    @Option(
+            names = "--relay-max-circuits-per-peer",
+            paramLabel = "N",
+            order = 42,
+            description =
+                    "Maximum number of simultaneous connections through the relay to or from one peer. For more than the default, that peer must also accept more streams. Default: 240; maximum: 4096.")
+    private @Nullable Integer relayCircuitsOfPeer;
 
     @Option(
             names = "--relay-total-rate",
@@ -186,7 +209,8 @@ final class AdmissionOptions {
     }
 
     private boolean hasRelayOption() {
-        return anyGiven(relayAllow, relayReservations, relayCircuits, relayRate);
+        return anyGiven(
+                relayAllow, relayReservations, relayReservationsOfIp, relayCircuits, relayCircuitsOfPeer, relayRate);
     }
 
     private boolean hasMailboxOption() {
@@ -212,12 +236,18 @@ final class AdmissionOptions {
             return Optional.empty();
         }
         RelayLimits usual = SeedOptions.RELAY_LIMITS;
+        int reservations = check.count("-max-reservations", relayReservations, RelayOptions.PEERS, RESERVATIONS_MAX);
         RelayLimits limits = new RelayLimits(
                 usual.reservationSeconds(),
-                check.count("-max-reservations", relayReservations, RelayOptions.PEERS, RESERVATIONS_MAX),
-                usual.reservationsOfIp(),
-                check.count("-max-circuits", relayCircuits, usual.circuits(), usual.circuits()),
-                usual.circuitsOfPeer(),
+                reservations,
+                check.count(
+                        "-max-reservations-per-ip",
+                        relayReservationsOfIp,
+                        Math.max(reservations, usual.reservationsOfIp()),
+                        RESERVATIONS_MAX),
+                check.count("-max-circuits", relayCircuits, usual.circuits(), CIRCUITS_MAX),
+                check.count(
+                        "-max-circuits-per-peer", relayCircuitsOfPeer, usual.circuitsOfPeer(), CIRCUITS_OF_PEER_MAX),
                 usual.circuit(),
                 userRate);
         List<String> entries = relayAllow.stream()

@@ -5,6 +5,7 @@ import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.seed.SeedOptions;
 import dev.starling.seed.SeedService;
+import dev.starling.swarm.SwarmConfig;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -13,6 +14,9 @@ import picocli.CommandLine.Option;
 final class RelayOptions {
     /** The default number of reservations, and of connected peers. */
     static final int PEERS = SeedOptions.RELAY_LIMITS.reservations();
+
+    private static final int CONNECTIONS_MIN = 64;
+    private static final int CONNECTIONS_MAX = 131_072;
 
     @Option(
             names = "--relay",
@@ -38,6 +42,14 @@ final class RelayOptions {
             description = "UDP port on which --relay accepts QUIC, or off. Default: the port of --listen plus 1000.")
     private @Nullable Integer quic;
 
+    @Option(
+            names = "--relay-max-connections",
+            paramLabel = "N",
+            order = 22,
+            description =
+                    "Maximum number of simultaneous libp2p connections to the seed, from which the limits on handshakes and addresses follow. Default: 4096, or twice a higher --relay-max-reservations.")
+    private @Nullable Integer connections;
+
     RelayOptions() {}
 
     /** Validates the options' ranges and combinations. */
@@ -51,13 +63,18 @@ final class RelayOptions {
         }
     }
 
-    /** Validates {@code --relay-quic}, after {@code --all} has been applied. */
-    void checkQuic(CliCommand command) {
-        if (quic == null) {
-            return;
-        }
-        if (!relay) {
+    /** Validates the options of the relay's listeners, after {@code --all} has been applied. */
+    void checkListeners(CliCommand command) {
+        if (quic != null && !relay) {
             throw command.usage("--relay-quic requires --relay or --all; add one of them, or remove --relay-quic");
+        }
+        if (connections != null && !relay) {
+            throw command.usage(
+                    "--relay-max-connections requires --relay or --all; add one of them, or remove --relay-max-connections");
+        }
+        if (connections != null && (connections < CONNECTIONS_MIN || connections > CONNECTIONS_MAX)) {
+            throw command.usage("--relay-max-connections must be from " + CONNECTIONS_MIN + " to " + CONNECTIONS_MAX
+                    + ", not " + connections);
         }
     }
 
@@ -77,6 +94,10 @@ final class RelayOptions {
         seed.service(SeedService.QUIC, !Objects.equals(quic, PortConverter.OFF));
         if (quic != null && quic != PortConverter.OFF) {
             seed.port(SeedService.QUIC, quic);
+        }
+        if (connections != null) {
+            SwarmConfig limits = SwarmConfig.ofMany(connections);
+            seed.peer(peer -> peer.swarm(before -> limits));
         }
     }
 }

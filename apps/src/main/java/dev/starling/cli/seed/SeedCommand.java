@@ -122,6 +122,8 @@ public final class SeedCommand extends CliCommand {
     /** The number of reservations for which the connection limits were sized at the start. */
     private int reservationCapacity = RelayOptions.PEERS;
 
+    /** The number of circuits of one peer for which the stream limits were sized at the start. */
+    private int circuitCapacity = SeedOptions.RELAY_LIMITS.circuitsOfPeer();
     /** Whether a reload has read a {@code [seed]} table. */
     private boolean reloadedTable;
 
@@ -144,6 +146,7 @@ public final class SeedCommand extends CliCommand {
         ServiceSettings settings = settings();
         Optional<String> warning = checkForLostSettings(settings);
         reservationCapacity = Math.max(RelayOptions.PEERS, reservations(settings));
+        circuitCapacity = Math.max(circuitCapacity, circuitsOfPeer(settings));
         Endpoint listen =
                 (network.listen == null ? UdpAddress.parse(LISTEN) : network.listen).endpoint(shell().worlds());
         Plan plan =
@@ -194,7 +197,7 @@ public final class SeedCommand extends CliCommand {
             relay.enable();
             wormhole.enable();
         }
-        relay.checkQuic(this);
+        relay.checkListeners(this);
         long userRate = relay.bytesPerSecond();
         return new ServiceSettings(
                 operations.level(),
@@ -234,13 +237,21 @@ public final class SeedCommand extends CliCommand {
                 .toList();
         next.admission.tolerateUnknownContacts();
         ServiceSettings settings = next.settings();
-        if (reservations(settings) > reservationCapacity) {
-            throw new CommandFailed("--relay-max-reservations can be raised above " + reservationCapacity
-                    + " only by a restart, not to " + reservations(settings)
-                    + " by a reload; restart the seed to apply it");
-        }
+        requireWithin("--relay-max-reservations", reservations(settings), reservationCapacity);
+        requireWithin("--relay-max-circuits-per-peer", circuitsOfPeer(settings), circuitCapacity);
         reloadedTable = next.hasTable();
         return new SeedSupervisor.Reloaded(settings, needRestart);
+    }
+
+    private static void requireWithin(String option, int wanted, int capacity) {
+        if (wanted > capacity) {
+            throw new CommandFailed(option + " can be raised above " + capacity + " only by a restart, not to " + wanted
+                    + " by a reload; restart the seed to apply it");
+        }
+    }
+
+    private static int circuitsOfPeer(ServiceSettings settings) {
+        return settings.relay().map(wanted -> wanted.limits().circuitsOfPeer()).orElse(0);
     }
 
     private static int reservations(ServiceSettings settings) {

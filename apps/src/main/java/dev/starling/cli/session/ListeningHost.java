@@ -58,7 +58,8 @@ public final class ListeningHost implements AutoCloseable {
     private void configure(PeerOptions options, Console console) {
         // Each 'forward --stdio' without 'up' is a connection of its own, and tools such as Ansible start dozens at
         // once.
-        SwarmConfig many = SwarmConfig.ofMany(PEERS);
+        SwarmConfig many =
+                SwarmConfig.ofMany(Math.max(PEERS, options.swarm().connections().inMax()));
         options.swarm(before -> many.connections(many.connections().perPeerMax(CONNECTIONS_OF_PEER)));
         options.reservesRelays(reachable);
         withdrawal.install(options);

@@ -4,6 +4,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
+import dev.starling.mux.YamuxConfig;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.listen.DualStack;
@@ -41,9 +42,14 @@ final class RelayListeners {
                 : OptionalListeners.ipv6Beside(ports.listen);
         int usual = SeedOptions.RELAY_LIMITS.reservations();
         int reservations = options.relayLimits.reservations();
+        // A higher limit on a peer's circuits needs as many more streams on its connection.
+        int streams = YamuxConfig.DEFAULT.streams().outboundMax()
+                + Math.max(0, options.relayLimits.circuitsOfPeer() - SeedOptions.RELAY_LIMITS.circuitsOfPeer());
         peer.listen(Multiaddr.of(ports.listen, "tcp").toString())
                 .protocol(new OptionalListeners(optional, options.warnings))
                 .swarm(before -> SwarmConfig.ofMany(reservations > usual ? 2 * reservations : usual))
+                .yamux(before ->
+                        before.streams(before.streams().inboundMax(streams).outboundMax(streams)))
                 .protocol(relay)
                 .protocol(new RendezvousPoint(RendezvousLimits.DEFAULT));
         return relay;

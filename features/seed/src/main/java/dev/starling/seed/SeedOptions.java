@@ -33,9 +33,12 @@ public final class SeedOptions {
     /** The default bandwidth limit for each user of the circuit relay, TURN and the transit relay, in bytes per second. */
     public static final long USER_BYTES_PER_SECOND = 1 << 20;
 
-    /** The default limits of the circuit relay. The 512 reservations per IP address allow for an office or a school. */
+    /**
+     * The default limits of the circuit relay. One address may use all free capacity. A peer's circuits are streams of one connection,
+     * of which it accepts 256 by default, and it needs a few for itself.
+     */
     public static final RelayLimits RELAY_LIMITS =
-            new RelayLimits(3600, 4096, 512, 4096, 64, CircuitLimit.NONE, USER_BYTES_PER_SECOND);
+            new RelayLimits(3600, 4096, 4096, 4096, 240, CircuitLimit.NONE, USER_BYTES_PER_SECOND);
 
     /** The capacity of the mailbox's WebSocket server, which is also the default limit. */
     public static final int MAILBOX_CONNECTIONS = 2000;

@@ -12,6 +12,7 @@ import dev.starling.peer.serving.RequestSender;
 import dev.starling.services.Deadline;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -27,14 +28,14 @@ import java.util.function.Supplier;
  */
 public final class RpcMethod<Q, R> {
     private static final int DEFAULT_BYTES_MAX = 1 << 20;
-    private static final int DEFAULT_CALLS_MAX = 256;
 
     final String protocol;
     final RpcCodec<Q> requests;
     final RpcCodec<R> responses;
     final int requestBytesMax;
     final int responseBytesMax;
-    final int callsMax;
+    /** Empty for the default, which depends on the server's heap. */
+    final OptionalInt callsMax;
 
     private RpcMethod(
             String protocol,
@@ -42,13 +43,13 @@ public final class RpcMethod<Q, R> {
             RpcCodec<R> responses,
             int requestBytesMax,
             int responseBytesMax,
-            int callsMax) {
+            OptionalInt callsMax) {
         this.protocol = Objects.requireNonNull(protocol, "protocol");
         this.requests = Objects.requireNonNull(requests, "requests");
         this.responses = Objects.requireNonNull(responses, "responses");
         this.requestBytesMax = atLeast(0, requestBytesMax, "requestBytesMax");
         this.responseBytesMax = atLeast(0, responseBytesMax, "responseBytesMax");
-        this.callsMax = atLeast(1, callsMax, "callsMax");
+        this.callsMax = callsMax;
     }
 
     private static int atLeast(int min, int value, String name) {
@@ -64,7 +65,8 @@ public final class RpcMethod<Q, R> {
      * @param protocol the protocol id, such as {@code /add/1.0.0}; change it when the codecs change incompatibly
      */
     public static <Q, R> RpcMethod<Q, R> of(String protocol, RpcCodec<Q> requests, RpcCodec<R> responses) {
-        return new RpcMethod<>(protocol, requests, responses, DEFAULT_BYTES_MAX, DEFAULT_BYTES_MAX, DEFAULT_CALLS_MAX);
+        return new RpcMethod<>(
+                protocol, requests, responses, DEFAULT_BYTES_MAX, DEFAULT_BYTES_MAX, OptionalInt.empty());
     }
 
     /** Returns the protocol id. */
@@ -92,12 +94,18 @@ public final class RpcMethod<Q, R> {
 
     /**
      * Returns a copy whose server runs at most this many calls at a time, and refuses more with
-     * {@link RpcException#BUSY}. The default is 256.
+     * {@link RpcException#BUSY}. The default is 4,096, or less if the heap is smaller than 768 MiB.
      *
      * @throws IllegalArgumentException if the limit is less than 1
      */
     public RpcMethod<Q, R> callsMax(int calls) {
-        return new RpcMethod<>(protocol, requests, responses, requestBytesMax, responseBytesMax, calls);
+        return new RpcMethod<>(
+                protocol,
+                requests,
+                responses,
+                requestBytesMax,
+                responseBytesMax,
+                OptionalInt.of(atLeast(1, calls, "callsMax")));
     }
 
     /**

@@ -4,8 +4,12 @@ import dev.starling.encoding.PeerId;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.flow.ByteBudget;
+import dev.starling.peer.flow.DefaultSwarmConfig;
 import dev.starling.peer.flow.HeapBudgets;
+import dev.starling.peer.flow.MemoryLimits;
 import dev.starling.peer.flow.OutgoingMessage;
+import dev.starling.peer.problems.Limit;
+import dev.starling.peer.problems.LimitLog;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.serving.DrainableHandler;
 import dev.starling.services.Deadline;
@@ -24,12 +28,16 @@ final class RpcServer<Q, R> implements DrainableHandler.Refusing {
     /** A request of at most this size is served even if memory is exhausted. */
     private static final int SMALL_BYTES = 16 << 10;
 
+    /** By default, each client that the host can hold may have this many calls at once. */
+    private static final int CALLS_PER_CONNECTION = 2;
+
     private final ProtocolHost host;
     private final ByteBudget requests;
     private final ByteBudget responses;
     private final RpcMethod<Q, R> method;
     private final Predicate<? super PeerId> allowed;
     private final RpcHandler<Q, R> handler;
+    private final int callsMax;
     private final AtomicInteger calls = new AtomicInteger();
 
     RpcServer(ProtocolHost host, RpcMethod<Q, R> method, Predicate<? super PeerId> allowed, RpcHandler<Q, R> handler) {
@@ -37,6 +45,8 @@ final class RpcServer<Q, R> implements DrainableHandler.Refusing {
         this.method = method;
         this.allowed = allowed;
         this.handler = handler;
+        callsMax = method.callsMax.orElse(CALLS_PER_CONNECTION
+                * DefaultSwarmConfig.inboundConnections(HeapBudgets.of(host).heapBytes()));
         requests = HeapBudgets.of(host).get(HeapBudgets.Use.MESSAGES);
         responses = HeapBudgets.of(host).get(HeapBudgets.Use.BACKLOGS);
     }
@@ -67,10 +77,15 @@ final class RpcServer<Q, R> implements DrainableHandler.Refusing {
 
     private void serveWithinLimit(Stream stream) {
         try {
-            if (calls.incrementAndGet() > method.callsMax) {
+            if (calls.incrementAndGet() > callsMax) {
+                report(new Limit(
+                        "rpc-calls",
+                        "refused a call of " + method.protocol,
+                        callsMax + " concurrent calls",
+                        "raise the limit (RpcMethod.callsMax)"));
                 throw error(
                         RpcException.BUSY,
-                        method.protocol + " is at its limit of " + method.callsMax + " calls; try again later");
+                        method.protocol + " is at its limit of " + callsMax + " calls; try again later");
             }
             serveUntilDeadline(stream, new Deadline(host, readTimeout(stream)));
         } finally {
@@ -121,12 +136,14 @@ final class RpcServer<Q, R> implements DrainableHandler.Refusing {
 
     private void evict(Stream stream) {
         host.incrementCounter("stream-evicted");
+        report(MemoryLimits.stalledStream(responses));
         stream.reset();
     }
 
     private void reserve(ByteBudget.Lease memory, int bytes) {
         // The buffer doubles as it grows, and the decoded request is a second copy.
         if (bytes > SMALL_BYTES && !memory.resize(Math.min(2L * bytes, requests.limitBytes()))) {
+            report(MemoryLimits.of("rpc-memory", "refused a large call of " + method.protocol, requests));
             throw error(
                     RpcException.BUSY, method.protocol + " has no memory for another large request; try again later");
         }
@@ -151,7 +168,14 @@ final class RpcServer<Q, R> implements DrainableHandler.Refusing {
     /** Turns the caller's mistakes into error responses. A failure of the stream cannot be answered. */
     private RuntimeException asErrorResponse(PeerException failure) {
         return switch (failure.code()) {
-            case TOO_LARGE -> error(RpcException.TOO_LARGE, String.valueOf(failure.getMessage()));
+            case TOO_LARGE -> {
+                report(new Limit(
+                        "rpc-request-size",
+                        "refused a call of " + method.protocol,
+                        method.requestBytesMax + " bytes in a request",
+                        "raise the limit on both sides (RpcMethod.requestBytesMax)"));
+                yield error(RpcException.TOO_LARGE, String.valueOf(failure.getMessage()));
+            }
             case PROTOCOL -> error(RpcException.BAD_REQUEST, String.valueOf(failure.getMessage()));
             default -> failure;
         };
@@ -182,6 +206,10 @@ final class RpcServer<Q, R> implements DrainableHandler.Refusing {
 
     private RpcException internalError() {
         return error(RpcException.INTERNAL, "the handler of " + method.protocol + " failed");
+    }
+
+    private void report(Limit limit) {
+        LimitLog.report(host, limit);
     }
 
     /** Counts and returns one of the built-in errors. */

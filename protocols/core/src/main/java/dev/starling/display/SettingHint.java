@@ -8,10 +8,15 @@ import java.util.function.Predicate;
  */
 public enum SettingHint {
     BOOTSTRAP("PeerOptions.bootstrap", "--bootstrap"),
+    CONNECTIONS("PeerOptions.swarm", "--relay-max-connections"),
     MAP_PORTS("PeerOptions.mapPorts", "--map-ports"),
     MDNS("PeerOptions.mdns", "--mdns"),
     ORIGINS("Settings.origins", "--origin"),
     PRIVATE_ADDRESSES("TorrentOptions.privateAddresses", "--private"),
+    RELAY_CIRCUITS("RelayLimits.circuits", "--relay-max-circuits"),
+    RELAY_CIRCUITS_OF_PEER("RelayLimits.circuitsOfPeer", "--relay-max-circuits-per-peer"),
+    RELAY_RESERVATIONS("RelayLimits.reservations", "--relay-max-reservations"),
+    RELAY_RESERVATIONS_OF_IP("RelayLimits.reservationsOfIp", "--relay-max-reservations-per-ip"),
     REPLACE_KEY("KeyFile.write with replace", "--force");
 
     private final String method;

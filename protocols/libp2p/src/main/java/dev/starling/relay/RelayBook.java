@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The admission control of a relay. It tracks reservations and circuits and enforces their limits, so that no peer can
- * exhaust the relay's shared resources. This class is not thread-safe.
+ * The admission control of a relay. It tracks reservations and circuits and enforces their limits. Its caller shares a
+ * full relay between addresses, by ending a reservation or a circuit before it asks for another. This class is not thread-safe.
  */
 public final class RelayBook {
     /**
@@ -35,8 +35,7 @@ public final class RelayBook {
     /** One network may send as many CONNECT requests as this number of peers. */
     private static final int PEERS_PER_NETWORK = 32;
 
-    /** A relayed connection, with the {@link #site} of its initiator. */
-    private record Circuit(PeerId from, Optional<IpAddress> site, PeerId to) {}
+    private record Circuit(PeerId from, PeerId to) {}
 
     /** The request rates of clients. */
     private record Rates(
@@ -75,7 +74,7 @@ public final class RelayBook {
         return new Rates(
                 new RateTable<>(1, requestNs, REQUESTS_OF_PEER, 4 * capacity),
                 new RateTable<>(1, REQUEST_OF_IP_NS, burst, 4 * capacity),
-                RateTable.perSecond(1, CONNECT_BURST, 4 * capacity),
+                RateTable.perSecond(1, Math.max(CONNECT_BURST, limits.circuitsOfPeer()), 4 * capacity),
                 RateTable.perSecond(PEERS_PER_NETWORK, (long) PEERS_PER_NETWORK * CONNECT_BURST, 4 * capacity));
     }
 
@@ -138,16 +137,14 @@ public final class RelayBook {
         if (!reserved(to, nowNs)) {
             return RelayStatus.NO_RESERVATION;
         }
-        Circuit circuit = new Circuit(from, site(ip), to);
         if (!rates.connectsOfPeers.take(from, 1, nowNs)
                 || exceedsRate(rates.connectsOfIps, ip, nowNs)
                 || circuits.size() >= limits.circuits()
                 || isBusy(from)
-                || isBusy(to)
-                || exceedsShare(circuit)) {
+                || isBusy(to)) {
             return RelayStatus.RESOURCE_LIMIT_EXCEEDED;
         }
-        circuits.add(circuit);
+        circuits.add(new Circuit(from, to));
         return RelayStatus.OK;
     }
 
@@ -156,23 +153,6 @@ public final class RelayBook {
                         .filter(circuit -> circuit.from.equals(peer) || circuit.to.equals(peer))
                         .count()
                 >= limits.circuitsOfPeer();
-    }
-
-    /**
-     * Returns whether the initiator's address already has its maximum share of circuits, in total or to this target.
-     * Peer ids are free to create, so the limit applies per address.
-     */
-    private boolean exceedsShare(Circuit wanted) {
-        List<Circuit> same = circuits.stream()
-                .filter(circuit -> circuit.site.isPresent() && circuit.site.equals(wanted.site))
-                .toList();
-        return same.size() >= share(limits.circuits())
-                || same.stream().filter(circuit -> circuit.to.equals(wanted.to)).count()
-                        >= share(limits.circuitsOfPeer());
-    }
-
-    private static int share(int all) {
-        return all - all / 4;
     }
 
     /** Releases a circuit that has ended. */

@@ -13,6 +13,10 @@ final class ConnectionEntry extends TimerQueue.Timer {
     final PeerId peer;
     final boolean outbound;
     final Optional<IpAddress> ip;
+    /** The connection's network group and its address. Both are empty for all connections without an IP address. */
+    final Optional<IpPrefix> group;
+
+    final Optional<IpPrefix> subscriber;
     final boolean relayed;
     /** Whether it was requested as an additional connection, in which case it is never closed as a duplicate. */
     final boolean additional;
@@ -37,6 +41,8 @@ final class ConnectionEntry extends TimerQueue.Timer {
         peer = origin.peer();
         outbound = origin.outbound();
         ip = origin.ip();
+        group = ip.map(IpPrefix::group);
+        subscriber = ip.map(IpPrefix::subscriber);
         relayed = origin.relayed();
         additional = origin.additional();
         this.connections = connections;
@@ -74,11 +80,6 @@ final class ConnectionEntry extends TimerQueue.Timer {
 
     long idleSinceNs() {
         return idleSinceNs;
-    }
-
-    /** Returns the connection's network group. All connections without an IP address form one group. */
-    Optional<IpPrefix> group() {
-        return ip.map(IpPrefix::group);
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * never both closed.
  */
 final class ConnectionTable {
+    /** The limits on {@linkplain #setSpareTest spare} connections, which are those of a peer that serves nobody. */
+    private static final SwarmConfig.Connections SPARE = SwarmConfig.DEFAULT.connections();
+
     private final PeerId self;
     private final SwarmConfig.Connections config;
     private final PeerBook peerStore;
@@ -28,10 +32,12 @@ final class ConnectionTable {
     private final InboundIpLimiter ips;
     private final TimerQueue timers;
     private final SwarmCounters counters;
+    /** The connections, oldest first. */
     private final Map<Long, ConnectionEntry> byLink = new LinkedHashMap<>();
+
     private final Map<PeerId, List<ConnectionEntry>> byPeer = new LinkedHashMap<>();
-    private final TrimTimer trimInbound;
-    private final TrimTimer trimOutbound;
+    private final List<TrimTimer> trimTimers;
+    private LongPredicate spare = link -> false;
     private @Nullable EvictionPolicy eviction;
     private int inbound;
 
@@ -50,20 +56,34 @@ final class ConnectionTable {
         this.ips = ips;
         this.timers = timers;
         this.counters = counters;
-        trimInbound = new TrimTimer(false);
-        trimOutbound = new TrimTimer(true);
+        trimTimers = List.of(
+                new TrimTimer(/* outbound= */ false, /* onlySpare= */ true),
+                new TrimTimer(/* outbound= */ true, /* onlySpare= */ true),
+                new TrimTimer(/* outbound= */ false, /* onlySpare= */ false),
+                new TrimTimer(/* outbound= */ true, /* onlySpare= */ false));
     }
 
-    /** The trimming timer of one direction. It is scheduled while that direction is above its high watermark. */
+    void setSpareTest(LongPredicate test) {
+        spare = test;
+    }
+
+    private boolean isSpare(ConnectionEntry entry) {
+        return spare.test(entry.link) && tags.value(entry.peer) <= 0 && !tags.isProtected(entry.peer);
+    }
+
+    /** The timer for one pair of watermarks. It is scheduled while its direction is above the high one. */
     private final class TrimTimer extends TimerQueue.Timer {
         private final boolean outbound;
+        private final boolean onlySpare;
         private final SwarmConfig.Marks marks;
         private long lastNs = Long.MIN_VALUE / 2;
 
-        TrimTimer(boolean outbound) {
+        TrimTimer(boolean outbound, boolean onlySpare) {
             super(timers);
             this.outbound = outbound;
-            marks = outbound ? config.trimming().outbound() : config.trimming().inbound();
+            this.onlySpare = onlySpare;
+            SwarmConfig.Trimming trimming = (onlySpare ? SPARE : config).trimming();
+            marks = outbound ? trimming.outbound() : trimming.inbound();
         }
 
         private int total() {
@@ -82,34 +102,40 @@ final class ConnectionTable {
         @Override
         void onDeadline(Env<? super SwarmOutput> env) {
             long nowNs = env.nowNs();
-            if (total() <= marks.high()) {
-                return;
-            }
+            SwarmConfig.Trimming trimming = (onlySpare ? SPARE : config).trimming();
             List<ConnectionEntry> oldestFirst = byLink.values().stream()
-                    .filter(entry -> entry.outbound == outbound)
-                    .sorted(Comparator.comparingLong(entry -> entry.sinceNs))
+                    .filter(entry -> entry.outbound == outbound && (!onlySpare || isSpare(entry)))
                     .toList();
-            SwarmConfig.Trimming trimming = config.trimming();
-            long graceEndNs = oldestFirst.get(marks.high()).sinceNs + trimming.graceNs();
-            long dueNs = Math.max(graceEndNs, lastNs + trimming.silenceNs());
-            if (dueNs > nowNs) {
-                timers.schedule(this, dueNs);
-                return;
+            if (oldestFirst.size() > marks.high()) {
+                long graceEndNs = oldestFirst.get(marks.high()).sinceNs + trimming.graceNs();
+                long dueNs = Math.max(graceEndNs, lastNs + trimming.silenceNs());
+                if (dueNs > nowNs) {
+                    timers.schedule(this, dueNs);
+                    return;
+                }
+                lastNs = nowNs;
+                trim(
+                        oldestFirst.stream()
+                                .filter(entry -> entry.sinceNs + trimming.graceNs() <= nowNs)
+                                .toList(),
+                        env);
             }
-            lastNs = nowNs;
-            List<ConnectionEntry> settled = oldestFirst.stream()
-                    .filter(entry -> entry.sinceNs + trimming.graceNs() <= nowNs)
+            // Connections that are in use, protected or shielded now may become eligible later.
+            timers.schedule(this, total() > marks.high() ? nowNs + trimming.silenceNs() : Env.NEVER);
+        }
+
+        private void trim(List<ConnectionEntry> settled, Env<? super SwarmOutput> env) {
+            List<ConnectionEntry> victims = eviction(env).order(settled, marks.low()).stream()
+                    .filter(entry -> onlySpare || entry.mayYield())
+                    .limit(settled.size() - marks.low())
                     .toList();
-            List<ConnectionEntry> order = eviction(env).order(settled, marks.low());
-            for (ConnectionEntry entry : order.subList(0, Math.min(settled.size() - marks.low(), order.size()))) {
+            for (ConnectionEntry entry : victims) {
                 drop(
                         entry,
                         "trimmed",
                         "the number of connections exceeded the high watermark, and this one had a low priority",
                         env);
             }
-            // Connections that are protected or shielded now may become eligible later.
-            timers.schedule(this, total() > marks.high() ? nowNs + trimming.silenceNs() : Env.NEVER);
         }
     }
 
@@ -222,11 +248,14 @@ final class ConnectionTable {
 
     private boolean makeRoom(ConnectionEntry newcomer, Env<? super SwarmOutput> env) {
         if (newcomer.outbound) {
+            if (count() - inbound >= Math.min(SPARE.outMax(), config.outMax())) {
+                evictSpareOutbound(env);
+            }
             return (count() - inbound < config.outMax() || evictOutbound(env))
-                    && (count() < config.max() || evictInbound(env) || evictOutbound(env));
+                    && (count() < config.max() || evictInbound(newcomer, env) || evictOutbound(env));
         }
         return (inbound < config.inMax() && count() < config.max())
-                || (config.inMax() > 0 && evictInbound(env) && count() < config.max());
+                || (config.inMax() > 0 && evictInbound(newcomer, env) && count() < config.max());
     }
 
     /** Returns whether a new outbound connection could be admitted. */
@@ -236,14 +265,26 @@ final class ConnectionTable {
                         || eviction(env).victimForOutbound(byLink.values()).isPresent());
     }
 
-    private boolean evictOutbound(Env<? super SwarmOutput> env) {
-        Optional<ConnectionEntry> victim = eviction(env).victimForOutbound(byLink.values());
-        victim.ifPresent(entry -> drop(entry, "evicted", "evicted to make room for another connection", env));
-        return victim.isPresent();
+    /** Evicts a spare connection if there are too many of them, or if an outbound connection has to go anyway. */
+    private void evictSpareOutbound(Env<? super SwarmOutput> env) {
+        List<ConnectionEntry> candidates = byLink.values().stream()
+                .filter(entry -> entry.outbound && isSpare(entry))
+                .toList();
+        if (candidates.size() >= SPARE.outMax() || count() - inbound >= config.outMax()) {
+            evict(eviction(env).victimForOutbound(candidates), env);
+        }
     }
 
-    private boolean evictInbound(Env<? super SwarmOutput> env) {
-        Optional<ConnectionEntry> victim = eviction(env).victimForInbound(byLink.values());
+    private boolean evictOutbound(Env<? super SwarmOutput> env) {
+        return evict(eviction(env).victimForOutbound(byLink.values()), env);
+    }
+
+    private boolean evictInbound(ConnectionEntry newcomer, Env<? super SwarmOutput> env) {
+        long settledNs = env.nowNs() - config.trimming().graceNs();
+        return evict(eviction(env).victimForInbound(byLink.values(), newcomer, settledNs), env);
+    }
+
+    private boolean evict(Optional<ConnectionEntry> victim, Env<? super SwarmOutput> env) {
         victim.ifPresent(entry -> drop(entry, "evicted", "evicted to make room for another connection", env));
         return victim.isPresent();
     }
@@ -308,8 +349,9 @@ final class ConnectionTable {
 
     /** Trims the connections above the watermarks. It is called at the end of each input. */
     void trim(Env<? super SwarmOutput> env) {
-        trimInbound.watch(env);
-        trimOutbound.watch(env);
+        for (TrimTimer timer : trimTimers) {
+            timer.watch(env);
+        }
     }
 
     // ---- removal

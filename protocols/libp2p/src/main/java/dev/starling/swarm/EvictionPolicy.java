@@ -1,31 +1,45 @@
 package dev.starling.swarm;
 
 import dev.starling.encoding.PeerId;
+import dev.starling.swarm.Holdings.Share;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
- * Selects the connections to evict when a limit is reached. The policy follows Bitcoin Core's node eviction.
+ * Selects the connections to evict when a limit is reached: idle ones before those in use, and those of the network group, address and
+ * peer that hold the most before others (ADR 76).
  *
- * <p>An attacker can open any number of inbound connections, so a few are shielded for each of several properties that
- * are hard to forge: being in one of a few unpredictably chosen network groups, low latency, a positive tag from the
- * application, and long use. The older half of the rest is shielded too. Among the others, the youngest connection of
- * the largest network group is evicted. An attacker in few groups therefore evicts its own connections, and one in many
- * groups still cannot evict the shielded ones.
+ * <p>An attacker can open any number of inbound connections and keep them busy. As in Bitcoin Core, a few connections are therefore
+ * shielded for each of several properties that are hard to forge: being in one of a few unpredictably chosen network groups, low
+ * latency, a positive tag from the application, and long use. The older half of the rest is shielded too. An attacker in few groups
+ * evicts its own connections, and one in many groups still evicts unshielded ones first.
  */
 final class EvictionPolicy {
     private static final int SHIELDED_GROUPS = 4;
     private static final int SHIELDED_LOW_LATENCY = 8;
     private static final int SHIELDED_TAGGED = 8;
     private static final int SHIELDED_IN_USE = 8;
+    /** Without this bound, the address that came first would keep half of the table. */
+    private static final int SHIELDED_OLD_OF_ADDRESS = 8;
+
+    private static final Comparator<ConnectionEntry> OLDEST_FIRST =
+            Comparator.comparingLong((ConnectionEntry k) -> k.sinceNs).thenComparingLong(k -> k.link);
+
+    private record Ranked(ConnectionEntry entry, boolean shielded, long value, Share share) {
+        boolean inUse() {
+            return !entry.mayYield() || value > 0;
+        }
+    }
 
     private final PeerTags tags;
     private final ToLongFunction<PeerId> latencyNs;
@@ -43,16 +57,52 @@ final class EvictionPolicy {
         this.secret = secret;
     }
 
-    /** Returns the connection that a new inbound connection replaces, if any. */
-    Optional<ConnectionEntry> victimForInbound(Collection<ConnectionEntry> all) {
-        List<ConnectionEntry> inbound = new ArrayList<>();
-        for (ConnectionEntry entry : all) {
-            if (!entry.outbound && !tags.isProtected(entry.peer)) {
-                inbound.add(entry);
-            }
+    /**
+     * Returns the inbound connection that a new connection replaces, if any.
+     *
+     * @param settledNs the time after which a connection is too young to have shown whether it is needed
+     */
+    Optional<ConnectionEntry> victimForInbound(
+            Collection<ConnectionEntry> all, ConnectionEntry newcomer, long settledNs) {
+        List<ConnectionEntry> inbound = all.stream()
+                .filter(entry -> !entry.outbound && !tags.isProtected(entry.peer))
+                .toList();
+        Set<ConnectionEntry> shielded = shielded(inbound);
+        Holdings holdings = new Holdings(inbound);
+        List<Ranked> ranked = inbound.stream()
+                .map(entry -> new Ranked(entry, shielded.contains(entry), tags.value(entry.peer), holdings.of(entry)))
+                .toList();
+        Optional<Ranked> idle = first(ranked, one -> !one.inUse());
+        Optional<Ranked> busy = first(ranked, Ranked::inUse);
+        if (idle.isEmpty()) {
+            return busy.filter(one -> yieldsTo(one, newcomer, holdings)).map(Ranked::entry);
         }
-        inbound.removeAll(shielded(inbound));
-        return youngestOfLargestGroup(inbound);
+        // A crowd of busy connections must not displace the newcomers and the shielded connections of others.
+        Optional<Ranked> crowd = busy.filter(
+                one -> (!one.shielded || idle.get().shielded) && holdings.outweighs(one.entry, idle.get().entry));
+        return crowd.flatMap(one -> first(ranked, k -> !k.inUse() && !k.shielded && k.entry.sinceNs <= settledNs))
+                .or(() -> crowd)
+                .or(() -> idle)
+                .map(Ranked::entry);
+    }
+
+    private static Optional<Ranked> first(List<Ranked> ranked, Predicate<Ranked> which) {
+        return ranked.stream()
+                .filter(which)
+                .max(Comparator.comparing((Ranked one) -> !one.shielded)
+                        .thenComparing(Ranked::share, Share.ORDER)
+                        .thenComparing(one -> one.entry.mayYield())
+                        .thenComparingLong(one -> -one.value)
+                        .thenComparing(Ranked::entry, OLDEST_FIRST));
+    }
+
+    /** Work is not interrupted for a newcomer whose address would then hold more than that of the evicted connection did. */
+    private static boolean yieldsTo(Ranked busy, ConnectionEntry newcomer, Holdings holdings) {
+        int ofNewcomer = newcomer.outbound ? 0 : holdings.of(newcomer).ofAddress();
+        return busy.share.ofAddress() > ofNewcomer + (busy.shielded ? 1 : 0)
+                || (busy.entry.mayYield() && !busy.shielded)
+                || (busy.entry.subscriber.equals(newcomer.subscriber)
+                        && busy.share.ofPeer() > holdings.of(newcomer).ofPeer() + 1);
     }
 
     /**
@@ -68,76 +118,77 @@ final class EvictionPolicy {
     }
 
     /**
-     * Returns the connections in trimming order: lowest tag value first, then idle ones, then the youngest. Protected
-     * connections and shielded inbound ones are excluded.
+     * Returns the connections in trimming order: lowest tag value first, then idle ones, then the youngest of the address that has the
+     * most left. Protected connections and shielded inbound ones are excluded.
      *
      * @param shieldedMax the maximum number of shielded connections, so that some can always be trimmed
      */
     List<ConnectionEntry> order(Collection<ConnectionEntry> all, int shieldedMax) {
-        List<ConnectionEntry> order = new ArrayList<>();
-        for (ConnectionEntry entry : all) {
-            if (!tags.isProtected(entry.peer)) {
-                order.add(entry);
+        List<ConnectionEntry> unprotected = all.stream()
+                .filter(entry -> !tags.isProtected(entry.peer))
+                .sorted(OLDEST_FIRST)
+                .toList();
+        Set<ConnectionEntry> shielded = Set.copyOf(
+                shielded(unprotected.stream().filter(k -> !k.outbound).toList()).stream()
+                        .limit(shieldedMax)
+                        .toList());
+        Holdings older = new Holdings(List.of());
+        List<Ranked> ranked = new ArrayList<>();
+        for (ConnectionEntry entry : unprotected) {
+            older.add(entry);
+            if (!shielded.contains(entry)) {
+                ranked.add(new Ranked(entry, false, tags.value(entry.peer), older.of(entry)));
             }
         }
-        Set<ConnectionEntry> shielded =
-                shielded(order.stream().filter(k -> !k.outbound).toList());
-        shielded.stream().limit(shieldedMax).forEach(order::remove);
-        order.sort(Comparator.comparingLong((ConnectionEntry k) -> tags.value(k.peer))
-                .thenComparing(k -> !k.isIdle())
-                .thenComparing(Comparator.comparingLong((ConnectionEntry k) -> k.sinceNs)
-                        .reversed())
-                .thenComparing(
-                        Comparator.comparingLong((ConnectionEntry k) -> k.link).reversed()));
-        return order;
+        return ranked.stream()
+                .sorted(Comparator.comparingLong(Ranked::value)
+                        .thenComparing(one -> !one.entry.isIdle())
+                        .thenComparingInt(one -> -one.share.ofAddress())
+                        .thenComparing(Ranked::entry, OLDEST_FIRST.reversed()))
+                .map(Ranked::entry)
+                .toList();
     }
 
     private Set<ConnectionEntry> shielded(List<ConnectionEntry> inbound) {
         Set<ConnectionEntry> shielded = new LinkedHashSet<>();
         List<ConnectionEntry> rest = new ArrayList<>(inbound);
+        rest.sort(OLDEST_FIRST);
         shield(rest, shielded, oldestOfGroups(rest), SHIELDED_GROUPS);
-        shield(
-                rest,
-                shielded,
-                sorted(rest, k -> latencyNs.applyAsLong(k.peer), k -> hasLatency(k)),
-                SHIELDED_LOW_LATENCY);
-        shield(rest, shielded, sorted(rest, k -> -tags.value(k.peer), k -> tags.value(k.peer) > 0), SHIELDED_TAGGED);
-        shield(rest, shielded, sorted(rest, k -> k.sinceNs, k -> !k.isIdle()), SHIELDED_IN_USE);
-        shield(rest, shielded, sorted(rest, k -> k.sinceNs, k -> true), rest.size() / 2);
+        shield(rest, shielded, lowest(rest, k -> latencyNs.applyAsLong(k.peer), Long.MAX_VALUE), SHIELDED_LOW_LATENCY);
+        shield(rest, shielded, lowest(rest, k -> -tags.value(k.peer), 0), SHIELDED_TAGGED);
+        shield(rest, shielded, rest.stream().filter(k -> !k.isIdle()).toList(), SHIELDED_IN_USE);
+        Map<Optional<IpPrefix>, Integer> ofAddress = new HashMap<>();
+        for (ConnectionEntry old : rest.subList(0, rest.size() / 2)) {
+            if (ofAddress.merge(old.subscriber, 1, Integer::sum) <= SHIELDED_OLD_OF_ADDRESS) {
+                shielded.add(old);
+            }
+        }
         return shielded;
-    }
-
-    private boolean hasLatency(ConnectionEntry entry) {
-        return latencyNs.applyAsLong(entry.peer) != Long.MAX_VALUE;
     }
 
     private static void shield(
             List<ConnectionEntry> rest, Set<ConnectionEntry> shielded, List<ConnectionEntry> candidates, int max) {
-        List<ConnectionEntry> chosen = candidates.subList(0, Math.min(max, candidates.size()));
-        shielded.addAll(chosen);
-        rest.removeAll(new LinkedHashSet<>(chosen));
+        shielded.addAll(candidates.subList(0, Math.min(max, candidates.size())));
+        rest.removeAll(shielded);
     }
 
-    private static List<ConnectionEntry> sorted(
-            List<ConnectionEntry> rest,
-            ToLongFunction<ConnectionEntry> by,
-            java.util.function.Predicate<ConnectionEntry> which) {
+    /** Returns the connections whose key is below a bound, ordered by that key. Equal keys keep their order. */
+    private static List<ConnectionEntry> lowest(
+            List<ConnectionEntry> rest, ToLongFunction<ConnectionEntry> key, long bound) {
         return rest.stream()
-                .filter(which)
-                .sorted(Comparator.comparingLong(by)
-                        .thenComparingLong(k -> k.sinceNs)
-                        .thenComparingLong(k -> k.link))
+                .map(entry -> Map.entry(entry, key.applyAsLong(entry)))
+                .filter(keyed -> keyed.getValue() < bound)
+                .sorted(Map.Entry.comparingByValue())
+                .map(Map.Entry::getKey)
                 .toList();
     }
 
     /** Returns the oldest connection of each network group, with the groups in an order that depends on the secret. */
-    private List<ConnectionEntry> oldestOfGroups(List<ConnectionEntry> rest) {
+    private List<ConnectionEntry> oldestOfGroups(List<ConnectionEntry> oldestFirst) {
         Map<Optional<IpPrefix>, ConnectionEntry> oldest = new LinkedHashMap<>();
-        for (ConnectionEntry entry : rest) {
-            oldest.merge(entry.group(), entry, (a, b) -> b.sinceNs < a.sinceNs ? b : a);
-        }
+        oldestFirst.forEach(entry -> oldest.putIfAbsent(entry.group, entry));
         return oldest.values().stream()
-                .sorted(Comparator.comparingLong((ConnectionEntry k) -> mixed(k.group()))
+                .sorted(Comparator.comparingLong((ConnectionEntry k) -> mixed(k.group))
                         .thenComparingLong(k -> k.link))
                 .toList();
     }
@@ -151,18 +202,5 @@ final class EvictionPolicy {
         z = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;
         z = (z ^ (z >>> 27)) * 0x94d049bb133111ebL;
         return z ^ (z >>> 31);
-    }
-
-    private static Optional<ConnectionEntry> youngestOfLargestGroup(List<ConnectionEntry> rest) {
-        Map<Optional<IpPrefix>, List<ConnectionEntry>> groups = new LinkedHashMap<>();
-        rest.forEach(entry ->
-                groups.computeIfAbsent(entry.group(), g -> new ArrayList<>()).add(entry));
-        Comparator<ConnectionEntry> younger =
-                Comparator.comparingLong((ConnectionEntry k) -> k.sinceNs).thenComparingLong(k -> k.link);
-        return groups.values().stream()
-                .map(group ->
-                        Map.entry(group.size(), group.stream().max(younger).orElseThrow()))
-                .max(Map.Entry.<Integer, ConnectionEntry>comparingByKey().thenComparing(Map.Entry::getValue, younger))
-                .map(Map.Entry::getValue);
     }
 }

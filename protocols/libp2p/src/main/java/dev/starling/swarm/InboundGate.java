@@ -7,8 +7,10 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +23,9 @@ final class InboundGate {
         final long link;
         final Multiaddr remote;
         final Optional<IpAddress> ip;
+        /** The network that a single attacker is likely to control: a /24 for IPv4 or a /48 for IPv6. */
+        final Optional<IpPrefix> network;
+
         final long sinceNs;
 
         Pending(long link, Multiaddr remote, long nowNs) {
@@ -28,12 +33,8 @@ final class InboundGate {
             this.link = link;
             this.remote = remote;
             ip = address(remote);
+            network = ip.map(address -> IpPrefix.of(address, address.v4() ? 24 : 48));
             sinceNs = nowNs;
-        }
-
-        /** Returns the network that a single attacker is likely to control: a /24 for IPv4 or a /48 for IPv6. */
-        Optional<IpPrefix> network() {
-            return ip.map(address -> IpPrefix.of(address, address.v4() ? 24 : 48));
         }
 
         @Override
@@ -49,6 +50,8 @@ final class InboundGate {
     private final SwarmCounters counters;
     /** The pending connections, oldest first. */
     private final Map<Long, Pending> pending = new LinkedHashMap<>();
+    /** The same connections by network. */
+    private final Map<Optional<IpPrefix>, SequencedSet<Pending>> byNetwork = new LinkedHashMap<>();
 
     InboundGate(
             SwarmConfig.Inbound config, BanList bans, InboundIpLimiter ips, TimerQueue timers, SwarmCounters counters) {
@@ -76,6 +79,9 @@ final class InboundGate {
             return;
         }
         pending.put(link, newcomer);
+        byNetwork
+                .computeIfAbsent(newcomer.network, first -> new LinkedHashSet<>())
+                .add(newcomer);
         newcomer.ip.ifPresent(ips::onOpened);
         timers.schedule(newcomer, env.nowNs() + config.pendingNs());
         counters.add("in.admitted");
@@ -104,23 +110,20 @@ final class InboundGate {
      * connection is young and the new one's network has about as many.
      */
     private boolean evictPending(Pending newcomer, Env<? super SwarmOutput> env) {
-        Map<Optional<IpPrefix>, Integer> countByNetwork = new LinkedHashMap<>();
-        pending.values().forEach(p -> countByNetwork.merge(p.network(), 1, Integer::sum));
-        Optional<Pending> oldest = pending.values().stream()
-                .max(Comparator.comparingInt((Pending p) -> countByNetwork.getOrDefault(p.network(), 0))
-                        .thenComparing(Comparator.comparingLong((Pending p) -> p.sinceNs)
-                                .reversed())
-                        .thenComparing(
-                                Comparator.comparingLong((Pending p) -> p.link).reversed()));
-        if (oldest.isEmpty()) {
+        Optional<SequencedSet<Pending>> largest = byNetwork.values().stream()
+                .min(Comparator.comparingInt((SequencedSet<Pending> network) -> -network.size())
+                        .thenComparingLong(network -> network.getFirst().sinceNs)
+                        .thenComparingLong(network -> network.getFirst().link));
+        if (largest.isEmpty()) {
             return false;
         }
-        int largest = countByNetwork.getOrDefault(oldest.get().network(), 0);
-        boolean lessCrowded = countByNetwork.getOrDefault(newcomer.network(), 0) + 1 < largest;
-        if (!lessCrowded && newcomer.sinceNs - oldest.get().sinceNs < config.youngNs()) {
+        Pending oldest = largest.get().getFirst();
+        SequencedSet<Pending> own = byNetwork.get(newcomer.network);
+        boolean lessCrowded = (own == null ? 0 : own.size()) + 1 < largest.get().size();
+        if (!lessCrowded && newcomer.sinceNs - oldest.sinceNs < config.youngNs()) {
             return false;
         }
-        drop(oldest.get(), "pushed-out", "evicted because too many inbound connections are pending", env);
+        drop(oldest, "pushed-out", "evicted because too many inbound connections are pending", env);
         return true;
     }
 
@@ -132,6 +135,8 @@ final class InboundGate {
     /** Removes a pending connection. If it becomes established, it continues to count for its IP address. */
     void remove(Pending removed, boolean established) {
         pending.remove(removed.link);
+        byNetwork.computeIfPresent(
+                removed.network, (network, all) -> all.remove(removed) && all.isEmpty() ? null : all);
         timers.schedule(removed, Env.NEVER);
         if (!established) {
             removed.ip.ifPresent(ips::onClosed);

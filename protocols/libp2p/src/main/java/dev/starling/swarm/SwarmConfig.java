@@ -13,46 +13,58 @@ import static dev.starling.util.Nanos.SECOND;
  * @param connections the limits on established connections, and the trimming policy
  */
 public record SwarmConfig(Dialing dialing, Inbound inbound, Connections connections) {
-    /** The configuration for a process with a 128 MB heap. */
+    /** Strict limits after go-libp2p. A peer uses {@link #ofMany} instead, with a number that follows its heap. */
     public static final SwarmConfig DEFAULT = new SwarmConfig(Dialing.DEFAULT, Inbound.DEFAULT, Connections.DEFAULT);
 
     /**
-     * Returns a configuration for a public host that serves many peers, such as a relay. It allows many connections
-     * from one address, which an office, a school or a carrier-grade NAT may share.
+     * Returns a configuration for a host that serves many peers. One address may use all free capacity, because an office, a
+     * carrier-grade NAT or a proxy may share it. When the capacity runs out, the address with the most connections loses one.
      *
-     * @param peers the number of inbound connections, at least 64
+     * @param peers the number of inbound connections, at least 64. Half as many may be outbound, and at least 128
      */
     public static SwarmConfig ofMany(int peers) {
         Check.require(peers >= 64, "the number of peers must be at least 64, not " + peers);
         Inbound in = Inbound.DEFAULT;
+        int pending = Math.max(peers / 8, Math.clamp(peers / 2, in.pendingMax, 1024));
+        // A full table must still admit a handshake, so that the eviction policy decides.
+        int ofAddress = peers + pending;
         Inbound inboundLimits = new Inbound(
-                Math.max(in.pendingMax, peers / 8),
+                pending,
                 in.pendingNs,
                 in.youngNs,
-                peers / 8,
-                peers / 4,
-                SECOND / 10,
-                peers / 8,
-                SECOND / 10,
-                peers / 4,
+                ofAddress,
+                ofAddress,
+                SECOND / 50,
+                ofAddress,
+                SECOND / 50,
+                ofAddress,
                 in.prefixesMax,
                 in.treatLoopbackAsPublic);
         Connections all = Connections.DEFAULT;
+        int out = Math.max(all.outMax, peers / 2);
+        DialLimits dials = DialLimits.DEFAULT;
         return new SwarmConfig(
-                Dialing.DEFAULT,
+                new Dialing(
+                        new DialLimits(
+                                dials.addressesMax,
+                                dials.dialsMax,
+                                dials.dialsOfPeerMax,
+                                Math.max(dials.connectsMax, peers)),
+                        Pace.DEFAULT,
+                        BackOff.DEFAULT),
                 inboundLimits,
                 new Connections(
-                        peers + all.outMax,
+                        peers + out,
                         peers,
-                        all.outMax,
+                        out,
                         all.perPeerMax,
-                        new Trimming(
-                                new Marks(peers - peers / 16, peers - peers / 8),
-                                all.trimming.outbound,
-                                all.trimming.graceNs,
-                                all.trimming.silenceNs),
+                        new Trimming(marksBelow(peers), marksBelow(out), all.trimming.graceNs, all.trimming.silenceNs),
                         all.duplicateIdleNs,
                         Math.max(all.taggedMax, 2 * peers)));
+    }
+
+    private static Marks marksBelow(int limit) {
+        return new Marks(limit - limit / 16, limit - limit / 8);
     }
 
     public SwarmConfig dialing(Dialing value) {
@@ -166,7 +178,7 @@ public record SwarmConfig(Dialing dialing, Inbound inbound, Connections connecti
     /**
      * The limits on inbound connections before they are authenticated.
      *
-     * @param pendingMax the maximum number of concurrent upgrades; 64 by default
+     * @param pendingMax the maximum number of concurrent upgrades
      * @param pendingNs the timeout from accepting the byte stream until authentication
      * @param youngNs the minimum age at which a pending connection may be evicted for a new one; honest peers finish
      *     sooner
@@ -291,7 +303,7 @@ public record SwarmConfig(Dialing dialing, Inbound inbound, Connections connecti
     }
 
     /**
-     * The policy for closing unneeded connections. Each direction has its own watermarks, so that inbound connections
+     * The policy for closing idle connections. Each direction has its own watermarks, so that inbound connections
      * never displace outbound ones. go-libp2p uses 192 and 160 for both directions together.
      *
      * @param inbound the watermarks for inbound connections

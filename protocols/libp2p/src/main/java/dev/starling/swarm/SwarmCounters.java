@@ -17,6 +17,10 @@ final class SwarmCounters {
         add(kind + "." + code);
     }
 
+    long get(String name) {
+        return counts.getOrDefault(name, 0L);
+    }
+
     SortedMap<String, Long> snapshot() {
         return new TreeMap<>(counts);
     }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
 /**
@@ -145,6 +146,15 @@ public final class SwarmMachine implements Machine<SwarmInput, SwarmOutput> {
      */
     public void markExpendable(long link) {
         connections.markExpendable(link);
+    }
+
+    /**
+     * Sets the test for spare links, which the application has no use for, such as those that a DHT lookup leaves behind. Unless their
+     * peers are tagged, they are trimmed at the watermarks of {@link SwarmConfig#DEFAULT}, however high the configured ones are. By
+     * default, no link is spare.
+     */
+    public void setSpareTest(LongPredicate test) {
+        connections.setSpareTest(test);
     }
 
     /** Returns the peer id in which all the addresses end, if they agree on one. */
@@ -281,6 +291,11 @@ public final class SwarmMachine implements Machine<SwarmInput, SwarmOutput> {
     /** Returns the link of the preferred connection with a peer, which {@link SwarmInput.Connect} would return. */
     public Optional<Long> connection(PeerId peer) {
         return connections.best(peer).map(entry -> entry.link);
+    }
+
+    /** Returns the number of tags that were refused because their table was full. */
+    public long refusedTags() {
+        return events.get("tags.refused");
     }
 
     /** Returns the number of connections. */

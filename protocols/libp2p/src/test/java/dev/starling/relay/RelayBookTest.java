@@ -79,11 +79,12 @@ final class RelayBookTest {
 
     @Test
     void who_asks_without_end_is_refused_until_time_has_passed() {
-        RelayBook book = book(8, 8, 1000, 1000);
+        RelayBook book = book(8, 8, 1000, 16);
         book.reserve(PEERS.get(1), OFFICE, 0);
         int served = 0;
         while (book.open(PEERS.get(0), HOME, PEERS.get(1), 0) == RelayStatus.OK) {
             served++;
+            book.closed(PEERS.get(0), PEERS.get(1));
         }
         assertThat(served).isEqualTo(128);
         assertThat(book.reserve(PEERS.get(0), HOME, 0))
@@ -116,14 +117,5 @@ final class RelayBookTest {
         assertThat(book.reserve(PEERS.get(1), beside, 0)).isEqualTo(RelayStatus.RESERVATION_REFUSED);
         assertThat(book.reserve(PEERS.get(1), HOME, 0)).isEqualTo(RelayStatus.OK);
         assertThat(book.reserve(PEERS.get(1), beside, 0)).isEqualTo(RelayStatus.RESERVATION_REFUSED);
-    }
-
-    @Test
-    void many_names_at_one_address_fill_neither_the_relay_nor_whom_they_call() {
-        for (RelayBook book : List.of(book(8, 8, 8, 100), book(8, 8, 100, 8))) {
-            book.reserve(PEERS.get(0), HOME, 0);
-            PEERS.subList(2, 12).forEach(caller -> book.open(caller, OFFICE, PEERS.get(0), 0));
-            assertThat(book.open(PEERS.get(1), HOME, PEERS.get(0), 0)).isEqualTo(RelayStatus.OK);
-        }
     }
 }

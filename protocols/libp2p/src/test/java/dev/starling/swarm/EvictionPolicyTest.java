@@ -103,8 +103,9 @@ final class EvictionPolicyTest {
         for (long secret = 0; secret < 50; secret++) {
             EvictionPolicy eviction =
                     new EvictionPolicy(new PeerTags(1), peer -> Long.MAX_VALUE, secret * 0x9e3779b97f4a7c15L);
-            victims.add(eviction.victimForInbound(twelve).orElseThrow().link);
-            assertThat(eviction.victimForInbound(twelve)).isEqualTo(eviction.victimForInbound(twelve));
+            Optional<ConnectionEntry> victim = eviction.victimForInbound(twelve, twelve.getFirst(), 0);
+            victims.add(victim.orElseThrow().link);
+            assertThat(eviction.victimForInbound(twelve, twelve.getFirst(), 0)).isEqualTo(victim);
         }
         assertThat(victims).hasSizeBetween(2, 6);
     }

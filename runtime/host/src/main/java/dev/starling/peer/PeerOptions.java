@@ -9,6 +9,7 @@ import dev.starling.encoding.Multiaddr.Component;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.mux.YamuxConfig;
 import dev.starling.peer.flow.DefaultResourceLimits;
+import dev.starling.peer.flow.DefaultSwarmConfig;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.startup.Libp2pOptional;
@@ -61,7 +62,7 @@ public final class PeerOptions {
     private Consumer<? super String> wrongBootstrapListener = message -> {};
     private List<String> security = List.of("noise", "tls");
     private YamuxConfig yamux = YamuxConfig.DEFAULT;
-    private SwarmConfig swarm = SwarmConfig.DEFAULT;
+    private SwarmConfig swarm = DefaultSwarmConfig.of(Runtime.getRuntime().maxMemory());
     private UnaryOperator<ResourceLimits> resources = limits -> limits;
     private ConnectionGate gate = (remote, peer, outbound) -> true;
     private final List<Consumer<? super ConnectionEvent>> listeners = new ArrayList<>();
@@ -226,7 +227,10 @@ public final class PeerOptions {
         return this;
     }
 
-    /** Modifies the libp2p dialing rules and connection limits. The function receives the current settings. */
+    /**
+     * Modifies the libp2p dialing rules and connection limits. The function receives the current settings. By default, those are
+     * {@link SwarmConfig#ofMany} for 2,048 peers, or for fewer if the heap is smaller than 768 MiB.
+     */
     public PeerOptions swarm(UnaryOperator<SwarmConfig> change) {
         swarm = change.apply(swarm);
         return this;

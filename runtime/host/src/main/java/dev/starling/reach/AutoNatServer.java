@@ -14,12 +14,16 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.flow.DefaultResourceLimits;
+import dev.starling.peer.problems.Limit;
+import dev.starling.peer.problems.LimitLog;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.OpenedStream;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.protocol.StreamUse;
+import dev.starling.peer.serving.FairShare;
 import dev.starling.peerstore.PeerBook;
 import dev.starling.tables.RateTable;
 import java.nio.ByteBuffer;
@@ -48,7 +52,15 @@ final class AutoNatServer implements HostProtocol {
     private static final Duration V1_DIAL_TIMEOUT = Duration.ofSeconds(5);
     private static final int PER_PEER_PER_MINUTE = 12;
     private static final int PER_PEER_CONCURRENT = 2;
+    /** The limit of a host that is no relay, as in go-libp2p. Its clients have other servers, so reaching it is routine. */
     private static final int TOTAL_PER_MINUTE = 60;
+
+    private static final Limit CONCURRENT = new Limit(
+            "autonat-requests",
+            "declined to test a client's address, which asks again later",
+            DefaultResourceLimits.DIAL_BACKS_MAX + " concurrent AutoNAT requests, of which one IP address gets half",
+            "run another seed if this continues");
+
     private static final int PEERS_MAX = 1024;
     /** The limit per minute for dials to an IP address other than the client's. */
     private static final int OTHER_IP_PER_MINUTE = 12;
@@ -60,6 +72,9 @@ final class AutoNatServer implements HostProtocol {
     private final RateTable<String> otherIpRate = new RateTable<>(OTHER_IP_PER_MINUTE, MINUTE, OTHER_IP_PER_MINUTE, 1);
     /** The number of requests in progress for each client. */
     private final Map<PeerId, Integer> inFlight = new HashMap<>();
+
+    private final Map<Optional<IpAddress>, Integer> inFlightByAddress = new HashMap<>();
+    private int inFlightTotal;
 
     private ProtocolHost host() {
         ProtocolHost present = host;
@@ -87,16 +102,36 @@ final class AutoNatServer implements HostProtocol {
         boolean admits = !connection.relayed()
                 && inFlight.getOrDefault(peer, 0) < PER_PEER_CONCURRENT
                 && perPeerRate.take(peer, 1, nowNs)
-                && totalRate.take("", 1, nowNs);
+                && hasCapacityFor(connection, nowNs);
         if (admits) {
+            inFlightTotal++;
+            inFlightByAddress.merge(holder(connection), 1, Integer::sum);
             inFlight.merge(peer, 1, Integer::sum);
         }
         host().incrementCounter(admits ? "autonat-asked" : "autonat-refused");
         return admits;
     }
 
-    private synchronized void requestFinished(PeerId peer) {
-        inFlight.computeIfPresent(peer, (same, count) -> count == 1 ? null : count - 1);
+    /** A relay may be its clients' only server, so only its sockets limit it. An address gets no more of them than remain for others. */
+    private boolean hasCapacityFor(HostConnection client, long nowNs) {
+        if (host().findProtocol(RelayService.class).isEmpty()) {
+            return totalRate.take("", 1, nowNs);
+        }
+        if (inFlightByAddress.getOrDefault(holder(client), 0) < DefaultResourceLimits.DIAL_BACKS_MAX - inFlightTotal) {
+            return true;
+        }
+        LimitLog.report(host(), CONCURRENT);
+        return false;
+    }
+
+    private static Optional<IpAddress> holder(HostConnection client) {
+        return FairShare.holder(ip(client.remoteAddress()));
+    }
+
+    private synchronized void requestFinished(HostConnection client) {
+        inFlightTotal--;
+        inFlightByAddress.computeIfPresent(holder(client), (same, count) -> count == 1 ? null : count - 1);
+        inFlight.computeIfPresent(client.remote(), (same, count) -> count == 1 ? null : count - 1);
     }
 
     /**
@@ -153,7 +188,7 @@ final class AutoNatServer implements HostProtocol {
         private void releaseSlot() {
             if (counted) {
                 counted = false;
-                requestFinished(connection.remote());
+                requestFinished(connection);
             }
         }
     }

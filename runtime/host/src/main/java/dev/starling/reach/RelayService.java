@@ -1,12 +1,11 @@
 package dev.starling.reach;
 
+import static dev.starling.reach.RelayAdmission.ip;
 import static dev.starling.util.Nanos.SECOND;
 
 import dev.starling.admission.Refusal;
 import dev.starling.admission.ServicePolicy;
-import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
-import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
@@ -35,7 +34,6 @@ import dev.starling.relay.RelayTalk;
 import dev.starling.relay.Reservation;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -76,12 +74,6 @@ public final class RelayService implements HostProtocol {
     /** The rest of a response is for the voucher and the fields' headers. */
     private static final int RESERVATION_ADDRESS_BYTES_MAX = RelayCodec.MESSAGE_BYTES_MAX - 512;
 
-    /**
-     * The age from which a connection counts as lasting. js-libp2p makes its AutoNAT dial-backs under its own id and
-     * closes them after sending the nonce.
-     */
-    private static final long LASTING_NS = 5 * SECOND;
-
     private static final String TAG = "reserved";
     private static final String RESERVATION = "reservation";
     private static final String CIRCUIT = "circuit";
@@ -98,12 +90,9 @@ public final class RelayService implements HostProtocol {
     private final Set<Circuit> carried = ConcurrentHashMap.newKeySet();
     /** The circuits by destination peer. Accessed on the host's event loop. */
     private final Map<PeerId, List<Circuit>> circuitsByDestination = new HashMap<>();
-    /**
-     * The number of each peer's newest lasting connection, which is one that is old enough or has made a reservation.
-     * Accessed on the host's event loop.
-     */
-    private final Map<PeerId, Long> lastingConnections = new HashMap<>();
 
+    private final ClientConnections clients = new ClientConnections(this::host);
+    private final RelayAdmission admission;
     private final ReturnNotices returns;
     private final RelayAddressReflector reflector;
     private volatile @Nullable ProtocolHost host;
@@ -126,7 +115,8 @@ public final class RelayService implements HostProtocol {
     public RelayService(RelayLimits limits, List<Integer> stunPorts) {
         this.limits = limits;
         book = new RelayBook(limits);
-        returns = new ReturnNotices(book, this::connectionTo);
+        admission = new RelayAdmission(book, this::host, peer -> disconnect(peer, "evicted", "the relay is full"));
+        returns = new ReturnNotices(book, clients::preferred);
         reflector = new RelayAddressReflector(
                 (one, other) -> carried.stream().anyMatch(circuit -> circuit.joins(one, other)), stunPorts);
     }
@@ -183,17 +173,18 @@ public final class RelayService implements HostProtocol {
                 continue;
             }
             if (book.reserved(peer, nowNs)) {
-                book.gone(peer, nowNs);
-                host().tagPeer(peer, TAG, 0);
                 monitor.refused(RESERVATION, Refusal.REVOKED, ip(connection), Optional.of(peer));
-                // The protocol cannot cancel a reservation. The peer learns of its loss only by a disconnection.
-                direct.stream()
-                        .filter(one -> one.remote().equals(peer))
-                        .forEach(one ->
-                                one.loop().execute(() -> one.abort("revoked", "the relay no longer allows this peer")));
+                disconnect(peer, "revoked", "the relay no longer allows this peer");
             }
             circuitsByDestination.getOrDefault(peer, List.of()).forEach(circuit -> circuit.hop.reset());
         }
+    }
+
+    /** The protocol cannot cancel a reservation. The peer learns of its loss only by a disconnection. */
+    private void disconnect(PeerId peer, String code, String reason) {
+        book.gone(peer, host().eventLoop().nowNs());
+        host().tagPeer(peer, TAG, 0);
+        clients.all(peer).forEach(one -> one.loop().execute(() -> one.abort(code, reason)));
     }
 
     private boolean isAllowed(HostConnection connection) {
@@ -233,32 +224,7 @@ public final class RelayService implements HostProtocol {
 
     @Override
     public void opened(HostConnection connection) {
-        LinkLoop home = host().eventLoop();
-        home.execute(() -> home.timer(() -> markLasting(connection)).at(home.nowNs() + LASTING_NS));
-    }
-
-    private void markLasting(HostConnection connection) {
-        if (connection.isOpen() && !connection.relayed()) {
-            lastingConnections.merge(connection.remote(), connection.number(), Math::max);
-        }
-    }
-
-    /**
-     * Returns the newest lasting connection to a peer. If the peer has reconnected, the path of an older one may have
-     * failed.
-     */
-    private Optional<HostConnection> connectionTo(PeerId peer) {
-        return host().connections().stream()
-                .filter(one -> one.remote().equals(peer) && !one.relayed() && one.isOpen())
-                .max(Comparator.comparing(RelayService::mayAcceptCircuits)
-                        .thenComparing(
-                                one -> one.outbound() || one.number() <= lastingConnections.getOrDefault(peer, -1L))
-                        .thenComparingLong(HostConnection::number));
-    }
-
-    /** A second process with the same identity may only dial. It then does not announce the stop protocol. */
-    private static boolean mayAcceptCircuits(HostConnection connection) {
-        return !connection.identified().isDone() || connection.supportsProtocol(RelayCodec.STOP.protocol());
+        clients.onOpened(connection);
     }
 
     @Override
@@ -271,9 +237,9 @@ public final class RelayService implements HostProtocol {
     public void disconnected(PeerId peer) {
         reflector.disconnected(peer);
         rateLimiters.remove(peer);
-        lastingConnections.remove(peer);
+        clients.onDisconnected(peer);
         host().tagPeer(peer, TAG, 0);
-        book.gone(peer, host().eventLoop().nowNs());
+        admission.onDisconnected(peer);
     }
 
     private CircuitEnd.Meter meter(HostConnection connection) {
@@ -283,10 +249,6 @@ public final class RelayService implements HostProtocol {
             monitor.add("bytes", bytes);
             return Math.max(ownRate.charge(bytes, nowNs), totalRate.charge(bytes, nowNs));
         };
-    }
-
-    private static Optional<IpAddress> ip(HostConnection connection) {
-        return connection.remoteAddress().endpoint().map(Endpoint::ip);
     }
 
     /** The HOP stream of a client that requests a reservation or a circuit. */
@@ -345,11 +307,9 @@ public final class RelayService implements HostProtocol {
         /** Handles a reservation request. Runs on the host's event loop. */
         private void reserve() {
             LinkLoop home = host().eventLoop();
-            book.limits(limits);
             boolean renews = book.reserved(connection.remote(), home.nowNs());
-            RelayStatus status = isAllowed(connection)
-                    ? book.reserve(connection.remote(), ip(connection), home.nowNs())
-                    : RelayStatus.PERMISSION_DENIED;
+            RelayStatus status =
+                    isAllowed(connection) ? admission.reserve(connection, limits) : RelayStatus.PERMISSION_DENIED;
             if (status != RelayStatus.OK) {
                 refuse(status);
                 return;
@@ -358,7 +318,7 @@ public final class RelayService implements HostProtocol {
             monitor.add("responses.reservation.ok", 1);
             monitor.add(renews ? "reservations.renewed" : "reservations.opened", 1);
             monitor.debug(() -> (renews ? "renewed the" : "granted a") + " reservation for " + connection.remote());
-            markLasting(connection);
+            clients.markLasting(connection);
             returns.onReturn(connection.remote());
             circuitsByDestination
                     .getOrDefault(connection.remote(), List.of())
@@ -389,11 +349,9 @@ public final class RelayService implements HostProtocol {
 
         /** Handles a circuit request. Runs on the host's event loop. */
         private void connect(PeerId wanted) {
-            LinkLoop home = host().eventLoop();
-            book.limits(limits);
             RelayStatus status = InFlight.of(host()).isDraining()
                     ? RelayStatus.RESOURCE_LIMIT_EXCEEDED
-                    : book.open(connection.remote(), ip(connection), wanted, home.nowNs());
+                    : admission.open(connection, wanted, limits);
             if (status != RelayStatus.OK) {
                 refuse(status);
                 return;
@@ -402,6 +360,7 @@ public final class RelayService implements HostProtocol {
             circuitsByDestination
                     .computeIfAbsent(wanted, first -> new ArrayList<>())
                     .add(begun);
+            admission.add(begun);
             circuit = begun;
             if (hasEnded()) {
                 begun.release();
@@ -422,7 +381,7 @@ public final class RelayService implements HostProtocol {
         private synchronized boolean openStopStream(Circuit wanted) {
             StopStream before = stop;
             HostConnection to =
-                    answered || hasEnded() ? null : connectionTo(wanted.to).orElse(null);
+                    answered || hasEnded() ? null : clients.preferred(wanted.to).orElse(null);
             if (to == null || (before != null && to.number() <= before.connection.number())) {
                 return false;
             }
@@ -514,7 +473,7 @@ public final class RelayService implements HostProtocol {
     }
 
     /** The accounting state of one circuit. */
-    private final class Circuit {
+    private final class Circuit implements RelayAdmission.Carried {
         private static final long RELEASED = Long.MIN_VALUE;
 
         private final HopStream hop;
@@ -533,7 +492,33 @@ public final class RelayService implements HostProtocol {
             carried.add(this);
             InFlight all = InFlight.of(host());
             work = all.begin(new CutOff(RelayCodec.HOP.protocol(), Optional.of(from), false), hop::reset)
-                    .idleWhile(() -> all.drainsWith(from) || all.drainsWith(to) || hop.isIdleWith(hop.stop));
+                    .idleWhile(() -> all.drainsWith(from) || all.drainsWith(to) || isIdle());
+        }
+
+        @Override
+        public HostConnection caller() {
+            return hop.connection;
+        }
+
+        @Override
+        public PeerId to() {
+            return to;
+        }
+
+        @Override
+        public boolean isIdle() {
+            return hop.isIdleWith(hop.stop);
+        }
+
+        @Override
+        public boolean isOrphaned() {
+            StopStream stop = hop.stop;
+            return stop != null && clients.isReplaced(stop.connection);
+        }
+
+        @Override
+        public void reset() {
+            hop.reset();
         }
 
         void connected(long nowNs) {
@@ -589,7 +574,7 @@ public final class RelayService implements HostProtocol {
                     }
                     circuitsByDestination.computeIfPresent(
                             to, (same, all) -> all.remove(this) && all.isEmpty() ? null : all);
-                    book.closed(from, to);
+                    admission.remove(this);
                 });
             }
         }

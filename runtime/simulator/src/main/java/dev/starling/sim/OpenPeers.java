@@ -5,6 +5,7 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.flow.DefaultResourceLimits;
+import dev.starling.peer.flow.DefaultSwarmConfig;
 import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.host.PeerHost;
 import dev.starling.peer.serving.Linger;
@@ -56,6 +57,7 @@ final class OpenPeers {
     /** Returns a peer's options. Its default limits do not depend on this JVM's heap, so that a seed has one outcome everywhere. */
     static PeerOptions configure(Consumer<PeerOptions> options) {
         PeerOptions set = new PeerOptions();
+        set.swarm(ofThisHeap -> DefaultSwarmConfig.of(HeapBudgets.SIMULATED_HEAP_BYTES));
         set.resources(
                 ofThisHeap -> DefaultResourceLimits.of(set.swarm(), set.yamux(), HeapBudgets.SIMULATED_HEAP_BYTES));
         options.accept(set);

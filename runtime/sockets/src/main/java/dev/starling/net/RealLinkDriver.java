@@ -71,8 +71,12 @@ final class RealLinkDriver implements LinkDriver, TxtResolver, ProxyDialer, List
         if (quic == null) {
             QuicSwitch.require();
             SocketEnvironment environment = new SocketEnvironment(sockets);
-            QuicTransport created =
-                    new QuicTransport(environment, identity, QuicTransport.config(inboundStreams), budgets());
+            QuicTransport created = new QuicTransport(
+                    environment,
+                    identity,
+                    QuicTransport.config(inboundStreams)
+                            .handshakes(QuicTransport.handshakeLimits(budgets().heapBytes())),
+                    budgets());
             closeQuic = () -> environment.close(created);
             quic = created;
         }

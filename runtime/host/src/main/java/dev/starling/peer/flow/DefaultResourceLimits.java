@@ -12,6 +12,9 @@ import dev.starling.swarm.SwarmConfig;
  * per peer, per protocol and per host, and memory in use.
  */
 public final class DefaultResourceLimits {
+    /** The connections for AutoNAT dial-backs, which the swarm does not count. */
+    public static final int DIAL_BACKS_MAX = 512;
+
     private static final int SYSTEM_STREAMS = 32_768;
 
     private DefaultResourceLimits() {}
@@ -20,7 +23,7 @@ public final class DefaultResourceLimits {
         long systemBytes = new HeapBudgets(heapBytes).limitBytes(HeapBudgets.Use.BACKLOGS);
         SwarmConfig.Connections connections = swarm.connections();
         int pendingIn = swarm.inbound().pendingMax();
-        int dials = swarm.dialing().limits().dialsMax();
+        int dials = sum(swarm.dialing().limits().dialsMax(), DIAL_BACKS_MAX);
         int in = yamux.streams().inboundMax();
         int out = yamux.streams().outboundMax();
         // As many inbound streams again may be waiting only to be read. Outbound streams may be waiting to be opened.

@@ -17,6 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * An application's blocking connect call. If no address responds, it adds the protocols' diagnostics to the exception.
@@ -31,6 +32,7 @@ final class BlockingConnect implements ConnectRequests.Callback {
     private final Optional<PeerId> peer;
     private final List<Multiaddr> to;
     private final boolean forceNew;
+    private final Consumer<HostedConnection> onReached;
     private final Pending<HostedConnection> result;
     /** Accessed on the host's event loop. */
     private final List<Attempt> attempts = new ArrayList<>(0);
@@ -44,7 +46,9 @@ final class BlockingConnect implements ConnectRequests.Callback {
             BootstrapDialer bootstrap,
             Optional<PeerId> peer,
             List<Multiaddr> to,
-            boolean forceNew) {
+            boolean forceNew,
+            Consumer<HostedConnection> onReached) {
+        this.onReached = onReached;
         this.host = host;
         this.book = book;
         this.bootstrap = bootstrap;
@@ -56,6 +60,7 @@ final class BlockingConnect implements ConnectRequests.Callback {
 
     @Override
     public void reached(HostedConnection connection) {
+        onReached.accept(connection);
         if (!result.complete(connection) && forceNew) {
             // The caller has just timed out, and no one else owns this new connection.
             connection.close();

@@ -379,6 +379,10 @@ final class ConnectRequests {
 
     private static String text(SwarmOutput.Unreachable.Attempt attempt) {
         String address = attempt.address().toString();
-        return attempt.reason().contains(address) ? attempt.reason() : address + ": " + attempt.reason();
+        String text = attempt.reason().contains(address) ? attempt.reason() : address + ": " + attempt.reason();
+        // Neither TCP nor the handshakes can carry the reason for a refusal.
+        return CloseCode.RESET.is(attempt.code())
+                ? text + " (a peer does that at a connection limit, which its log then names)"
+                : text;
     }
 }

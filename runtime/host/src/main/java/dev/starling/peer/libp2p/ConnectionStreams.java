@@ -50,7 +50,8 @@ final class ConnectionStreams {
     ConnectionStreams(HostedConnection connection, Consumer<ConnectionInput> later, Runnable useChanged) {
         this.connection = connection;
         this.later = later;
-        resources = new StreamResources(connection.host().budgets().get(HeapBudgets.Use.WINDOWS));
+        resources = new StreamResources(
+                connection.host().budgets().get(HeapBudgets.Use.WINDOWS), connection.host()::reached);
         usage = new UsageReporter(connection.loop(), useChanged);
     }
 

@@ -166,7 +166,7 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
                 discardUnread();
             }
         }
-        connection.host().count("stream-evicted");
+        connection.host().streamEvicted();
     }
 
     @Override

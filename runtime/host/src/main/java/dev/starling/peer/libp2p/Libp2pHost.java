@@ -16,6 +16,7 @@ import dev.starling.peer.ProtocolStore;
 import dev.starling.peer.StreamHandler;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.flow.HeapBudgets;
+import dev.starling.peer.flow.MemoryLimits;
 import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.host.WorldDriver;
 import dev.starling.peer.libp2p.cache.CachingProofVerifier;
@@ -33,6 +34,7 @@ import dev.starling.peer.listen.ListenerSetup;
 import dev.starling.peer.listen.OptionalListeners;
 import dev.starling.peer.observe.PeerObservers;
 import dev.starling.peer.observe.driver.ObservedDriver;
+import dev.starling.peer.problems.Limit;
 import dev.starling.peer.protocol.DatagramDoor;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -59,7 +61,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Libp2pHost implements AutoCloseable {
     private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(30);
-    private static final long REACHABLE_POLL_NS = 50_000_000L;
 
     private static final List<String> SECURITY = List.of("noise", "tls");
 
@@ -231,29 +232,8 @@ public final class Libp2pHost implements AutoCloseable {
 
     /** Implements {@link dev.starling.peer.Peer#awaitReachable}. */
     public boolean awaitReachable(Duration timeout) {
-        Pending<Boolean> reachable = protocolHost.pending();
-        links.hostLoop().execute(() -> pollReachable(reachable));
-        try {
-            return reachable.await(timeout).orElse(false);
-        } finally {
-            // This ends the polling.
-            reachable.complete(false);
-        }
-    }
-
-    private void pollReachable(Pending<Boolean> reachable) {
-        if (closed) {
-            reachable.fail(new PeerException(
-                    PeerException.Code.CLOSED,
-                    "the local peer is closed, so it can no longer be used; open a new one"));
-        } else if (protocols.makeReachable()) {
-            // The protocol may have just queued its new addresses on this loop.
-            links.hostLoop().execute(() -> reachable.complete(true));
-        } else if (!reachable.isDone()) {
-            links.hostLoop()
-                    .timer(() -> pollReachable(reachable))
-                    .at(links.hostLoop().nowNs() + REACHABLE_POLL_NS);
-        }
+        return new ReachabilityWait(links.hostLoop(), protocolHost.pending(), () -> closed, protocols::makeReachable)
+                .await(timeout);
     }
 
     /** Propagates a change of this host's addresses. Runs on the host's event loop. */
@@ -587,6 +567,16 @@ public final class Libp2pHost implements AutoCloseable {
     /** Delivers an event to the listeners. May be called on any event loop. */
     void publishEvent(ConnectionEvent event) {
         listeners.publish(event);
+    }
+
+    /** Reports a refusal or an eviction. May be called on any event loop. */
+    void reached(Limit limit) {
+        options.problems().limits().reached(limit, links.hostLoop().nowNs());
+    }
+
+    void streamEvicted() {
+        count("stream-evicted");
+        reached(MemoryLimits.stalledStream(budgets.get(HeapBudgets.Use.BACKLOGS)));
     }
 
     void count(String code) {

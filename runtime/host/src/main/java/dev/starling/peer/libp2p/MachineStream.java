@@ -147,7 +147,7 @@ final class MachineStream<R> implements StreamListener, CarrierHost.CarrierStrea
 
     private void evict() {
         if (!over) {
-            connection.host().count("stream-evicted");
+            connection.host().streamEvicted();
             reset(ConnectionResources.CODE, "the stream " + StreamExceptions.NO_MEMORY);
         }
     }

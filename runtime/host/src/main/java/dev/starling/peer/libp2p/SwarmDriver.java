@@ -1,11 +1,9 @@
 package dev.starling.peer.libp2p;
 
 import dev.starling.core.Bytes;
-import dev.starling.core.IpAddress;
 import dev.starling.discovery.MdnsEvent;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
-import dev.starling.identify.IdentifyMessage;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.ConnectionEvent;
@@ -35,8 +33,6 @@ import dev.starling.swarm.SwarmMachine;
 import dev.starling.swarm.SwarmOutput;
 import dev.starling.util.CloseCode;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,7 +57,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
     private final SwarmMachine machine;
     private final LoopEnv<SwarmOutput> env;
     private final DeadlineTimer deadlineTimer;
-    private final Deque<Runnable> later = new ArrayDeque<>();
+    private final SerialTasks inputs = new SerialTasks();
     private final Map<Long, Dialing> dials = new HashMap<>();
     /**
      * The dials that are repeated with all security protocols if the remote peer no longer supports the proposed one.
@@ -77,6 +73,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
     private final SecurityProtocolCache securityCache;
     private final HandshakeTimeouts handshakeTimeouts = new HandshakeTimeouts();
 
+    private final ConnectionPriorities priorities;
     private final ConnectRequests requests;
     private final PeerSearches searches;
     private final ConnectRetries retries;
@@ -87,7 +84,6 @@ final class SwarmDriver implements ConnectionLifecycleListener {
     private final AtomicLong inbound = new AtomicLong();
     private final AtomicLong tokens = new AtomicLong();
     private final AtomicLong queuedInputs = new AtomicLong();
-    private boolean handling;
 
     SwarmDriver(Libp2pHost host, TransportRegistry links, HostOptions options) {
         this.host = host;
@@ -96,7 +92,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
         machine = new SwarmMachine(
                 options.identity().peerId(), options.peerOptions().swarm(), book, links::dials);
         gate = host::gatePermits;
-        connectionResources = new ConnectionResources(options.peerOptions().resources());
+        connectionResources = new ConnectionResources(options.peerOptions().resources(), host::reached);
         securityCache = host.security;
         requests = new ConnectRequests(
                 links,
@@ -127,6 +123,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
                         peer -> established.open(peer) != null,
                         request -> requests.submit(tokens.incrementAndGet(), request),
                         this::dialed));
+        priorities = new ConnectionPriorities(host, machine, live::get, bootstrap::includes, this::feed);
         searches = new PeerSearches(home, requests, tokens::incrementAndGet, this::search, bootstrap);
         retries = new ConnectRetries(home, searches);
         outboundOnly = options.peerOptions().outboundOnly()
@@ -141,22 +138,13 @@ final class SwarmDriver implements ConnectionLifecycleListener {
     }
 
     private void feed(SwarmInput input, Runnable handle) {
-        later.add(() -> {
+        boolean done = inputs.run(() -> {
             host.observers().swarmInput(input);
             handle.run();
         });
-        if (handling) {
-            return;
+        if (done) {
+            deadlineTimer.update();
         }
-        handling = true;
-        try {
-            for (Runnable next = later.poll(); next != null; next = later.poll()) {
-                next.run();
-            }
-        } finally {
-            handling = false;
-        }
-        deadlineTimer.update();
     }
 
     /** Runs a task on the host's event loop, immediately if the caller is already on it. */
@@ -170,6 +158,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
 
     private void out(SwarmOutput output) {
         host.observers().swarmOutput(output);
+        priorities.onOutput(output);
         switch (output) {
             case SwarmOutput.Dial dial ->
                 dial(securityCache.propose(dial, host.transports().isHolePunching(dial.address())));
@@ -355,6 +344,9 @@ final class SwarmDriver implements ConnectionLifecycleListener {
         home.execute(() -> {
             UsageReporter.Usage usage = connection.streams.usage.take();
             feed(new SwarmInput.Streams(connection.number(), usage.streams()));
+            if (connection.streams.usage.hasServedApplication()) {
+                priorities.markUsed(connection);
+            }
             if (!usage.needed()) {
                 machine.markExpendable(connection.number());
             }
@@ -424,17 +416,9 @@ final class SwarmDriver implements ConnectionLifecycleListener {
     /** Adds a remote peer's identify information to the peer store and notifies the protocols. */
     void identified(HostedConnection connection, Identified identified) {
         home.execute(() -> {
-            long nowNs = home.nowNs();
-            IdentifyMessage message = identified.message();
-            Optional<IpAddress> source = ConnectRequests.addressSource(connection);
-            book.identified(connection.remote(), message.protocols(), message.agentVersion(), nowNs);
-            book.learned(connection.remote(), message.listenAddresses(), source, nowNs);
-            if (identified.recordVerified()) {
-                message.record()
-                        .ifPresent(
-                                record -> book.certified(record, host.records().open(record), source, nowNs));
-            }
+            IdentifyRecorder.record(connection, identified, book, host.records(), home.nowNs());
             bookPersister.changed();
+            priorities.onIdentified(connection);
             host.protocols().identified(connection, identified);
             searches.connectionIdentified(connection);
         });
@@ -547,6 +531,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
         queuedInputs.incrementAndGet();
         home.execute(() -> {
             feed(input);
+            priorities.checkTags();
             queuedInputs.decrementAndGet();
         });
     }
@@ -558,7 +543,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
         HostedConnection known = asks || peer.isEmpty() ? null : established.reuse(peer.get());
         HostedConnection connection = known != null
                 ? known
-                : new BlockingConnect(host, book, bootstrap, peer, to, forceNew)
+                : new BlockingConnect(host, book, bootstrap, peer, to, forceNew, priorities::markUsed)
                         .run(retries, tokens.incrementAndGet(), timeout);
         OutboundOnly targets = outboundOnly;
         if (targets != null) {

@@ -2,6 +2,7 @@ package dev.starling.peer.problems;
 
 import static dev.starling.util.Nanos.SECOND;
 
+import dev.starling.peer.protocol.ProtocolHost;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -26,6 +27,11 @@ public final class LimitLog {
         this.warn = warn;
     }
 
+    /** Records one event in the log of a host's peer. */
+    public static void report(ProtocolHost host, Limit limit) {
+        ProblemLog.of(host).limits().reached(limit, host.eventLoop().nowNs());
+    }
+
     /** Records one event. The time is that of the peer's event loop. */
     public void reached(Limit limit, long nowNs) {
         reached(limit, 1, nowNs);
@@ -36,7 +42,8 @@ public final class LimitLog {
         if (events <= 0) {
             return;
         }
-        long unlogged = tallies.computeIfAbsent(limit.name(), name -> new Tally()).add(events, nowNs);
+        long unlogged =
+                tallies.computeIfAbsent(limit.name(), name -> new Tally()).add(events, nowNs);
         if (unlogged > 0) {
             warn.accept(limit.effect() + (unlogged > 1 ? " (" + unlogged + " times)" : "") + ", because the limit is "
                     + limit.value() + ": " + limit.remedy());

@@ -28,7 +28,7 @@ final class Closures {
                     + (closure.code() == 0 ? "" : " with " + ErrorCodes.ofConnection(closure.code()));
         }
         if (closure.isRefusal()) {
-            return "the remote peer has refused the connection";
+            return "the remote peer has refused the connection; it may be closing, or at its limit of handshakes";
         }
         return closure.cause() == Closure.Cause.REMOTE_ERROR
                 ? "the other side has closed the connection with QUIC error 0x" + Long.toHexString(closure.code())

@@ -4,6 +4,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Identity;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.flow.DefaultSwarmConfig;
 import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.flow.ReceiveWindow;
 import dev.starling.peer.link.Dialing;
@@ -11,6 +12,7 @@ import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Listening;
 import dev.starling.peer.link.Transport;
+import dev.starling.quic.HandshakeLimits;
 import dev.starling.quic.MemoryBudget;
 import dev.starling.quic.QuicConfig;
 import dev.starling.quic.stream.StreamLimits;
@@ -61,6 +63,13 @@ public final class QuicTransport implements Transport {
                         ReceiveWindow.INITIAL_BYTES,
                         usual.connectionBytes(),
                         Integer.MAX_VALUE));
+    }
+
+    /** Returns the limits on handshakes for a heap. Each of the clients that the host can hold may arrive at once, a quarter from one address. */
+    public static HandshakeLimits handshakeLimits(long heapBytes) {
+        HandshakeLimits usual = HandshakeLimits.DEFAULT;
+        int max = Math.max(usual.max(), DefaultSwarmConfig.inboundConnections(heapBytes));
+        return new HandshakeLimits(usual.retryFrom(), usual.retryFromPerSource(), max, max / 4, usual.timeoutNs());
     }
 
     @Override

@@ -32,7 +32,8 @@ final class SimQuic implements QuicEnvironment {
         transport = new QuicTransport(
                 this,
                 identity,
-                QuicTransport.config(inboundStreams),
+                QuicTransport.config(inboundStreams)
+                        .handshakes(QuicTransport.handshakeLimits(HeapBudgets.SIMULATED_HEAP_BYTES)),
                 new HeapBudgets(HeapBudgets.SIMULATED_HEAP_BYTES));
     }
 

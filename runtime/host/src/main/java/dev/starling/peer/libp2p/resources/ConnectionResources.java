@@ -4,6 +4,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
+import dev.starling.peer.problems.Limit;
 import dev.starling.resources.ConnectionScope;
 import dev.starling.resources.Reserved;
 import dev.starling.resources.ResourceLimits;
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,9 +26,11 @@ public final class ConnectionResources {
     public static final String CODE = SwarmInput.RESOURCE_LIMIT;
 
     private final Resources resources;
+    private final Consumer<Limit> reached;
     private final Map<Long, ConnectionScope> scopes = new HashMap<>();
 
-    public ConnectionResources(ResourceLimits limits) {
+    public ConnectionResources(ResourceLimits limits, Consumer<Limit> reached) {
+        this.reached = reached;
         resources = new Resources(limits);
     }
 
@@ -41,8 +45,10 @@ public final class ConnectionResources {
                 scopes.put(link, scope);
                 yield Optional.empty();
             }
-            case Reserved.Refused<ConnectionScope> refused ->
-                Optional.of(refused.refusal().reason());
+            case Reserved.Refused<ConnectionScope> refused -> {
+                reached.accept(HostLimits.of(refused.refusal()));
+                yield Optional.of(refused.refusal().reason());
+            }
         };
     }
 

@@ -4,6 +4,7 @@ import dev.starling.core.Sparse;
 import dev.starling.encoding.PeerId;
 import dev.starling.mux.YamuxMachine;
 import dev.starling.peer.flow.ByteBudget;
+import dev.starling.peer.problems.Limit;
 import dev.starling.resources.ConnectionScope;
 import dev.starling.resources.Refusal;
 import dev.starling.resources.Reservation;
@@ -12,6 +13,7 @@ import dev.starling.resources.Resources.Priority;
 import dev.starling.resources.StreamScope;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,8 +31,10 @@ public final class StreamResources implements YamuxMachine.Growth {
     private final ByteBudget.Lease windows;
 
     private final ByteBudget windowBudget;
+    private final Consumer<Limit> reached;
 
-    public StreamResources(ByteBudget windowBudget) {
+    public StreamResources(ByteBudget windowBudget, Consumer<Limit> reached) {
+        this.reached = reached;
         this.windowBudget = windowBudget;
         windows = windowBudget.lease();
     }
@@ -46,7 +50,12 @@ public final class StreamResources implements YamuxMachine.Growth {
      */
     public Optional<Refusal> attributeToPeer(PeerId peer) {
         ConnectionScope scope = connection;
-        return scope == null ? Optional.empty() : scope.attribute(peer);
+        return scope == null ? Optional.empty() : scope.attribute(peer).map(this::reported);
+    }
+
+    private Refusal reported(Refusal refusal) {
+        reached.accept(HostLimits.of(refusal));
+        return refusal;
     }
 
     private ConnectionScope connection() {
@@ -59,20 +68,24 @@ public final class StreamResources implements YamuxMachine.Growth {
 
     /** Reserves an outbound stream. */
     public Reserved<StreamScope> reserveOutbound() {
-        return connection().openStream(false);
+        Reserved<StreamScope> result = connection().openStream(false);
+        if (result instanceof Reserved.Refused<StreamScope>(Refusal refusal)) {
+            reported(refusal);
+        }
+        return result;
     }
 
     /** Reserves an inbound stream and attributes it to its protocol. */
     public Optional<Refusal> accept(long stream, String protocol) {
         return switch (connection().openStream(true)) {
-            case Reserved.Refused<StreamScope>(Refusal refusal) -> Optional.of(refusal);
+            case Reserved.Refused<StreamScope>(Refusal refusal) -> Optional.of(reported(refusal));
             case Reserved.Granted<StreamScope>(StreamScope scope) -> attributeToProtocol(stream, protocol, scope);
         };
     }
 
     /** Attributes a stream to its negotiated protocol. */
     public Optional<Refusal> attributeToProtocol(long stream, String protocol, StreamScope scope) {
-        Optional<Refusal> refusal = scope.attribute(protocol);
+        Optional<Refusal> refusal = scope.attribute(protocol).map(this::reported);
         if (refusal.isPresent()) {
             scope.release();
         } else {

@@ -20,6 +20,7 @@ public final class UsageReporter {
     private final Runnable changed;
     private final AtomicBoolean pending = new AtomicBoolean();
     private volatile Usage reported = Usage.IDLE;
+    private volatile boolean servedApplication;
     private Usage actual = Usage.IDLE;
     private long lastStreamNs = Long.MIN_VALUE / 2;
     private boolean inSeries;
@@ -32,6 +33,7 @@ public final class UsageReporter {
 
     /** Called for a new application stream, after the {@link #update} that counts it. */
     public void onApplicationStream() {
+        servedApplication = true;
         long nowNs = loop.nowNs();
         boolean begins = !inSeries && nowNs - lastStreamNs < SERIES_NS;
         lastStreamNs = nowNs;
@@ -62,6 +64,11 @@ public final class UsageReporter {
         if (matters && pending.compareAndSet(false, true)) {
             changed.run();
         }
+    }
+
+    /** Returns whether the connection has ever carried an application's stream. May be called from any thread. */
+    public boolean hasServedApplication() {
+        return servedApplication;
     }
 
     /** Returns the usage, and allows another report. May be called from any thread. */

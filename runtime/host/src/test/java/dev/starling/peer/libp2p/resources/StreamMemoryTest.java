@@ -24,7 +24,7 @@ final class StreamMemoryTest {
     private int peers;
 
     private StreamResources connection() {
-        StreamResources shares = new StreamResources(new ByteBudget(Long.MAX_VALUE));
+        StreamResources shares = new StreamResources(new ByteBudget(Long.MAX_VALUE), limit -> {});
         shares.begin(resources.openConnection(true, Optional.empty()).granted().orElseThrow());
         assertThat(shares.attributeToPeer(
                         Identity.generate(new SplittableRandom(peers++)).peerId()))
