@@ -13,6 +13,10 @@ import dev.starling.net.torrent.TorrentOptions;
 import dev.starling.net.web.RoomServer;
 import dev.starling.peer.PeerOptions;
 import dev.starling.relay.RelayLimits;
+import dev.starling.transfer.Mailboxes;
+import dev.starling.transfer.TransitRelay;
+import dev.starling.turn.TurnLimits;
+import dev.starling.wormhole.mailbox.MailboxLimits;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -137,7 +141,11 @@ class AdviceTest {
                         TorrentOptions.class,
                         KeyFile.class,
                         RoomServer.Settings.class,
-                        RelayLimits.class)
+                        RelayLimits.class,
+                        MailboxLimits.class,
+                        Mailboxes.class,
+                        TransitRelay.Settings.class,
+                        TurnLimits.class)
                 .flatMap(type ->
                         Stream.of(type.getMethods()).map(method -> type.getSimpleName() + "." + method.getName()))
                 .toList();

@@ -79,7 +79,8 @@ final class NodeRows {
                         "--mailbox-max-mailboxes",
                         "--mailbox-max-storage",
                         "--transit-max-connections",
-                        "--turn-max-allocations")
+                        "--turn-max-allocations",
+                        "--turn-max-allocations-per-user")
                 .map(option -> row(seed + option + " -1", option, "-1"));
         Stream<Arguments> others = Stream.of(
                 row("seed --relay-quic 4001", "--relay-quic", "--relay"),

@@ -40,6 +40,7 @@ final class AdmissionOptions {
             "--transit-total-rate",
             "--turn-allow",
             "--turn-max-allocations",
+            "--turn-max-allocations-per-user",
             "--turn-total-rate");
 
     private static final int RESERVATIONS_MAX = 65_536;
@@ -51,6 +52,7 @@ final class AdmissionOptions {
     /** The limit for transit connections and TURN allocations, each of which has a socket. */
     private static final int SOCKETS_MAX = 20_000;
 
+    private static final int MAILBOXES_MAX = 20_000;
     private static final long BYTES_MIN = 1024;
 
     @Option(
@@ -124,7 +126,7 @@ final class AdmissionOptions {
             paramLabel = "N",
             order = 46,
             description =
-                    "Maximum number of open mailboxes on the --mailbox server; each transfer code uses one. Default and maximum: 2000.")
+                    "Maximum number of open mailboxes on the --mailbox server; each transfer code uses one. Default: 2000; maximum: 20000.")
     private @Nullable Integer mailboxes;
 
     @Option(
@@ -188,6 +190,14 @@ final class AdmissionOptions {
     private @Nullable Integer turnAllocations;
 
     @Option(
+            names = "--turn-max-allocations-per-user",
+            paramLabel = "N",
+            order = 53,
+            description =
+                    "Maximum number of simultaneous TURN allocations of one user at one IP address. Default: 128.")
+    private @Nullable Integer turnAllocationsOfUser;
+
+    @Option(
             names = "--turn-total-rate",
             paramLabel = "BYTES",
             converter = ByteSize.class,
@@ -222,7 +232,7 @@ final class AdmissionOptions {
     }
 
     private boolean hasTurnOption() {
-        return anyGiven(turnAllow, turnAllocations, turnRate);
+        return anyGiven(turnAllow, turnAllocations, turnAllocationsOfUser, turnRate);
     }
 
     private static boolean anyGiven(List<String> allowed, @Nullable Number... limits) {
@@ -273,7 +283,7 @@ final class AdmissionOptions {
         }
         MailboxLimits most = MailboxLimits.DEFAULT;
         MailboxLimits limits = new MailboxLimits(
-                check.count("-max-mailboxes", mailboxes, most.mailboxes(), most.mailboxes()),
+                check.count("-max-mailboxes", mailboxes, most.mailboxes(), MAILBOXES_MAX),
                 most.mailboxBytes(),
                 check.bytes("-max-storage", mailboxStorage, most.bytes(), most.bytes()),
                 most.idle());
@@ -309,7 +319,7 @@ final class AdmissionOptions {
         TurnLimits usual = TurnLimits.DEFAULT;
         TurnLimits limits = new TurnLimits(
                 check.count("-max-allocations", turnAllocations, usual.allocations(), SOCKETS_MAX),
-                usual.ofUser(),
+                check.count("-max-allocations-per-user", turnAllocationsOfUser, usual.ofUser(), SOCKETS_MAX),
                 usual.peers(),
                 userRate,
                 usual.secondsMax(),

@@ -18,6 +18,7 @@ import dev.starling.peer.bootstrap.ServiceDirectory;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.Listening;
 import dev.starling.peer.listen.VirtualHost;
+import dev.starling.peer.problems.LimitLog;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.serving.InFlight;
 import dev.starling.reach.RelayService;
@@ -122,7 +123,13 @@ final class SeedServices {
                 options.runs(SeedService.TURN) ? Optional.of(options.turnAddress.orElse(ip)) : Optional.empty();
         try {
             boolean hasIpv6 = localAddresses().stream().anyMatch(local -> !local.v4());
-            StunServer server = new StunServer(datagrams, sockets, hasIpv6, turnIp.map(this::turnMachine), options);
+            StunServer server = new StunServer(
+                    datagrams,
+                    sockets,
+                    hasIpv6,
+                    turnIp.map(this::turnMachine),
+                    options,
+                    limit -> LimitLog.report(ProtocolHost.of(peer), limit));
             int port = server.boundEndpoints().getFirst().port();
             stun = Optional.of(server);
             stunEndpoint = Optional.of(new Endpoint(ip, port));

@@ -8,12 +8,14 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.core.Machine;
+import dev.starling.display.SettingHint;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.DatagramJob;
 import dev.starling.peer.link.DatagramRun;
 import dev.starling.peer.listen.DatagramServer;
 import dev.starling.peer.listen.DualStack;
+import dev.starling.peer.problems.Limit;
 import dev.starling.stun.StunServerMachine;
 import dev.starling.turn.TurnLimits;
 import dev.starling.turn.TurnServerMachine;
@@ -33,18 +35,23 @@ public final class StunServer {
     private final List<Endpoint> bound;
     private final Optional<TurnServerMachine> turn;
     private final Supplier<SortedMap<String, Long>> counters;
+    private volatile TurnLimits turnLimits;
 
     StunServer(
             DatagramDriver datagrams,
             List<Endpoint> sockets,
             boolean hasIpv6,
             Optional<TurnServerMachine> turn,
-            SeedOptions options) {
+            SeedOptions options,
+            Consumer<Limit> reached) {
         this.turn = turn;
+        turnLimits = options.turnLimits;
         Machine<DatagramInput<Void>, DatagramOutput<Void>> server;
         if (turn.isPresent()) {
             counters = turn.get()::counters;
-            server = new TurnDriver(turn.get(), options.refusals);
+            server = new TurnDriver(
+                    turn.get(),
+                    options.refusals.andThen(refusal -> limitBehind(refusal).ifPresent(reached)));
         } else {
             StunServerMachine stun = new StunServerMachine(StunServerMachine.Config.DEFAULT);
             counters = stun::counters;
@@ -83,6 +90,27 @@ public final class StunServer {
         return bind.apply(sockets);
     }
 
+    private Optional<Limit> limitBehind(Refusal refusal) {
+        if (!refusal.request().equals("allocation")) {
+            return Optional.empty();
+        }
+        return switch (refusal.reason()) {
+            case Refusal.FULL ->
+                Optional.of(new Limit(
+                        "turn-allocations",
+                        "refused a TURN allocation",
+                        turnLimits.allocations() + " allocations",
+                        SettingHint.TURN_ALLOCATIONS.after("raise the limit")));
+            case Refusal.QUOTA ->
+                Optional.of(new Limit(
+                        "turn-allocations-of-user",
+                        "refused a TURN allocation",
+                        turnLimits.ofUser() + " allocations of one user at one IP address",
+                        SettingHint.TURN_ALLOCATIONS_OF_USER.after("raise the limit")));
+            default -> Optional.empty();
+        };
+    }
+
     /** Reports the refusals of the state machine, which must not log. */
     private record TurnDriver(TurnServerMachine machine, Consumer<Refusal> refusals)
             implements Machine<DatagramInput<Void>, DatagramOutput<Void>> {
@@ -105,6 +133,7 @@ public final class StunServer {
 
     /** Replaces the limits and the allow-list of the TURN server, if it runs. */
     public void configure(TurnLimits limits, ServicePolicy policy) {
+        turnLimits = limits;
         turn.ifPresent(machine -> run.onLoop(() -> machine.configure(limits, policy)));
     }
 

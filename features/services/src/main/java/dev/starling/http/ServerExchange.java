@@ -4,6 +4,8 @@ import dev.starling.display.VisibleText;
 import dev.starling.gnutella.head.Head;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
+import dev.starling.peer.problems.Limit;
+import dev.starling.peer.problems.LimitLog;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.services.Deadline;
 import dev.starling.services.Failures;
@@ -49,7 +51,10 @@ final class ServerExchange {
         } catch (PeerException e) {
             switch (e.code()) {
                 case PROTOCOL -> refuse(400, String.valueOf(e.getMessage()));
-                case TOO_LARGE -> refuse(head == null ? 431 : 413, String.valueOf(e.getMessage()));
+                case TOO_LARGE -> {
+                    reportSize(/* ofHead= */ head == null);
+                    refuse(head == null ? 431 : 413, String.valueOf(e.getMessage()));
+                }
                 case UNSUPPORTED -> refuse(501, String.valueOf(e.getMessage()));
                 default -> throw e;
             }
@@ -87,7 +92,7 @@ final class ServerExchange {
             Failures.report(host, "the HTTP handler of " + exchange.routePath() + "/", failure);
         }
         if (response.isEmpty()) {
-            int status = ofRequest.map(ServerExchange::statusFor).orElse(500);
+            int status = ofRequest.map(this::statusFor).orElse(500);
             host.incrementCounter("http-" + status);
             try {
                 exchange.respondWithError(
@@ -109,9 +114,25 @@ final class ServerExchange {
         stream.reset();
     }
 
-    private static int statusFor(PeerException ofRequest) {
+    private void reportSize(boolean ofHead) {
+        LimitLog.report(
+                host,
+                new Limit(
+                        "http-request-size",
+                        "refused an HTTP request",
+                        ofHead
+                                ? limits.headBytesMax() + " bytes in a head"
+                                : limits.bodyBytesMax() + " bytes in a body",
+                        "raise the limit (HttpLimits." + (ofHead ? "headBytesMax" : "bodyBytesMax") + ")"));
+    }
+
+    /** Returns the status for a request whose body could not be read, and reports a limit that was the cause. */
+    private int statusFor(PeerException ofRequest) {
         return switch (ofRequest.code()) {
-            case TOO_LARGE -> 413;
+            case TOO_LARGE -> {
+                reportSize(/* ofHead= */ false);
+                yield 413;
+            }
             case TIMEOUT -> 408;
             default -> 400;
         };

@@ -6,6 +6,8 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
 import dev.starling.peer.Subscription;
+import dev.starling.peer.problems.Limit;
+import dev.starling.peer.problems.LimitLog;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.services.Signal;
@@ -33,7 +35,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A server socket that accepts the streams of one protocol. The inherited implementation is never opened. Thread-safe. */
 final class StreamServerSocket extends ServerSocket {
-    private static final int DEFAULT_BACKLOG = 128;
+    /** All clients of a restarted server may connect at once, and unlike TCP a refused stream is not repeated. */
+    private static final int DEFAULT_BACKLOG = 2048;
+
     private static final int PORT_MAX = 65535;
 
     private final Peer peer;
@@ -124,7 +128,17 @@ final class StreamServerSocket extends ServerSocket {
 
     private boolean enqueue(SocketTransport transport, PeerSocketAddress bound, PeerId caller) throws SocketException {
         synchronized (lock) {
-            if (closed || queue.size() >= backlog) {
+            if (closed) {
+                return false;
+            }
+            if (queue.size() >= backlog) {
+                LimitLog.report(
+                        host,
+                        new Limit(
+                                "socket-backlog",
+                                "refused a socket connection for " + protocol,
+                                backlog + " connections that wait to be accepted",
+                                "accept faster, or raise the backlog (ServerSocket.bind)"));
                 return false;
             }
             lastRemotePort = lastRemotePort % PORT_MAX + 1;

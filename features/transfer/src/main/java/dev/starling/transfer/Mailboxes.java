@@ -6,14 +6,18 @@ import dev.starling.admission.ServicePolicy;
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
+import dev.starling.display.SettingHint;
 import dev.starling.peer.Peer;
 import dev.starling.peer.ProtocolStore;
 import dev.starling.peer.journal.LateLoad;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
 import dev.starling.peer.link.TextServer;
+import dev.starling.peer.problems.Limit;
+import dev.starling.peer.problems.LimitLog;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.serving.BandwidthLimiter;
+import dev.starling.peer.serving.FairShare;
 import dev.starling.peer.serving.ServiceMonitor;
 import dev.starling.wormhole.mailbox.MailboxInput;
 import dev.starling.wormhole.mailbox.MailboxLimits;
@@ -21,6 +25,7 @@ import dev.starling.wormhole.mailbox.MailboxOutput;
 import dev.starling.wormhole.mailbox.MailboxServer;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -53,11 +58,13 @@ public final class Mailboxes implements TextServer {
     private volatile ServicePolicy policy = ServicePolicy.OPEN;
     private volatile int connectionsMax = Integer.MAX_VALUE;
     private final BandwidthLimiter totalRate = new BandwidthLimiter(() -> policy.totalBytesPerSecond());
+    private MailboxLimits limits;
     private long numbers;
     private boolean changed;
 
     private Mailboxes(ProtocolHost host, MailboxLimits limits, String notice) {
         this.host = host;
+        this.limits = limits;
         server = new MailboxServer(limits, notice);
         shelf = host.protocolStore(SHELF);
         env = new LoopEnv<>(host.eventLoop(), this::perform);
@@ -102,6 +109,7 @@ public final class Mailboxes implements TextServer {
         connectionsMax = connections;
         host.eventLoop().execute(() -> {
             server.limits(limits);
+            this.limits = limits;
             sessions.values().stream()
                     .filter(session -> !isAllowed(session.address))
                     .sorted(Comparator.comparingLong(session -> session.number))
@@ -137,12 +145,56 @@ public final class Mailboxes implements TextServer {
     }
 
     private Optional<String> screen(Optional<IpAddress> address) {
-        if (isAllowed(address) && sessions.size() < connectionsMax) {
+        if (isAllowed(address)
+                && (sessions.size() < connectionsMax || victimFor(address).isPresent())) {
             return Optional.empty();
+        }
+        if (isAllowed(address)) {
+            reportConnections("refused a mailbox client");
         }
         String reason = isAllowed(address) ? Refusal.FULL : Refusal.NOT_ALLOWED;
         monitor.refused("connection", reason, address, Optional.empty());
         return Optional.of(reason);
+    }
+
+    /** Returns the newest client of the address that has the most, if a full server owes room to a client at this address. */
+    private Optional<ClientSession> victimFor(Optional<IpAddress> address) {
+        return FairShare.victim(
+                List.copyOf(sessions.values()),
+                session -> FairShare.holder(session.address),
+                FairShare.holder(address),
+                Comparator.comparingLong(session -> -session.number));
+    }
+
+    private void reportConnections(String effect) {
+        LimitLog.report(
+                host,
+                new Limit(
+                        "mailbox-connections",
+                        effect,
+                        connectionsMax == Integer.MAX_VALUE
+                                ? "that of the server's transport"
+                                : connectionsMax + " connections",
+                        SettingHint.MAILBOX_CONNECTIONS.after(
+                                "run another server, or raise the limit if it is below its maximum")));
+    }
+
+    private void reportStorage() {
+        boolean tooMany = server.mailboxes() >= limits.mailboxes();
+        LimitLog.report(
+                host,
+                tooMany
+                        ? new Limit(
+                                "mailboxes",
+                                "refused to open a mailbox",
+                                limits.mailboxes() + " mailboxes",
+                                SettingHint.MAILBOXES.after("raise the limit"))
+                        : new Limit(
+                                "mailbox-storage",
+                                "refused to store a mailbox message",
+                                limits.bytes() + " bytes in all mailboxes, and " + limits.mailboxBytes() + " in one",
+                                SettingHint.MAILBOX_STORAGE.after(
+                                        "run another server, or raise the limit if it is below its maximum")));
     }
 
     private boolean isAllowed(Optional<IpAddress> address) {
@@ -152,6 +204,7 @@ public final class Mailboxes implements TextServer {
 
     /** Counts and reports a connection that the transport has closed because of its own connection limit. */
     public void reportOverload() {
+        reportConnections("refused a mailbox client");
         monitor.refused("connection", Refusal.FULL, Optional.empty(), Optional.empty());
     }
 
@@ -196,9 +249,19 @@ public final class Mailboxes implements TextServer {
                 visitor.dismiss("this server refuses the connection: " + refusal.get());
                 return;
             }
+            if (sessions.size() >= connectionsMax) {
+                victimFor(address).ifPresent(ClientSession::evict);
+            }
             sessions.put(number, this);
             monitor.add("accepted", 1);
             handle(new MailboxInput.Joined(number));
+        }
+
+        private void evict() {
+            reportConnections("disconnected a mailbox client for a new one");
+            monitor.refused("connection", Refusal.QUOTA, address, Optional.empty());
+            visitor.dismiss("this server is full, and your address has the most connections");
+            end();
         }
 
         void revoke() {
@@ -218,6 +281,7 @@ public final class Mailboxes implements TextServer {
                 long before = server.refusals();
                 handle(new MailboxInput.Said(number, text));
                 if (server.refusals() > before) {
+                    reportStorage();
                     monitor.refused("message", Refusal.FULL, address, Optional.empty());
                 }
             });

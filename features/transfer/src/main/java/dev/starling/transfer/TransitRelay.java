@@ -8,23 +8,29 @@ import dev.starling.admission.ServicePolicy;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
+import dev.starling.display.SettingHint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.DrainReport.CutOff;
 import dev.starling.peer.Peer;
 import dev.starling.peer.flow.ByteBudget;
 import dev.starling.peer.flow.HeapBudgets;
+import dev.starling.peer.flow.MemoryLimits;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Listening;
 import dev.starling.peer.listen.DualStackListener;
+import dev.starling.peer.problems.Limit;
+import dev.starling.peer.problems.LimitLog;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.serving.BandwidthLimiter;
+import dev.starling.peer.serving.FairShare;
 import dev.starling.peer.serving.InFlight;
 import dev.starling.peer.serving.ServiceMonitor;
 import dev.starling.wormhole.transit.RelayDesk;
 import dev.starling.wormhole.transit.TransitKeys;
 import java.nio.ByteBuffer;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -141,13 +147,33 @@ public final class TransitRelay implements AutoCloseable {
         } else if (InFlight.of(host).isDraining()) {
             host.incrementCounter("drain-refused");
             refuse(end, Refusal.FULL);
-        } else if (ends.size() > settings.connections()) {
+        } else if (ends.size() > settings.connections() && !makeRoom(end)) {
             host.incrementCounter("transit-relay-full");
             refuse(end, Refusal.FULL);
         } else {
             end.begin();
         }
         return end;
+    }
+
+    /** Evicts a client of the address that has the most, one without a partner if possible, and returns whether there was one. */
+    private boolean makeRoom(Client newcomer) {
+        Optional<Client> victim = FairShare.victim(
+                ends.values().stream().filter(end -> !end.equals(newcomer)).toList(),
+                end -> FairShare.holder(end.address),
+                FairShare.holder(newcomer.address),
+                Comparator.comparing((Client end) -> end.other != null).thenComparingLong(end -> -end.number));
+        LimitLog.report(
+                host,
+                new Limit(
+                        "transit-connections",
+                        victim.isPresent()
+                                ? "closed a transit connection for a new one"
+                                : "refused a transit connection",
+                        settings.connections() + " connections",
+                        SettingHint.TRANSIT_CONNECTIONS.after("raise the limit")));
+        victim.ifPresent(end -> refuse(end, Refusal.QUOTA));
+        return victim.isPresent();
     }
 
     private int unsentMax() {
@@ -247,7 +273,12 @@ public final class TransitRelay implements AutoCloseable {
             this.link = link;
             address = link.remoteAddress().endpoint().map(Endpoint::ip);
             timer = link.loop().timer(this::due);
-            backlog = memory.backlog(() -> link.loop().execute(() -> refuse(this, Refusal.FULL)));
+            backlog = memory.backlog(() -> link.loop().execute(() -> {
+                LimitLog.report(
+                        host,
+                        MemoryLimits.of("unread-data", "closed a transit connection whose reader had stalled", memory));
+                refuse(this, Refusal.FULL);
+            }));
         }
 
         void begin() {

@@ -6,6 +6,8 @@ import dev.starling.datachannel.Session;
 import dev.starling.dtls.Fingerprint;
 import dev.starling.peer.Pending;
 import dev.starling.peer.flow.HeapBudgets;
+import dev.starling.peer.flow.MemoryLimits;
+import dev.starling.peer.problems.LimitLog;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.sctp.SctpConfig;
 import dev.starling.util.Nanos;
@@ -161,6 +163,8 @@ final class ChannelTable implements SessionRunner.Handler {
         // The host's loop outlasts the session, whose unread messages can still be evicted.
         return window.new Account(() -> host.eventLoop().execute(() -> {
             host.incrementCounter("webrtc-channel-evicted");
+            LimitLog.report(
+                    host, MemoryLimits.stalledStream(HeapBudgets.of(host).get(HeapBudgets.Use.BACKLOGS)));
             channel.evict();
             close(channel);
         }));

@@ -9,6 +9,9 @@ import java.util.function.Predicate;
 public enum SettingHint {
     BOOTSTRAP("PeerOptions.bootstrap", "--bootstrap"),
     CONNECTIONS("PeerOptions.swarm", "--relay-max-connections"),
+    MAILBOXES("MailboxLimits.mailboxes", "--mailbox-max-mailboxes"),
+    MAILBOX_CONNECTIONS("Mailboxes.configure", "--mailbox-max-connections"),
+    MAILBOX_STORAGE("MailboxLimits.bytes", "--mailbox-max-storage"),
     MAP_PORTS("PeerOptions.mapPorts", "--map-ports"),
     MDNS("PeerOptions.mdns", "--mdns"),
     ORIGINS("Settings.origins", "--origin"),
@@ -17,7 +20,10 @@ public enum SettingHint {
     RELAY_CIRCUITS_OF_PEER("RelayLimits.circuitsOfPeer", "--relay-max-circuits-per-peer"),
     RELAY_RESERVATIONS("RelayLimits.reservations", "--relay-max-reservations"),
     RELAY_RESERVATIONS_OF_IP("RelayLimits.reservationsOfIp", "--relay-max-reservations-per-ip"),
-    REPLACE_KEY("KeyFile.write with replace", "--force");
+    REPLACE_KEY("KeyFile.write with replace", "--force"),
+    TRANSIT_CONNECTIONS("Settings.connections", "--transit-max-connections"),
+    TURN_ALLOCATIONS("TurnLimits.allocations", "--turn-max-allocations"),
+    TURN_ALLOCATIONS_OF_USER("TurnLimits.ofUser", "--turn-max-allocations-per-user");
 
     private final String method;
     private final String option;

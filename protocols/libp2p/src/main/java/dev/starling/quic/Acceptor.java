@@ -49,6 +49,9 @@ final class Acceptor {
                 || ofSource >= limits.maxPerSource()
                 || endpoint.connectionCount() >= endpoint.config.connectionsMax) {
             responder.refuse(header, from, TransportError.CONNECTION_REFUSED, env);
+            if (handshakes >= limits.max() || ofSource >= limits.maxPerSource()) {
+                endpoint.driver.reached(limits);
+            }
         } else if (retry == null && (handshakes >= limits.retryFrom() || ofSource >= limits.retryFromPerSource())) {
             responder.retry(header, from, env);
         } else if (retry != null && env.nowNs() - retry.issuedNs() > limits.timeoutNs()) {

@@ -36,6 +36,9 @@ public final class QuicEndpoint {
 
         void count(QuicCounter counter);
 
+        /** Reports that a client was refused because of these limits. This call must not use the endpoint. */
+        default void reached(HandshakeLimits limits) {}
+
         /** Reports that a poll has become due. This call must not use the endpoint. */
         default void woken() {}
 

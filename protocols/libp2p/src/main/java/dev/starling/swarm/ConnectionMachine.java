@@ -8,6 +8,7 @@ import dev.starling.mux.MuxInput;
 import dev.starling.mux.MuxOutput;
 import dev.starling.mux.YamuxConfig;
 import dev.starling.mux.YamuxMachine;
+import dev.starling.mux.YamuxRejection;
 import dev.starling.secure.Secured;
 import dev.starling.util.CloseCode;
 import java.nio.ByteBuffer;
@@ -137,6 +138,11 @@ public final class ConnectionMachine implements ConnectionStack {
     @Override
     public long undeliveredBytes() {
         return mux == null ? 0 : mux.undeliveredBytes() + mux.waitingBytes();
+    }
+
+    @Override
+    public long refusedStreams() {
+        return mux instanceof YamuxMachine yamux ? yamux.rejected(YamuxRejection.TOO_MANY_STREAMS) : 0;
     }
 
     @Override

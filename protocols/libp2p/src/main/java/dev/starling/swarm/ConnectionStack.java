@@ -33,6 +33,11 @@ public interface ConnectionStack extends Machine<ConnectionInput, ConnectionOutp
      */
     default void allowEarlyFin() {}
 
+    /** Returns the number of inbound streams that were reset because too many were open. */
+    default long refusedStreams() {
+        return 0;
+    }
+
     /** Lets the stack hold small frames back until {@link #uncork}, so that they share one encrypted record. */
     default void cork() {}
 

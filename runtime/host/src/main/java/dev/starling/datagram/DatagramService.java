@@ -8,6 +8,8 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.liveness.Liveness;
+import dev.starling.peer.problems.Limit;
+import dev.starling.peer.problems.LimitLog;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -25,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Joins one socket to the host, and holds a {@link Route} for each of its peers. This class is thread-safe. */
 final class DatagramService implements HostProtocol {
-    private static final int PEERS_MAX = 1024;
+    private static final int PEERS_MAX = 2048;
 
     final ProtocolHost host;
     final Liveness liveness;
@@ -125,7 +127,17 @@ final class DatagramService implements HostProtocol {
     }
 
     private @Nullable Route routeOrNull(PeerId to) {
-        return routes.size() < PEERS_MAX ? routes.computeIfAbsent(to, first -> new Route(this, to)) : routes.get(to);
+        if (routes.size() >= PEERS_MAX && !routes.containsKey(to)) {
+            LimitLog.report(
+                    host,
+                    new Limit(
+                            "datagram-peers",
+                            "refused the datagrams of another peer on " + protocol,
+                            PEERS_MAX + " peers of one socket",
+                            "spread the peers over several sockets, or restrict who may send"));
+            return null;
+        }
+        return routes.computeIfAbsent(to, first -> new Route(this, to));
     }
 
     /** Removes a route that has no work, and returns whether it has done so. */

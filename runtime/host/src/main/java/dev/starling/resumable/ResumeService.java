@@ -9,8 +9,10 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.StreamHandler;
 import dev.starling.peer.flow.HeapBudgets;
+import dev.starling.peer.flow.MemoryLimits;
 import dev.starling.peer.libp2p.stream.CarrierHost;
 import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.problems.LimitLog;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamService;
@@ -59,6 +61,11 @@ final class ResumeService implements CarrierHost.StreamOwner, StreamRetirement {
 
     void count(String event) {
         host.incrementCounter(event);
+    }
+
+    void streamEvicted() {
+        count("stream-evicted");
+        LimitLog.report(host, MemoryLimits.stalledStream(HeapBudgets.of(host).get(HeapBudgets.Use.BACKLOGS)));
     }
 
     void listenerFailed(RuntimeException cause) {
@@ -125,6 +132,7 @@ final class ResumeService implements CarrierHost.StreamOwner, StreamRetirement {
 
     private boolean makeRoom(StreamKey key) {
         if (!streams.hasRoomFor(key.remote())) {
+            LimitLog.report(host, streams.limitFor(key.remote()));
             streams.victimFor(key.remote()).ifPresent(victim -> {
                 count("resume-evicted");
                 victim.abandon(new PeerException(

@@ -236,7 +236,7 @@ final class ResumingStream
             failure = in.size() > 0 && failure != null ? StreamExceptions.evicted(protocol) : failure;
         }
         abort(StreamExceptions.evicted(protocol), CloseReason.BUSY);
-        service.count("stream-evicted");
+        service.streamEvicted();
     }
 
     private void abort(PeerException cause, CloseReason reason) {

@@ -2,6 +2,7 @@ package dev.starling.resumable;
 
 import dev.starling.core.Env;
 import dev.starling.encoding.PeerId;
+import dev.starling.peer.problems.Limit;
 import dev.starling.util.BoundedMap;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -74,6 +75,16 @@ final class StreamRegistry {
 
     synchronized boolean hasRoomFor(PeerId remote) {
         return inbound < INBOUND_MAX && inboundOf(remote) < inboundPerPeerMax;
+    }
+
+    /** Describes the limit that leaves no room for a peer's stream. */
+    Limit limitFor(PeerId remote) {
+        boolean own = inboundOf(remote) >= inboundPerPeerMax;
+        return new Limit(
+                "resumable-streams",
+                "ended a waiting resumable stream, or refused a new one",
+                own ? inboundPerPeerMax + " inbound streams of one peer" : INBOUND_MAX + " inbound streams",
+                own ? "raise the limit on inbound streams (PeerOptions.yamux)" : "use a shorter resume timeout");
     }
 
     private synchronized int inboundOf(PeerId remote) {

@@ -4,6 +4,8 @@ import dev.starling.encoding.PeerId;
 import dev.starling.net.tunnel.UnansweredRequests.Request;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Subscription;
+import dev.starling.peer.problems.Limit;
+import dev.starling.peer.problems.LimitLog;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.PortUnreachableException;
@@ -29,6 +31,14 @@ import org.jspecify.annotations.Nullable;
 final class UdpTarget implements Subscription {
     private static final String NO_LONGER_ALLOWED = "the peer is no longer allowed";
     private static final int SESSIONS_MAX = 2048;
+    /** Each DNS query has a session of its own, so evicting one that has been silent for longer is routine. */
+    private static final long RECENT_NS = 5_000_000_000L;
+
+    private static final Limit SESSIONS = new Limit(
+            "tunnel-udp-sessions",
+            "ended a UDP session that was in use",
+            SESSIONS_MAX + " sessions of a tunnel, and " + UdpTunnels.SESSIONS_PER_CALLER + " of one caller",
+            "let the clients reuse their sockets");
 
     /** The number of responses that one session passes on before the others have their turn. */
     private static final int TURN_DATAGRAMS = 16;
@@ -232,6 +242,9 @@ final class UdpTarget implements Subscription {
 
     private void evictFrom(Caller caller) {
         tunnels.host.incrementCounter("tunnel-udp-session-evicted");
+        if (tunnels.nowNs() - caller.sessions().firstEntry().getValue().usedNs < RECENT_NS) {
+            LimitLog.report(tunnels.host, SESSIONS);
+        }
         remove(caller.sessions().firstEntry().getValue());
     }
 

@@ -23,7 +23,9 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** A magic-wormhole mailbox server. It serves {@link Mailboxes} over WebSocket at {@code ws://HOST:PORT/v1}. */
 public final class MailboxWebServer implements AutoCloseable {
-    private static final int CONNECTIONS_MAX = 2_000;
+    /** This exceeds the limit of a seed's {@link Mailboxes}, so that a full server still sees a new client and can share fairly. */
+    private static final int CONNECTIONS_MAX = 2_064;
+
     private static final int MESSAGE_BYTES_MAX = 4 << 20;
     private static final int WAITING_BYTES_MAX = 8 << 20;
     private static final long WAITING_BYTES_ALL =

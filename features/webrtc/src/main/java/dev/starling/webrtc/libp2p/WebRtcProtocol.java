@@ -11,6 +11,8 @@ import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.Listening;
 import dev.starling.peer.link.Transport;
+import dev.starling.peer.problems.Limit;
+import dev.starling.peer.problems.LimitLog;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -40,6 +42,11 @@ public final class WebRtcProtocol implements HostProtocol {
     private static final int NEGOTIATIONS_MAX = 64;
 
     private static final int NEGOTIATIONS_PER_PEER_MAX = 2;
+    private static final Limit NEGOTIATIONS = new Limit(
+            "webrtc-negotiations",
+            "declined to negotiate a WebRTC connection",
+            NEGOTIATIONS_MAX + " concurrent negotiations",
+            "let the browsers connect one after another");
     private static final String HOLE_PUNCHING = "/libp2p/dcutr";
 
     private final IceServers ice;
@@ -104,6 +111,9 @@ public final class WebRtcProtocol implements HostProtocol {
             if (negotiating.size() >= NEGOTIATIONS_MAX
                     || Collections.frequency(negotiating, peer) >= (offerer ? 1 : NEGOTIATIONS_PER_PEER_MAX)) {
                 loop.count("negotiation-refused");
+                if (negotiating.size() >= NEGOTIATIONS_MAX) {
+                    LimitLog.report(on.host(), NEGOTIATIONS);
+                }
                 return Optional.empty();
             }
             negotiating.add(peer);

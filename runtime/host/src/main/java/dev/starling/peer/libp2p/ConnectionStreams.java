@@ -5,6 +5,7 @@ import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.libp2p.PendingStreamOpens.OpenRequest;
 import dev.starling.peer.libp2p.buffer.LazyQueue;
 import dev.starling.peer.libp2p.resources.ConnectionResources;
+import dev.starling.peer.libp2p.resources.HostLimits;
 import dev.starling.peer.libp2p.resources.StreamMemory;
 import dev.starling.peer.libp2p.resources.StreamResources;
 import dev.starling.peer.libp2p.resources.UsageReporter;
@@ -14,6 +15,7 @@ import dev.starling.resources.Refusal;
 import dev.starling.resources.Reserved;
 import dev.starling.resources.StreamScope;
 import dev.starling.swarm.ConnectionInput;
+import dev.starling.util.CloseCode;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -42,6 +44,7 @@ final class ConnectionStreams {
 
     private volatile int count;
     private int expendable;
+    private long reportedRefusals;
 
     /**
      * @param later queues an input for the connection's machine, to be handled after the current one
@@ -50,8 +53,12 @@ final class ConnectionStreams {
     ConnectionStreams(HostedConnection connection, Consumer<ConnectionInput> later, Runnable useChanged) {
         this.connection = connection;
         this.later = later;
+        Libp2pHost host = connection.host();
         resources = new StreamResources(
-                connection.host().budgets().get(HeapBudgets.Use.WINDOWS), connection.host()::reached);
+                host.budgets().get(HeapBudgets.Use.WINDOWS),
+                host.streamShares,
+                connection.remoteAddress(),
+                host::reached);
         usage = new UsageReporter(connection.loop(), useChanged);
     }
 
@@ -73,7 +80,23 @@ final class ConnectionStreams {
         };
     }
 
+    /** Reports the inbound streams that the multiplexer has refused since the last call. */
+    void reportRefusals(long total) {
+        for (; reportedRefusals < total; reportedRefusals++) {
+            connection
+                    .host()
+                    .reached(HostLimits.inboundStreams(
+                            connection.host().yamux().streams().inboundMax()));
+        }
+    }
+
     void refused(long token, String code, String reason) {
+        if (CloseCode.TOO_MANY_WAITING.is(code)) {
+            connection
+                    .host()
+                    .reached(HostLimits.waitingStreams(
+                            connection.host().yamux().streams().waitingMax()));
+        }
         pendingOpens.refuse(token, code, reason);
     }
 

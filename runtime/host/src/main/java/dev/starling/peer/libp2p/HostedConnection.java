@@ -234,6 +234,7 @@ final class HostedConnection implements HostConnection, LinkHandler, DatagramCar
     @Override
     public void pause() {
         inBatch = false;
+        streams.reportRefusals(machine.refusedStreams());
         streams.wakeReaders();
         flush();
     }

@@ -24,6 +24,7 @@ import dev.starling.peer.libp2p.cache.PeerRecordCache;
 import dev.starling.peer.libp2p.cache.SecurityProtocolCache;
 import dev.starling.peer.libp2p.delay.DelayedLinkDriver;
 import dev.starling.peer.libp2p.identify.LocalIdentifyInfo;
+import dev.starling.peer.libp2p.resources.StreamShares;
 import dev.starling.peer.libp2p.stream.ApplicationStream;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.LinkLoop;
@@ -35,6 +36,7 @@ import dev.starling.peer.listen.OptionalListeners;
 import dev.starling.peer.observe.PeerObservers;
 import dev.starling.peer.observe.driver.ObservedDriver;
 import dev.starling.peer.problems.Limit;
+import dev.starling.peer.problems.ReportingAcceptor;
 import dev.starling.peer.protocol.DatagramDoor;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -88,6 +90,7 @@ public final class Libp2pHost implements AutoCloseable {
     private volatile @Nullable LocalDiscovery discovery;
     volatile boolean closed;
     final SecurityProtocolCache security;
+    final StreamShares streamShares;
 
     /** Creates the host without listening or dialing. */
     public Libp2pHost(HostOptions options, WorldDriver driver) {
@@ -100,6 +103,8 @@ public final class Libp2pHost implements AutoCloseable {
         }
         this.options = options;
         security = new SecurityProtocolCache(options.peerOptions().security());
+        streamShares = new StreamShares(
+                options.peerOptions().resources().system().streams().in());
         this.driver = ObservedDriver.of(driver);
         PathDelay delay = options.peerOptions().pathDelay();
         LinkDriver world = driver.links();
@@ -193,7 +198,7 @@ public final class Libp2pHost implements AutoCloseable {
     }
 
     void bind(Multiaddr address) {
-        hostAddresses.add(address, links.listen(address, swarm::incoming));
+        hostAddresses.add(address, links.listen(address, new ReportingAcceptor(swarm::incoming, this::reached)));
     }
 
     void setMdns(boolean enabled) {

@@ -2,9 +2,12 @@ package dev.starling.peer.quic;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
+import dev.starling.peer.flow.MemoryLimits;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
+import dev.starling.peer.problems.Limit;
+import dev.starling.quic.HandshakeLimits;
 import dev.starling.quic.QuicConnection;
 import dev.starling.quic.QuicCounter;
 import dev.starling.quic.QuicEndpoint;
@@ -188,6 +191,19 @@ final class QuicSocket implements QuicEndpoint.Driver, UdpPort.Receiver {
     @Override
     public void count(QuicCounter counter) {
         transport.counters.increment(counter);
+        if (counter == QuicCounter.EVICTIONS) {
+            transport.reached.accept(MemoryLimits.of(
+                    "quic-memory", "closed the QUIC connection that buffered the most", transport.budgetBytes));
+        }
+    }
+
+    @Override
+    public void reached(HandshakeLimits limits) {
+        transport.reached.accept(new Limit(
+                "quic-handshakes",
+                "refused a QUIC connection",
+                limits.max() + " concurrent handshakes, and " + limits.maxPerSource() + " from one IP address",
+                "also listen on TCP, or raise the JVM's heap size (-Xmx) to 768 MiB"));
     }
 
     @Override

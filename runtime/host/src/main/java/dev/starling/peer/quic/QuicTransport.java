@@ -12,6 +12,8 @@ import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Listening;
 import dev.starling.peer.link.Transport;
+import dev.starling.peer.problems.Limit;
+import dev.starling.peer.problems.ReportingAcceptor;
 import dev.starling.quic.HandshakeLimits;
 import dev.starling.quic.MemoryBudget;
 import dev.starling.quic.QuicConfig;
@@ -21,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +37,11 @@ public final class QuicTransport implements Transport {
     final QuicEnvironment environment;
     final LinkLoop loop;
     final QuicConfig config;
+    final long budgetBytes;
     final MemoryBudget budget;
+    /** The host's log of limits, which its first listener supplies. */
+    volatile Consumer<Limit> reached = limit -> {};
+
     final Credentials credentials;
     final TransportCounters counters = new TransportCounters();
 
@@ -46,7 +53,8 @@ public final class QuicTransport implements Transport {
         this.environment = environment;
         this.config = config;
         loop = environment.loop();
-        budget = new MemoryBudget(Math.max(BUDGET_BYTES_MIN, budgets.limitBytes(HeapBudgets.Use.QUIC)));
+        budgetBytes = Math.max(BUDGET_BYTES_MIN, budgets.limitBytes(HeapBudgets.Use.QUIC));
+        budget = new MemoryBudget(budgetBytes);
         credentials = new Credentials(identity, loop);
     }
 
@@ -90,6 +98,9 @@ public final class QuicTransport implements Transport {
                         PeerException.Code.BAD_ADDRESS,
                         "cannot use QUIC at " + address
                                 + ": expected /ip4/ADDRESS/udp/PORT/quic-v1, or the same with /ip6"));
+        if (acceptor instanceof ReportingAcceptor reporting) {
+            reached = reporting.reached();
+        }
         Listener listener = new Listener(environment.call(() -> bind(local, acceptor)));
         if (listener.addresses().isEmpty()) {
             listener.close();

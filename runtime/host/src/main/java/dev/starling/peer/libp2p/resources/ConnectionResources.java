@@ -52,7 +52,7 @@ public final class ConnectionResources {
         };
     }
 
-    private static Optional<IpAddress> address(Multiaddr remote) {
+    static Optional<IpAddress> address(Multiaddr remote) {
         return remote.has(MultiaddrProtocol.P2P_CIRCUIT)
                 ? Optional.empty()
                 : remote.endpoint().map(Endpoint::ip);

@@ -84,6 +84,14 @@ public final class HostLimits {
                 "raise " + refusal.setting() + " (PeerOptions.resources)");
     }
 
+    static Limit streamShare(Refusal refusal) {
+        return new Limit(
+                "streams-of-address",
+                "refused a stream",
+                refusal.limit() + " inbound streams, of which one IP address holds no more than remain free",
+                "raise " + refusal.setting() + " (PeerOptions.resources)");
+    }
+
     public static Limit inboundStreams(int max) {
         return new Limit(
                 "inbound-streams",

@@ -1,10 +1,13 @@
 package dev.starling.peer.libp2p.resources;
 
+import dev.starling.core.IpAddress;
 import dev.starling.core.Sparse;
+import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.mux.YamuxMachine;
 import dev.starling.peer.flow.ByteBudget;
 import dev.starling.peer.problems.Limit;
+import dev.starling.peer.serving.FairShare;
 import dev.starling.resources.ConnectionScope;
 import dev.starling.resources.Refusal;
 import dev.starling.resources.Reservation;
@@ -33,7 +36,14 @@ public final class StreamResources implements YamuxMachine.Growth {
     private final ByteBudget windowBudget;
     private final Consumer<Limit> reached;
 
-    public StreamResources(ByteBudget windowBudget, Consumer<Limit> reached) {
+    private final StreamShares shares;
+    private final Optional<IpAddress> holder;
+    /** The inbound ones among the {@link #scopes}. */
+    private Map<Long, Boolean> inbound = Map.of();
+
+    public StreamResources(ByteBudget windowBudget, StreamShares shares, Multiaddr remote, Consumer<Limit> reached) {
+        this.shares = shares;
+        holder = FairShare.holder(ConnectionResources.address(remote));
         this.reached = reached;
         this.windowBudget = windowBudget;
         windows = windowBudget.lease();
@@ -77,10 +87,20 @@ public final class StreamResources implements YamuxMachine.Growth {
 
     /** Reserves an inbound stream and attributes it to its protocol. */
     public Optional<Refusal> accept(long stream, String protocol) {
-        return switch (connection().openStream(true)) {
+        Optional<Refusal> beyondShare = shares.check(holder);
+        if (beyondShare.isPresent()) {
+            reached.accept(HostLimits.streamShare(beyondShare.get()));
+            return beyondShare;
+        }
+        Optional<Refusal> result = switch (connection().openStream(true)) {
             case Reserved.Refused<StreamScope>(Refusal refusal) -> Optional.of(reported(refusal));
             case Reserved.Granted<StreamScope>(StreamScope scope) -> attributeToProtocol(stream, protocol, scope);
         };
+        if (result.isEmpty()) {
+            inbound = Sparse.with(inbound, stream, true);
+            shares.add(holder, 1);
+        }
+        return result;
     }
 
     /** Attributes a stream to its negotiated protocol. */
@@ -107,6 +127,10 @@ public final class StreamResources implements YamuxMachine.Growth {
         if (scope != null) {
             scopes = Sparse.without(scopes, stream);
             scope.release();
+        }
+        if (inbound.containsKey(stream)) {
+            inbound = Sparse.without(inbound, stream);
+            shares.add(holder, -1);
         }
     }
 
@@ -168,5 +192,7 @@ public final class StreamResources implements YamuxMachine.Growth {
         grown = Map.of();
         scopes.values().forEach(StreamScope::release);
         scopes = Map.of();
+        shares.add(holder, -inbound.size());
+        inbound = Map.of();
     }
 }

@@ -2,6 +2,7 @@ package dev.starling.peer.libp2p.resources;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Identity;
 import dev.starling.mux.YamuxConfig;
 import dev.starling.peer.PeerOptions;
@@ -24,7 +25,11 @@ final class StreamMemoryTest {
     private int peers;
 
     private StreamResources connection() {
-        StreamResources shares = new StreamResources(new ByteBudget(Long.MAX_VALUE), limit -> {});
+        StreamResources shares = new StreamResources(
+                new ByteBudget(Long.MAX_VALUE),
+                new StreamShares(Integer.MAX_VALUE),
+                Multiaddr.parse("/ip4/192.0.2.1/tcp/1"),
+                limit -> {});
         shares.begin(resources.openConnection(true, Optional.empty()).granted().orElseThrow());
         assertThat(shares.attributeToPeer(
                         Identity.generate(new SplittableRandom(peers++)).peerId()))
