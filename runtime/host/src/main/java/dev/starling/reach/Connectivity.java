@@ -44,6 +44,7 @@ public final class Connectivity {
                     new InboundReachabilityCheck(observed, autoNat),
                     diagnostics,
                     new AutoNatServer(),
+                    new DuplicateIdentities(),
                     relays,
                     new RelayPeerFinder(),
                     paths,
