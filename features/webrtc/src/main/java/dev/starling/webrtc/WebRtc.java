@@ -106,7 +106,7 @@ public final class WebRtc implements AutoCloseable {
     }
 
     private PeerConnection start(Optional<SessionDescription> offer, int offerBytes) {
-        SocketLoop loop = sockets.shared(bind);
+        SocketLoop loop = sockets.shared(ice.localIp(host, bind));
         return PeerConnection.call(host, loop, () -> {
             IceCredentials credentials = IceCredentials.generate(loop.random());
             PeerConnection connection = new PeerConnection(

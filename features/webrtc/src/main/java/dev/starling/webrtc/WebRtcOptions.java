@@ -77,7 +77,8 @@ public final class WebRtcOptions {
 
     /**
      * Sets the local IP address of signalled connections, each of which has a free UDP port of its own. The default is
-     * {@code 0.0.0.0}, and {@code ::} adds IPv6.
+     * {@code 0.0.0.0}, and {@code ::} adds IPv6. If the peer listens on only one IP address, and that reaches the STUN and TURN
+     * servers, it replaces either wildcard.
      *
      * @throws IllegalArgumentException if the text is not an IP address
      */

@@ -12,6 +12,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.holepunch.ObservedAddressReply;
 import dev.starling.holepunch.PathSignallingStream;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.flow.ListenIp;
 import dev.starling.peer.link.DatagramJob;
 import dev.starling.peer.link.DatagramRun;
 import dev.starling.peer.link.LinkLoop;
@@ -59,7 +60,9 @@ final class RelayAddressReflector {
         if (!ports.isEmpty()) {
             return;
         }
-        Endpoint any = new Endpoint(IpAddress.ANY, 0);
+        // Clients send to the IPv4 address at which they have reached the relay.
+        Endpoint local =
+                new Endpoint(ListenIp.of(given).address().filter(IpAddress::v4).orElse(IpAddress.ANY), 0);
         Machine<DatagramInput<Void>, DatagramOutput<Void>> machine =
                 new DatagramServer<>(new StunServerMachine(StunServerMachine.Config.DEFAULT));
         try {
@@ -67,7 +70,7 @@ final class RelayAddressReflector {
                     .open(new DatagramJob<>(
                             "reflectors",
                             machine,
-                            List.of(any, any),
+                            List.of(local, local),
                             DATAGRAM_BYTES_MAX,
                             event -> {},
                             e -> given.incrementCounter("reflectors-broken")));

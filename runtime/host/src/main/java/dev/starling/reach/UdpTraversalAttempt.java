@@ -10,6 +10,7 @@ import dev.starling.holepunch.PathEvent;
 import dev.starling.holepunch.PathMachine;
 import dev.starling.holepunch.PathSignallingStream;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.flow.ListenIp;
 import dev.starling.peer.link.DatagramJob;
 import dev.starling.peer.link.DatagramRun;
 import dev.starling.peer.link.LinkLoop;
@@ -134,13 +135,14 @@ final class UdpTraversalAttempt implements StreamUse.Result<Boolean> {
 
     private void run() {
         PathMachine machine = new PathMachine(chooses, service.reflectors(), PathConfig.DEFAULT);
+        IpAddress local = ListenIp.of(host()).towards(service.reflectors()).orElse(IpAddress.ANY);
         DatagramRun<PathCommand> opened;
         try {
             opened = host().datagrams()
                     .open(new DatagramJob<>(
                             "starling-way",
                             machine,
-                            List.of(new Endpoint(IpAddress.ANY, 0)),
+                            List.of(new Endpoint(local, 0)),
                             PathMachine.DATAGRAM_BYTES_MAX,
                             event -> onEvent(machine, event),
                             defect -> end("way-broken")));

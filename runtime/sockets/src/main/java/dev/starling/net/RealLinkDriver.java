@@ -14,6 +14,7 @@ import dev.starling.net.tcp.SocketLinkDriver;
 import dev.starling.net.websocket.WebSocketTextLink;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.flow.HeapBudgets;
+import dev.starling.peer.flow.ListenIp;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkDriver;
@@ -43,16 +44,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * All transports of a peer in the real world: TCP, WebSocket and QUIC. QUIC is created on first use.
  */
-final class RealLinkDriver implements LinkDriver, TxtResolver, ProxyDialer, ListenerEnvironment, HeapBudgets.Source {
+final class RealLinkDriver
+        implements LinkDriver, TxtResolver, ProxyDialer, ListenerEnvironment, HeapBudgets.Source, ListenIp.Source {
     private final SocketLinkDriver sockets;
     private final Identity identity;
     private final int inboundStreams;
+    private final ListenIp listenIp;
     private final AtomicBoolean quicReported = new AtomicBoolean();
     private @Nullable QuicTransport quic;
     private Runnable closeQuic = () -> {};
     private boolean closed;
 
-    RealLinkDriver(SocketLinkDriver sockets, Identity identity, int inboundStreams) {
+    RealLinkDriver(SocketLinkDriver sockets, Identity identity, int inboundStreams, List<Multiaddr> listenAddresses) {
+        listenIp = new ListenIp(listenAddresses, SocketEnvironment::canReach);
         this.inboundStreams = inboundStreams;
         this.sockets = sockets;
         this.identity = identity;
@@ -70,7 +74,7 @@ final class RealLinkDriver implements LinkDriver, TxtResolver, ProxyDialer, List
         }
         if (quic == null) {
             QuicSwitch.require();
-            SocketEnvironment environment = new SocketEnvironment(sockets);
+            SocketEnvironment environment = new SocketEnvironment(sockets, listenIp);
             QuicTransport created = new QuicTransport(
                     environment,
                     identity,
@@ -94,6 +98,11 @@ final class RealLinkDriver implements LinkDriver, TxtResolver, ProxyDialer, List
 
     private synchronized @Nullable QuicTransport madeQuic() {
         return quic;
+    }
+
+    @Override
+    public ListenIp listenIp() {
+        return listenIp;
     }
 
     @Override

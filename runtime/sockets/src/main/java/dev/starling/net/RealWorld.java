@@ -191,7 +191,7 @@ public final class RealWorld implements World {
         RealPeerDriver driver = new RealPeerDriver(
                 clock,
                 () -> new RealLinkDriver(
-                        ioLoops().driver(), identity, set.yamux().streams().inboundMax()),
+                        ioLoops().driver(), identity, set.yamux().streams().inboundMax(), set.libp2pListenAddresses()),
                 new RealPeerDriver.Listeners(
                         this::handlerFailed,
                         failures,

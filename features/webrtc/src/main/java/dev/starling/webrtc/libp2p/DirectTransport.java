@@ -15,6 +15,7 @@ import dev.starling.ice.IceConfig;
 import dev.starling.identity.Identity;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
+import dev.starling.peer.flow.ListenIp;
 import dev.starling.peer.host.Uninterrupted;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkAcceptor;
@@ -184,7 +185,9 @@ final class DirectTransport implements Transport {
             return attempt;
         }
         try {
-            SocketLoop loop = sockets.shared(attempt.endpoint.ip().v4() ? IpAddress.ANY : Sockets.ANY_V6);
+            SocketLoop loop = sockets.shared(ListenIp.of(host)
+                    .towards(List.of(attempt.endpoint))
+                    .orElse(attempt.endpoint.ip().v4() ? IpAddress.ANY : Sockets.ANY_V6));
             attempt.loop = loop;
             loop.execute(() -> attempt.start(loop, identity.apply(loop.random())));
         } catch (PeerException e) {

@@ -106,7 +106,7 @@ public final class WebRtcProtocol implements HostProtocol {
             on.host().incrementCounter("webrtc-negotiation-refused");
             return Optional.empty();
         }
-        SocketLoop loop = on.sockets().shared(bind);
+        SocketLoop loop = on.sockets().shared(ice.localIp(on.host(), bind));
         synchronized (negotiating) {
             if (negotiating.size() >= NEGOTIATIONS_MAX
                     || Collections.frequency(negotiating, peer) >= (offerer ? 1 : NEGOTIATIONS_PER_PEER_MAX)) {

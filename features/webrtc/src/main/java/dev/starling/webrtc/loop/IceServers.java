@@ -5,6 +5,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.ice.IceConfig;
 import dev.starling.peer.Pending;
+import dev.starling.peer.flow.ListenIp;
 import dev.starling.peer.names.NameService;
 import dev.starling.peer.names.RepeatedLookup;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The configured STUN and TURN servers. A server with a host name is used as soon as it is resolved. Thread-safe. */
 public final class IceServers {
@@ -77,6 +79,17 @@ public final class IceServers {
                         .toList(),
                 relayOnly,
                 permitted);
+    }
+
+    /**
+     * Returns the local address for a new connection. Its remote candidates are not known yet, so the peer's listen address replaces a
+     * wildcard only if it reaches all servers.
+     */
+    public IpAddress localIp(ProtocolHost host, IpAddress configured) {
+        List<Endpoint> servers = Stream.concat(stun.stream(), turn.stream().map(Turn::address))
+                .flatMap(address -> endpoint(address).stream())
+                .toList();
+        return configured.isWildcard() ? ListenIp.of(host).towards(servers).orElse(configured) : configured;
     }
 
     private Optional<Endpoint> endpoint(Multiaddr address) {

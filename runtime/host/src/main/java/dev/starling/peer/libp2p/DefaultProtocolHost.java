@@ -17,6 +17,7 @@ import dev.starling.peer.StreamHandler;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.bootstrap.BootstrapStatus;
 import dev.starling.peer.flow.HeapBudgets;
+import dev.starling.peer.flow.ListenIp;
 import dev.starling.peer.host.Mailbox;
 import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.host.WorldDriver;
@@ -84,11 +85,17 @@ record DefaultProtocolHost(
                 HiddenProtocols,
                 InFlight.Source,
                 Linger.Source,
+                ListenIp.Source,
                 LiveOptions,
                 PeerObservers.Source,
                 ProblemLog.Source,
                 WriteBarrier,
                 ProtocolWithdrawal {
+    @Override
+    public ListenIp listenIp() {
+        return links.listenIp();
+    }
+
     @Override
     public ProblemLog problems() {
         return swarm.bootstrap().log();

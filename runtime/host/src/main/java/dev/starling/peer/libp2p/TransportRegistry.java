@@ -7,6 +7,7 @@ import dev.starling.discovery.MdnsEvent;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
+import dev.starling.peer.flow.ListenIp;
 import dev.starling.peer.libp2p.cache.LruCache;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkAcceptor;
@@ -67,6 +68,10 @@ final class TransportRegistry implements LinkDriver, TxtResolver, ProxyDialer {
     TransportRegistry(LinkDriver world, BiConsumer<String, RuntimeException> failed) {
         this.world = world;
         this.failed = failed;
+    }
+
+    ListenIp listenIp() {
+        return ListenIp.of(world);
     }
 
     void add(List<Transport> transports) {

@@ -1,6 +1,7 @@
 package dev.starling.peer.quic;
 
 import dev.starling.peer.PeerException;
+import dev.starling.peer.flow.ListenIp;
 import dev.starling.peer.link.LinkLoop;
 import java.util.function.Supplier;
 
@@ -24,6 +25,11 @@ public interface QuicEnvironment {
      * @throws PeerException with {@code CANNOT_BIND} or {@code BAD_ADDRESS}
      */
     UdpPort bind(QuicAddress local, UdpPort.Receiver receiver);
+
+    /** Returns the address for sockets that only dial. */
+    default ListenIp listenIp() {
+        return ListenIp.NONE;
+    }
 
     /** Reports a bug in Starling or in the application. */
     void failed(String text, Throwable cause);

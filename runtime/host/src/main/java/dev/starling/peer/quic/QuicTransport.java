@@ -183,7 +183,13 @@ public final class QuicTransport implements Transport {
     }
 
     private QuicSocket bindFor(QuicAddress to, int port) {
-        QuicSocket socket = bind(to.wildcard(port), null);
+        QuicAddress local = environment
+                .listenIp()
+                .towards(List.of(to.endpoint()))
+                .filter(ip -> to.zone().isEmpty())
+                .map(ip -> new QuicAddress(new Endpoint(ip, port), ""))
+                .orElseGet(() -> to.wildcard(port));
+        QuicSocket socket = bind(local, null);
         try {
             if (socket.port.routeTo(to)) {
                 return socket;

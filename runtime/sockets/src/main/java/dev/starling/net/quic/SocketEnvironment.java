@@ -1,11 +1,15 @@
 package dev.starling.net.quic;
 
+import dev.starling.core.Endpoint;
+import dev.starling.core.IpAddress;
 import dev.starling.net.loop.ClosedPorts;
 import dev.starling.net.loop.DriverLoop;
 import dev.starling.net.socket.BindErrors;
+import dev.starling.net.socket.SocketAddresses;
 import dev.starling.net.tcp.LinkFault;
 import dev.starling.net.tcp.SocketLinkDriver;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.flow.ListenIp;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.quic.QuicAddress;
 import dev.starling.peer.quic.QuicEnvironment;
@@ -25,12 +29,29 @@ import java.util.function.Supplier;
 /** Gives the QUIC transport of a real peer its sockets, and one of the world's event loops. */
 public final class SocketEnvironment implements QuicEnvironment {
     private final SocketLinkDriver links;
+    private final ListenIp listenIp;
     private final DriverLoop loop;
     private final List<WildcardSocket> wildcards = new ArrayList<>();
 
     public SocketEnvironment(SocketLinkDriver links) {
+        this(links, ListenIp.NONE);
+    }
+
+    public SocketEnvironment(SocketLinkDriver links, ListenIp listenIp) {
         this.links = links;
+        this.listenIp = listenIp;
         loop = links.next();
+    }
+
+    /** Tests whether a socket that is bound to a local address has a route to a destination. */
+    public static boolean canReach(IpAddress own, Endpoint to) {
+        return SourceRoutes.OF_THIS_MACHINE.canReach(
+                SocketAddresses.of(own, "", 0).getAddress(), SocketAddresses.of(to.ip(), "", to.port()));
+    }
+
+    @Override
+    public ListenIp listenIp() {
+        return listenIp;
     }
 
     @Override
