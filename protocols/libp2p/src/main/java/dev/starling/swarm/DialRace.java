@@ -2,6 +2,7 @@ package dev.starling.swarm;
 
 import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.swarm.DialRanker.Candidate;
 import dev.starling.swarm.DialRanker.Lane;
@@ -264,9 +265,26 @@ final class DialRace extends TimerQueue.Timer {
         return redial ? nowNs : dialer.notBeforeNs(candidate, nowNs);
     }
 
+    /** Another address of a relay that has been reached would only open a second circuit on the same connection. */
+    private boolean repeatsCircuit(Candidate candidate) {
+        return candidate.lane() == Lane.RELAY
+                && running.values().stream()
+                        .anyMatch(dial -> dial.transportConnected
+                                && dial.candidate.lane() == Lane.RELAY
+                                && fromRelayId(dial.candidate).equals(fromRelayId(candidate)));
+    }
+
+    private static List<Multiaddr.Component> fromRelayId(Candidate circuit) {
+        List<Multiaddr.Component> all = circuit.address().components();
+        List<Multiaddr.Component> rest = all.stream()
+                .dropWhile(component -> component.protocol() != MultiaddrProtocol.P2P)
+                .toList();
+        return rest.isEmpty() ? all : rest;
+    }
+
     private @Nullable Candidate ready(LaneQueue queue, long nowNs) {
         for (Candidate candidate : queue.candidates) {
-            if (notBeforeNs(candidate, nowNs) <= nowNs) {
+            if (notBeforeNs(candidate, nowNs) <= nowNs && !repeatsCircuit(candidate)) {
                 return candidate;
             }
         }
@@ -326,7 +344,7 @@ final class DialRace extends TimerQueue.Timer {
             long fromNs = lane.getKey() == Lane.RELAY ? relaysFromNs() : startedNs;
             for (Candidate candidate : lane.getValue().candidates) {
                 long startNs = Math.max(lane.getValue().nextNs, notBeforeNs(candidate, nowNs));
-                next = Math.min(next, Math.max(startNs, fromNs));
+                next = repeatsCircuit(candidate) ? next : Math.min(next, Math.max(startNs, fromNs));
             }
         }
         return next;

@@ -126,8 +126,10 @@ final class Dialer {
         race.join(connect.token(), saturated(nowNs, connect.timeoutNs()));
         addGiven(race, peer, connect.addresses(), nowNs);
         if (peer.isPresent() && !redial) {
-            // An additional connection is meant to be better than the existing one, so relayed addresses are skipped.
-            addKnown(race, peer.get(), connect.anew() && best(peer.get()).isPresent(), nowNs);
+            // An additional connection is meant to be better than the one that exists or is being dialed, so relayed
+            // addresses are skipped.
+            boolean hasOther = best(peer.get()).isPresent() || shared.containsKey(peer.get());
+            addKnown(race, peer.get(), connect.anew() && hasOther, nowNs);
         }
         race.rank();
         race.advance(env);
