@@ -30,7 +30,7 @@ final class EvictionPolicy {
     private static final int SHIELDED_TAGGED = 8;
     private static final int SHIELDED_IN_USE = 8;
     /** Without this bound, the address that came first would keep half of the table. */
-    private static final int SHIELDED_OLD_OF_ADDRESS = 8;
+    private static final int SHIELDED_OF_ADDRESS = 8;
 
     private static final Comparator<ConnectionEntry> OLDEST_FIRST =
             Comparator.comparingLong((ConnectionEntry k) -> k.sinceNs).thenComparingLong(k -> k.link);
@@ -150,26 +150,38 @@ final class EvictionPolicy {
     }
 
     private Set<ConnectionEntry> shielded(List<ConnectionEntry> inbound) {
-        Set<ConnectionEntry> shielded = new LinkedHashSet<>();
-        List<ConnectionEntry> rest = new ArrayList<>(inbound);
-        rest.sort(OLDEST_FIRST);
-        shield(rest, shielded, oldestOfGroups(rest), SHIELDED_GROUPS);
-        shield(rest, shielded, lowest(rest, k -> latencyNs.applyAsLong(k.peer), Long.MAX_VALUE), SHIELDED_LOW_LATENCY);
-        shield(rest, shielded, lowest(rest, k -> -tags.value(k.peer), 0), SHIELDED_TAGGED);
-        shield(rest, shielded, rest.stream().filter(k -> !k.isIdle()).toList(), SHIELDED_IN_USE);
-        Map<Optional<IpPrefix>, Integer> ofAddress = new HashMap<>();
-        for (ConnectionEntry old : rest.subList(0, rest.size() / 2)) {
-            if (ofAddress.merge(old.subscriber, 1, Integer::sum) <= SHIELDED_OLD_OF_ADDRESS) {
-                shielded.add(old);
-            }
-        }
-        return shielded;
+        Shields shields = new Shields(inbound);
+        List<ConnectionEntry> rest = shields.rest;
+        shields.add(oldestOfGroups(rest), SHIELDED_GROUPS);
+        shields.add(lowest(rest, k -> -tags.value(k.peer), 0), SHIELDED_TAGGED);
+        shields.add(lowest(rest, k -> latencyNs.applyAsLong(k.peer), Long.MAX_VALUE), SHIELDED_LOW_LATENCY);
+        shields.add(rest.stream().filter(k -> !k.isIdle()).toList(), SHIELDED_IN_USE);
+        shields.add(List.copyOf(rest.subList(0, rest.size() / 2)), rest.size());
+        return shields.chosen;
     }
 
-    private static void shield(
-            List<ConnectionEntry> rest, Set<ConnectionEntry> shielded, List<ConnectionEntry> candidates, int max) {
-        shielded.addAll(candidates.subList(0, Math.min(max, candidates.size())));
-        rest.removeAll(shielded);
+    private static final class Shields {
+        final Set<ConnectionEntry> chosen = new LinkedHashSet<>();
+        /** The other connections, oldest first. */
+        final List<ConnectionEntry> rest;
+
+        private final Map<Optional<IpPrefix>, Integer> ofAddress = new HashMap<>();
+
+        Shields(List<ConnectionEntry> all) {
+            rest = new ArrayList<>(all);
+            rest.sort(OLDEST_FIRST);
+        }
+
+        void add(List<ConnectionEntry> candidates, int max) {
+            int target = chosen.size() + max;
+            for (ConnectionEntry entry : candidates) {
+                if (chosen.size() < target
+                        && ofAddress.merge(entry.subscriber, 1, Integer::sum) <= SHIELDED_OF_ADDRESS) {
+                    chosen.add(entry);
+                }
+            }
+            rest.removeAll(chosen);
+        }
     }
 
     /** Returns the connections whose key is below a bound, ordered by that key. Equal keys keep their order. */

@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
+import dev.starling.peer.Pending;
 import dev.starling.peer.problems.ProblemLog;
+import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.rpc.RpcCodec;
 import dev.starling.rpc.RpcException;
 import dev.starling.rpc.RpcMethod;
@@ -107,10 +109,18 @@ class ManyClientsTest {
         world.run(ofSeconds(35));
         assertThat(clients).allMatch(client -> client.awaitReachable(ofMillis(1)));
 
-        // The relay still carries the circuits to the crashed process.
-        Peer second = serve(world.restart(world.crash(first)));
-        world.run(ofSeconds(45));
+        Absent absent = world.leave(first);
+        world.run(ofSeconds(1));
+        Peer second = serve(world.restart(absent));
         assertAllAreServed(second);
+        Pending<Long> circuits = world.pending();
+        ProtocolHost.of(seed.peer())
+                .eventLoop()
+                .execute(() ->
+                        circuits.complete(seed.relay().orElseThrow().counters().get("circuits")));
+        assertThat(circuits.await(ofSeconds(1)))
+                .as("one circuit for each client")
+                .contains((long) count);
         assertThat(warnings).isEmpty();
     }
 
@@ -126,6 +136,12 @@ class ManyClientsTest {
     @Tag("slow")
     void a_thousand_clients_are_served_also_after_a_restart(String listen) {
         serveDirectly(listen, 1000, 100);
+    }
+
+    @Test
+    @Tag("large")
+    void an_office_is_served_through_a_relay() {
+        serveThroughRelay(10, 10);
     }
 
     @ParameterizedTest

@@ -20,6 +20,7 @@ record Kind(String name, boolean background) {
             "/floodsub/",
             "/rendezvous/",
             "/webrtc-signaling/",
+            "/starling/instance/",
             "/starling/mapped/",
             "/starling/path/",
             "/starling/pulse/",

@@ -1,0 +1,254 @@
+package dev.starling.simulation;
+
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.starling.admission.ServicePolicy;
+import dev.starling.core.IpAddress;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.peer.Connection;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.PeerOptions;
+import dev.starling.peer.Stream;
+import dev.starling.peer.link.TextServer;
+import dev.starling.peer.problems.ProblemLog;
+import dev.starling.relay.CircuitLimit;
+import dev.starling.relay.RelayLimits;
+import dev.starling.resources.ResourceLimits;
+import dev.starling.rpc.RpcCodec;
+import dev.starling.rpc.RpcMethod;
+import dev.starling.seed.Seed;
+import dev.starling.sim.NatKind;
+import dev.starling.sim.SimulatedWorld;
+import dev.starling.transfer.Mailboxes;
+import dev.starling.wormhole.mailbox.MailboxLimits;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** At a limit, a peer takes from the address that holds the most, and logs the limit with its setting. */
+@Tag("large")
+class ReachedLimitsTest {
+    private static final String TCP = "/ip4/0.0.0.0/tcp/4001";
+    private static final String WAIT = "/wait/1";
+
+    private final SimulatedWorld world = SimulatedWorld.seeded(1);
+    private final List<String> lines = new ArrayList<>();
+
+    @AfterEach
+    void close() {
+        world.close();
+    }
+
+    private void log(PeerOptions options) {
+        options.protocol(ProblemLog.redirect((level, line) -> lines.add(line)));
+    }
+
+    private Peer server(Consumer<PeerOptions> more) {
+        Peer server = world.peer(more.andThen(options -> log(options.srp(false).listen(TCP))));
+        server.handle(WAIT, Stream::read);
+        return server;
+    }
+
+    private Peer client(Consumer<PeerOptions> more) {
+        Peer client = world.peer(more.andThen(options -> options.srp(false)));
+        world.run(ofSeconds(2));
+        return client;
+    }
+
+    private Peer atHome(Consumer<PeerOptions> more) {
+        world.nextNat(NatKind.SYM);
+        return client(more);
+    }
+
+    private List<Peer> office(int count, Consumer<PeerOptions> more) {
+        List<Peer> all = new ArrayList<>(List.of(atHome(more)));
+        while (all.size() < count) {
+            world.nextInSameLan(all.getFirst());
+            all.add(client(more));
+        }
+        return all;
+    }
+
+    private Connection connect(Peer from, Peer to) {
+        return from.connect(to.addresses(), ofSeconds(5));
+    }
+
+    private Stream hold(Connection connection) {
+        Stream stream = connection.open(WAIT);
+        stream.write(new byte[0]);
+        world.run(ofSeconds(1));
+        return stream;
+    }
+
+    private void assertReported(Peer peer, String limit, String... words) {
+        assertThat(peer.status().counters()).containsKey("limits." + limit);
+        assertThat(lines).singleElement().asString().contains(words);
+    }
+
+    private Seed seed(int reservations, int circuits, int circuitsOfPeer) {
+        RelayLimits limits = new RelayLimits(3600, reservations, 512, circuits, circuitsOfPeer, CircuitLimit.NONE, 0);
+        return Seed.start(
+                world, options -> options.relay(limits, ServicePolicy.OPEN).peer(this::log));
+    }
+
+    @Test
+    void a_full_server_closes_an_idle_connection_and_keeps_the_busy_one() {
+        Peer server = server(options ->
+                options.swarm(swarm -> swarm.connections(swarm.connections().limits(10, 2, 8))));
+        Connection idle = connect(atHome(options -> {}), server);
+        Connection busy = connect(atHome(options -> {}), server);
+        hold(busy);
+        Connection newcomer = connect(atHome(options -> {}), server);
+        world.run(ofSeconds(1));
+        assertThat(List.of(idle, busy, newcomer)).map(Connection::isOpen).containsExactly(false, true, true);
+        assertReported(server, "inbound-connections", "2 inbound connections", "PeerOptions.swarm");
+    }
+
+    @Test
+    void a_refused_client_learns_that_a_limit_may_be_the_cause() {
+        Peer server = server(
+                options -> options.swarm(swarm -> swarm.inbound(swarm.inbound().pendingMax(0))));
+        assertThatThrownBy(() -> connect(atHome(options -> {}), server)).hasMessageContaining("connection limit");
+        assertReported(server, "handshakes", "0 concurrent handshakes");
+    }
+
+    @Test
+    void a_bootstrap_peer_outlasts_the_peers_that_are_dialed_later() {
+        Peer configured = server(options -> {});
+        Peer peer = client(options -> options.bootstrap(
+                        configured.addresses().getFirst().toString())
+                .swarm(swarm -> swarm.connections(swarm.connections().limits(10, 8, 2))));
+        Connection first = peer.connections().getFirst();
+        for (int i = 0; i < 3; i++) {
+            connect(peer, server(options -> {}));
+            world.run(ofSeconds(1));
+        }
+        assertThat(first.isOpen()).isTrue();
+        assertThat(peer.connections()).hasSize(2);
+    }
+
+    @Test
+    void one_address_leaves_streams_for_others() {
+        Peer server = server(options -> options.resources(limits -> limits.system(new ResourceLimits.Limit(
+                limits.system().connections(),
+                new ResourceLimits.Count(16, 100, 116),
+                limits.system().memoryBytes()))));
+        Connection greedy = connect(atHome(options -> {}), server);
+        world.run(ofSeconds(5));
+        for (int i = 0; i < 16; i++) {
+            try {
+                hold(greedy);
+            } catch (PeerException reset) {
+                assertThat(reset.code()).isEqualTo(PeerException.Code.RESET);
+            }
+        }
+        assertThat(server.status().counters()).containsEntry("resources.system.streams.in", 8L);
+        hold(connect(atHome(options -> {}), server));
+        assertThat(server.status().counters()).containsEntry("resources.system.streams.in", 9L);
+        assertReported(server, "streams-of-address", "16 inbound streams", "PeerOptions.resources");
+    }
+
+    @Test
+    void the_limit_on_a_connections_streams_is_logged() {
+        Peer server = server(
+                options -> options.yamux(yamux -> yamux.streams(yamux.streams().inboundMax(4))));
+        Connection connection = connect(atHome(options -> {}), server);
+        world.run(ofSeconds(5));
+        assertThatThrownBy(() -> {
+                    for (int i = 0; i < 4; i++) {
+                        hold(connection);
+                    }
+                    hold(connection).read();
+                })
+                .isInstanceOf(PeerException.class);
+        assertReported(server, "inbound-streams", "4 inbound streams", "PeerOptions.yamux");
+    }
+
+    @Test
+    void the_limit_on_calls_is_logged() {
+        RpcMethod<String, String> slow =
+                RpcMethod.of("/slow/1", RpcCodec.text(), RpcCodec.text()).callsMax(1);
+        Peer server = server(options -> {});
+        slow.serve(server, caller -> true, (text, call) -> {
+            world.sleep(ofSeconds(2));
+            return text;
+        });
+        Peer client = atHome(options -> {});
+        Multiaddr address = server.addresses().getFirst();
+        slow.callAsync(client, address, "first", ofSeconds(9));
+        world.run(ofSeconds(1));
+        assertThatThrownBy(() -> slow.call(client, address, "second", ofSeconds(9)))
+                .hasMessageContaining("limit of 1 calls");
+        assertReported(server, "rpc-calls", "/slow/1", "RpcMethod.callsMax");
+    }
+
+    @Test
+    void a_full_relay_takes_a_reservation_from_the_address_that_has_the_most() {
+        Seed seed = seed(3, 8, 8);
+        office(3, options -> options.bootstrap(seed.address()));
+        assertThat(atHome(options -> options.bootstrap(seed.address())).awaitReachable(ofSeconds(1)))
+                .isTrue();
+        assertReported(seed.peer(), "relay-reservations", "3 reservations", "RelayLimits.reservations");
+    }
+
+    private void fillCircuitsFromOneAddress(Seed seed) {
+        Consumer<PeerOptions> joins = options -> options.bootstrap(seed.address());
+        Peer server = atHome(joins);
+        List<Peer> office = office(4, joins);
+        List<Connection> first = office.subList(0, 3).stream()
+                .map(client -> client.connect(server.peerId(), ofSeconds(5)))
+                .toList();
+        assertThatThrownBy(() -> office.getLast().connect(server.peerId(), ofSeconds(5)))
+                .hasMessageContaining("resource limit");
+        assertThat(atHome(joins).connect(server.peerId(), ofSeconds(5)).relayed())
+                .isTrue();
+        assertThat(first).filteredOn(Connection::isOpen).hasSize(2);
+    }
+
+    @Test
+    void many_peers_at_one_address_do_not_fill_a_relay() {
+        Seed seed = seed(8, 3, 8);
+        fillCircuitsFromOneAddress(seed);
+        assertReported(seed.peer(), "relay-circuits", "3 circuits", "RelayLimits.circuits");
+    }
+
+    @Test
+    void many_peers_at_one_address_do_not_block_the_peer_that_they_call() {
+        Seed seed = seed(8, 8, 3);
+        fillCircuitsFromOneAddress(seed);
+        assertReported(seed.peer(), "relay-circuits-of-peer", "3 circuits of one peer", "RelayLimits.circuitsOfPeer");
+    }
+
+    @Test
+    void a_full_mailbox_server_dismisses_a_client_of_the_address_that_has_the_most() {
+        Seed seed = Seed.start(
+                world,
+                options -> options.mailbox(MailboxLimits.DEFAULT, 3, ServicePolicy.OPEN)
+                        .peer(this::log));
+        Mailboxes mailboxes = seed.mailboxes().orElseThrow();
+        List<String> dismissed = new ArrayList<>();
+        for (String ip : List.of("192.0.2.1", "192.0.2.1", "192.0.2.1", "198.51.100.1")) {
+            mailboxes.enter(
+                    new TextServer.Visitor() {
+                        @Override
+                        public void send(String text) {}
+
+                        @Override
+                        public void dismiss(String reason) {
+                            dismissed.add(ip);
+                        }
+                    },
+                    IpAddress.parse(ip));
+        }
+        world.run(ofSeconds(1));
+        assertThat(dismissed).containsExactly("192.0.2.1");
+        assertThat(mailboxes.checkAdmission(IpAddress.parse("198.51.100.1"))).isPresent();
+        assertReported(seed.peer(), "mailbox-connections", "3 connections");
+    }
+}
