@@ -10,10 +10,11 @@ import dev.starling.peer.liveness.Liveness;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.util.BoundedMap;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,7 +35,7 @@ final class ObservedAddresses implements HostProtocol {
      * The observers of each address, with their network prefixes so that each network counts once. The newest address
      * comes last.
      */
-    private final Map<Multiaddr, Map<PeerId, IpAddress>> observations = BoundedMap.fifo(ADDRESSES_MAX);
+    private final Map<Multiaddr, Map<PeerId, IpAddress>> observations = new LinkedHashMap<>();
 
     @Override
     public void begin(ProtocolHost given) {
@@ -82,6 +83,13 @@ final class ObservedAddresses implements HostProtocol {
         Map<PeerId, IpAddress> observers = before == null ? new HashMap<>() : before;
         if (observers.size() < OBSERVERS_MAX) {
             observers.put(peer, network);
+        }
+        if (observations.size() >= ADDRESSES_MAX) {
+            // Addresses that single peers report must not displace one on which many agree.
+            observations.remove(Collections.min(
+                            observations.entrySet(),
+                            Comparator.comparingInt(known -> known.getValue().size()))
+                    .getKey());
         }
         observations.put(address, observers);
     }

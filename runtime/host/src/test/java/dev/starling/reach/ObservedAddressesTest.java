@@ -39,6 +39,16 @@ final class ObservedAddressesTest {
     }
 
     @Test
+    void an_address_with_several_observers_outlasts_many_with_one() {
+        says(1, TCP);
+        says(2, TCP);
+        for (int observer = 3; observer < 40; observer++) {
+            says(observer, Multiaddr.parse("/ip4/198.51.100.7/tcp/" + (5000 + observer)));
+        }
+        assertThat(seen.observedByAtLeast(1)).hasSize(16).contains(TCP);
+    }
+
+    @Test
     void a_private_address_wrapped_in_ipv6_is_not_public() {
         assertThat(ObservedAddresses.isPublic(Multiaddr.parse("/ip6/64:ff9b::7f00:1/tcp/4001")))
                 .isFalse();
