@@ -13,7 +13,9 @@ import dev.starling.secure.Secured;
 import dev.starling.util.CloseCode;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -30,6 +32,9 @@ public final class ConnectionMachine implements ConnectionStack {
     /** The failure code of a secure channel that ended without its close notification. */
     private static final String TRUNCATED = "truncated";
 
+    /** js-libp2p aborts a connection on which more than ten streams arrive before it has finished its upgrade. */
+    private static final int EARLY_STREAMS_MAX = 8;
+
     private final SecureLayer upgrade;
     private final StreamNegotiator streams;
     private final ConnectionSetup setup;
@@ -38,6 +43,11 @@ public final class ConnectionMachine implements ConnectionStack {
     private @Nullable Deque<MuxInput> deferred;
 
     private @Nullable Multiplexer mux;
+    /** The streams that may still be opened before the remote peer has sent stream data, or -1 if there is no such limit. */
+    private int earlyStreams = -1;
+    /** The requests beyond that limit. */
+    private List<MuxInput> lateOpens = List.of();
+
     private int earlyRoom;
     private boolean inMux;
     private boolean closed;
@@ -87,6 +97,8 @@ public final class ConnectionMachine implements ConnectionStack {
             mux = muxers.get();
             if (upgrade.remoteAcceptsEarlyFin()) {
                 allowEarlyFin();
+            } else if (setup.dialer() && upgrade instanceof ConnectionUpgrade) {
+                earlyStreams = EARLY_STREAMS_MAX;
             }
             env.out(new ConnectionOutput.Ready(channel, muxer));
             feedMuxer(new MuxInput.Begin(), env);
@@ -245,8 +257,21 @@ public final class ConnectionMachine implements ConnectionStack {
                     "bad-open",
                     "cannot open a stream: the protocol list is empty or this token is already in use: "
                             + open.token()));
+        } else if (earlyStreams == 0) {
+            lateOpens = lateOpens.isEmpty() ? new ArrayList<>() : lateOpens;
+            lateOpens.add(new MuxInput.Open(open.token()));
         } else {
+            earlyStreams -= earlyStreams > 0 ? 1 : 0;
             feedMuxer(new MuxInput.Open(open.token()), env);
+        }
+    }
+
+    /** Lifts the limit on early streams, because the remote peer has finished its upgrade. */
+    private void onResponse() {
+        if (earlyStreams >= 0) {
+            earlyStreams = -1;
+            lateOpens.forEach(this::defer);
+            lateOpens = List.of();
         }
     }
 
@@ -316,7 +341,10 @@ public final class ConnectionMachine implements ConnectionStack {
             case MuxOutput.Opened(long token, long stream) -> streams.opened(token, stream, env);
             case MuxOutput.Refused refused -> onRefused(refused, env);
             case MuxOutput.Accepted(long stream) -> streams.accepted(stream, env);
-            case MuxOutput.Data(long stream, ByteBuffer data) -> streams.data(stream, data, env);
+            case MuxOutput.Data(long stream, ByteBuffer data) -> {
+                onResponse();
+                streams.data(stream, data, env);
+            }
             case MuxOutput.Finished(long stream) -> streams.finished(stream, env);
             case MuxOutput.WasReset(long stream) -> streams.wasReset(stream, resetCode(), env);
             case MuxOutput.Writable(long stream, int bytes) -> streams.writable(stream, bytes, env);
