@@ -64,6 +64,9 @@ public interface Connection {
      * With a single protocol, the stream opens without waiting for confirmation. If the remote peer does not support
      * it, a later read or write fails with {@code PROTOCOL}.
      *
+     * <p>If another connection to the same peer has replaced this one, for example after a mutual dial, the stream opens there, even
+     * though {@link #isOpen} is false. That ends when the application calls {@link #close}.
+     *
      * @param protocols one or more protocol ids, such as {@code /echo/1.0.0}, most preferred first
      * @throws PeerException with {@code PROTOCOL} if the remote peer supports none of them, {@code CLOSED} if the
      *     connection is closed, {@code BUSY} if a stream limit is reached, {@code RESET} if the remote peer resets the

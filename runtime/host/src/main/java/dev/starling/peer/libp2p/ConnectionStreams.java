@@ -43,6 +43,7 @@ final class ConnectionStreams {
     private final LazyQueue<HostedStream> unsignalled = new LazyQueue<>();
 
     private volatile int count;
+    private volatile long idleSinceNs;
     private int expendable;
     private long reportedRefusals;
 
@@ -60,11 +61,17 @@ final class ConnectionStreams {
                 connection.remoteAddress(),
                 host::reached);
         usage = new UsageReporter(connection.loop(), useChanged);
+        idleSinceNs = connection.loop().nowNs();
     }
 
     /** Returns the number of streams in use. May be called from any thread. */
     int count() {
         return count;
+    }
+
+    /** Returns whether the connection has had no stream for some time. May be called from any thread. */
+    boolean isIdleFor(long durationNs) {
+        return count == 0 && connection.loop().nowNs() - idleSinceNs >= durationNs;
     }
 
     /** Requests an outbound stream. Returns null, or the refusal if a resource limit is reached. */
@@ -129,7 +136,7 @@ final class ConnectionStreams {
                     releaseAndReset(stream);
                 }
             }
-            case OpenRequest.ForRequest(HostedStream user, Thread opener, StreamScope scope) -> {
+            case OpenRequest.ForRequest(HostedStream user, Thread opener, StreamScope scope, var failed) -> {
                 if (user.isClosed()) {
                     releaseAndReset(stream);
                 } else {
@@ -236,6 +243,9 @@ final class ConnectionStreams {
     }
 
     private void recount(boolean report) {
+        if (count > 0 && listeners.count() == 0) {
+            idleSinceNs = connection.loop().nowNs();
+        }
         count = listeners.count();
         if (!connection.hasEnded()) {
             usage.update(new UsageReporter.Usage(count, count > expendable), report);

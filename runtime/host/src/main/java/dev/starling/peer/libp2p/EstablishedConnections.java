@@ -1,7 +1,10 @@
 package dev.starling.peer.libp2p;
 
 import dev.starling.encoding.PeerId;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -12,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /** The connections of a host that have completed their handshakes. This class is thread-safe. */
 final class EstablishedConnections {
     private final ConcurrentSkipListMap<Long, HostedConnection> established = new ConcurrentSkipListMap<>();
+    /** The same connections by peer, in immutable lists. The host's event loop writes it. */
+    private final Map<PeerId, List<HostedConnection>> byPeer = new ConcurrentHashMap<>();
     /** The connections that have ended but are still sending their last data. */
     private final Set<HostedConnection> draining = ConcurrentHashMap.newKeySet();
 
@@ -23,12 +28,22 @@ final class EstablishedConnections {
     void add(HostedConnection connection) {
         preferred.remove(connection.remote());
         established.put(connection.number(), connection);
+        List<HostedConnection> all = new ArrayList<>(to(connection.remote()));
+        all.add(connection);
+        all.sort(Comparator.comparingLong(HostedConnection::number));
+        byPeer.put(connection.remote(), List.copyOf(all));
     }
 
     boolean remove(long number) {
         HostedConnection removed = established.remove(number);
         if (removed != null) {
             preferred.remove(removed.remote());
+            byPeer.computeIfPresent(removed.remote(), (peer, all) -> {
+                List<HostedConnection> rest =
+                        all.stream().filter(one -> !one.equals(removed)).toList();
+                return rest.isEmpty() ? null : rest;
+            });
+            removed.handover.onRemoved(/* replaced= */ open(removed.remote()) != null);
         }
         return removed != null;
     }
@@ -44,7 +59,7 @@ final class EstablishedConnections {
     @Nullable
     HostedConnection reuse(PeerId peer) {
         HostedConnection connection = preferred.get(peer);
-        if (connection == null || !connection.isOpen() || connection.isSuperseded()) {
+        if (connection == null || !connection.isOpen() || connection.handover.isSuperseded()) {
             return null;
         }
         reused.increment();
@@ -93,30 +108,22 @@ final class EstablishedConnections {
         return established.values();
     }
 
+    private List<HostedConnection> to(PeerId peer) {
+        return byPeer.getOrDefault(peer, List.of());
+    }
+
     @Nullable
     HostedConnection open(PeerId peer) {
-        for (HostedConnection connection : established.values()) {
-            if (connection.remote().equals(peer) && connection.isOpen()) {
+        for (HostedConnection connection : to(peer)) {
+            if (connection.isOpen()) {
                 return connection;
             }
         }
         return null;
     }
 
-    /** Returns the connection for a new stream. It is the requested one, unless that is relayed or superseded and there is a better one. */
+    /** Returns the connection for a new stream, as its {@link Handover} chooses it. */
     HostedConnection forNewStreams(HostedConnection requested) {
-        HostedConnection best = requested;
-        if (requested.relayed() || requested.isSuperseded()) {
-            for (HostedConnection other : established.values()) {
-                if (other.remote().equals(requested.remote()) && other.isOpen() && rank(other) < rank(best)) {
-                    best = other;
-                }
-            }
-        }
-        return best;
-    }
-
-    private static int rank(HostedConnection connection) {
-        return connection.isSuperseded() ? 2 : connection.relayed() ? 1 : 0;
+        return requested.handover.choose(to(requested.remote()));
     }
 }

@@ -15,6 +15,7 @@ import dev.starling.peer.libp2p.PendingStreamOpens.OpenRequest;
 import dev.starling.peer.libp2p.buffer.AdmissionQueue;
 import dev.starling.peer.libp2p.buffer.LazyQueue;
 import dev.starling.peer.libp2p.identify.IdentifyPushState;
+import dev.starling.peer.libp2p.identify.RemoteIdentifyState;
 import dev.starling.peer.libp2p.resources.ConnectionResources;
 import dev.starling.peer.libp2p.stream.DatagramCarrier;
 import dev.starling.peer.libp2p.stream.Supersedable;
@@ -71,6 +72,7 @@ final class HostedConnection implements HostConnection, LinkHandler, DatagramCar
 
     private final AdmissionQueue admission = new AdmissionQueue();
     final ConnectionStreams streams;
+    final Handover handover = new Handover(this);
     private final IdentifyPushState pushState;
     private final RemoteIdentifyState remoteIdentify;
     private final @Nullable CircuitQuota quota;
@@ -79,7 +81,6 @@ final class HostedConnection implements HostConnection, LinkHandler, DatagramCar
 
     private volatile boolean open = true;
     private volatile boolean over;
-    private volatile boolean superseded;
     private boolean sentAll;
     private boolean handling;
     private boolean inBatch;
@@ -425,10 +426,8 @@ final class HostedConnection implements HostConnection, LinkHandler, DatagramCar
         if (closeCode == null && !gracefulClose.begun()) {
             return null;
         }
-        return new PeerException(
-                PeerException.Code.CLOSED,
-                "the connection with " + remote()
-                        + (closeCode == null ? " is being closed" : " is closed: " + closeReason));
+        String state = closeCode == null ? " is being closed" : " is closed: " + closeReason;
+        return new PeerException(PeerException.Code.CLOSED, "the connection with " + remote() + state);
     }
 
     /** Records an identify message from the remote peer, either the first one or a push. */
@@ -555,7 +554,7 @@ final class HostedConnection implements HostConnection, LinkHandler, DatagramCar
 
     @Override
     public Duration ping(Duration timeout) {
-        return host.protocols().joined(PingService.class).orElseThrow().ping(this, timeout);
+        return host.protocols().joined(PingService.class).orElseThrow().ping(open ? this : successor(), timeout);
     }
 
     @Deprecated
@@ -571,6 +570,7 @@ final class HostedConnection implements HostConnection, LinkHandler, DatagramCar
 
     @Override
     public void close() {
+        handover.onClose();
         markClosing();
         loop().execute(this::beginGracefulClose);
     }
@@ -582,11 +582,12 @@ final class HostedConnection implements HostConnection, LinkHandler, DatagramCar
 
     @Override
     public void setSuperseded(boolean value) {
-        superseded = value;
+        handover.setSuperseded(value);
     }
 
-    boolean isSuperseded() {
-        return superseded;
+    @Override
+    public HostedConnection successor() {
+        return handover.isReplaceable() ? host.forNewStreams(this) : this;
     }
 
     @Override

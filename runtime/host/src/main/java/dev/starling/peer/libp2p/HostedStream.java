@@ -35,7 +35,7 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
     /** A blocked reader is woken when this many bytes have arrived, or at the end of the link's current batch. */
     private static final int WAKE_READER_BYTES = 256 << 10;
 
-    private final HostedConnection connection;
+    private volatile HostedConnection connection;
     private final String protocol;
     private final boolean outbound;
     private final Object lock = new Object();
@@ -71,7 +71,7 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
         this.outbound = outbound;
         HeapBudgets budgets = connection.host().budgets();
         in = new UnreadData(budgets.get(HeapBudgets.Use.BACKLOGS)
-                .backlog(this, () -> connection.loop().execute(this::evict)));
+                .backlog(this, () -> connection().loop().execute(this::evict)));
         credit = new SendCredit(budgets.get(HeapBudgets.Use.BUFFERS));
         readable = connection.host().waitPoint();
         writable = connection.host().waitPoint();
@@ -99,6 +99,14 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
 
     boolean isBound() {
         return bound;
+    }
+
+    /** Moves a stream that is not bound yet to another connection. Returns false if its application has given up. */
+    boolean moveTo(HostedConnection next) {
+        synchronized (lock) {
+            connection = failure == null && !readClosed ? next : connection;
+            return connection.equals(next);
+        }
     }
 
     void failToOpen(PeerException cause) {

@@ -8,6 +8,7 @@ import dev.starling.resources.StreamScope;
 import dev.starling.util.CloseCode;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +21,8 @@ final class PendingStreamOpens {
         record ForApplication(Pending<HostedStream> pending, Thread opener, StreamScope scope) implements OpenRequest {}
 
         /** A stream that the application already holds. */
-        record ForRequest(HostedStream stream, Thread opener, StreamScope scope) implements OpenRequest {}
+        record ForRequest(HostedStream stream, Thread opener, StreamScope scope, Consumer<PeerException> failed)
+                implements OpenRequest {}
 
         record ForProtocol(MachineStream<?> stream, StreamScope scope) implements OpenRequest {}
 
@@ -61,7 +63,7 @@ final class PendingStreamOpens {
     static void fail(OpenRequest request, String code, String reason) {
         switch (request) {
             case OpenRequest.ForApplication waiting -> waiting.pending().fail(new PeerException(cause(code), reason));
-            case OpenRequest.ForRequest sent -> sent.stream().failToOpen(new PeerException(cause(code), reason));
+            case OpenRequest.ForRequest sent -> sent.failed().accept(new PeerException(cause(code), reason));
             case OpenRequest.ForProtocol(MachineStream<?> stream, StreamScope scope) ->
                 stream.connectionLost(code, reason);
         }

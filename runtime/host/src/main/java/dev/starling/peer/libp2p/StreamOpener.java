@@ -33,7 +33,7 @@ final class StreamOpener {
             } catch (PeerException e) {
                 remaining = timeout.minusNanos(requested.loop().nowNs() - startNs);
                 boolean replaced = e.code() == PeerException.Code.CLOSED
-                        && connection.isSuperseded()
+                        && !connection.successor().equals(connection)
                         && !host.forNewStreams(requested).equals(connection);
                 if (!(replaced || e.code() == PeerException.Code.TIMEOUT) || !remaining.isPositive()) {
                     throw e;
@@ -49,13 +49,31 @@ final class StreamOpener {
         stream.writeRequest(request);
         InFlight inFlight = connection.host().inFlight();
         inFlight.opened(stream);
-        Thread opener = Thread.currentThread();
+        submitRequest(stream, request.length, Thread.currentThread());
+        return inFlight.claim(stream);
+    }
+
+    /** Opens the stream of a request. If its connection is replaced first, nothing has been sent, so the request moves. */
+    private static void submitRequest(HostedStream stream, int bytes, Thread opener) {
+        HostedConnection connection = stream.connection();
+        Consumer<PeerException> failed = cause -> {
+            HostedConnection next = connection.successor();
+            try {
+                if (cause.code() == PeerException.Code.CLOSED && !next.equals(connection) && stream.moveTo(next)) {
+                    next.beforeWrite(bytes);
+                    submitRequest(stream, bytes, opener);
+                } else {
+                    stream.failToOpen(cause);
+                }
+            } catch (PeerException overLimit) {
+                stream.failToOpen(overLimit);
+            }
+        };
         submit(
                 connection,
-                List.of(protocol),
-                scope -> new OpenRequest.ForRequest(stream, opener, scope),
-                stream::failToOpen);
-        return inFlight.claim(stream);
+                List.of(stream.protocol()),
+                scope -> new OpenRequest.ForRequest(stream, opener, scope, failed),
+                failed);
     }
 
     private static Pending<HostedStream> submit(HostedConnection connection, List<String> protocols) {

@@ -80,7 +80,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
     private final PeerBookPersister bookPersister;
     private final BootstrapDialer bootstrap;
     private final @Nullable OutboundOnly outboundOnly;
-    private final MdnsPeerTracker mdnsPeers;
+    final MdnsPeerTracker mdnsPeers;
     private final AtomicLong inbound = new AtomicLong();
     private final AtomicLong tokens = new AtomicLong();
     private final AtomicLong queuedInputs = new AtomicLong();
@@ -176,9 +176,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
         if (connection != null) {
             machine.connection(connection.remote()).map(live::get).ifPresent(established::prefer);
         }
-        requests.reached(
-                token,
-                connection != null && connection.isSuperseded() ? established.forNewStreams(connection) : connection);
+        requests.reached(token, connection == null ? null : connection.successor());
     }
 
     private void admit(HostedConnection connection) {

@@ -1,4 +1,4 @@
-package dev.starling.peer.libp2p;
+package dev.starling.peer.libp2p.identify;
 
 import dev.starling.identify.IdentifyMessage;
 import dev.starling.peer.Connection.Identified;
@@ -11,23 +11,23 @@ import org.jspecify.annotations.Nullable;
  * The identify information of a connection's remote peer. It is written on the connection's event loop and read from
  * any thread.
  */
-final class RemoteIdentifyState {
+public final class RemoteIdentifyState {
     private final WaitPoint waitPoint;
     private volatile Pending<Identified> latest;
     private volatile @Nullable Identified current;
 
-    RemoteIdentifyState(WaitPoint waitPoint) {
+    public RemoteIdentifyState(WaitPoint waitPoint) {
         this.waitPoint = waitPoint;
         latest = new Pending<>(waitPoint);
     }
 
     /** Returns the newest identify message, or a result that completes with the first one. */
-    Pending<Identified> latest() {
+    public Pending<Identified> latest() {
         return latest;
     }
 
     /** Stores the first message or applies a push to the earlier state. Returns the complete new state. */
-    Identified update(IdentifyMessage message, boolean recordVerified, boolean pushed) {
+    public Identified update(IdentifyMessage message, boolean recordVerified, boolean pushed) {
         Identified before = current;
         IdentifyMessage whole = pushed && before != null ? before.message().changedBy(message) : message;
         Identified now = new Identified(whole, recordVerified || (pushed && before != null && before.recordVerified()));
@@ -44,13 +44,13 @@ final class RemoteIdentifyState {
     }
 
     /** Fails the result if no identify message has arrived, because none will. */
-    void failIfMissing(PeerException.Code code, String why) {
+    public void failIfMissing(PeerException.Code code, String why) {
         if (!latest.isDone()) {
             latest.fail(new PeerException(code, why));
         }
     }
 
-    boolean speaks(String protocol) {
+    public boolean speaks(String protocol) {
         Identified now = current;
         return now != null && now.message().protocols().contains(protocol);
     }
