@@ -66,9 +66,6 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
     /** The minimum interval between two self-lookups for new addresses. */
     private static final long ANNOUNCE_NS = 10 * SECOND;
 
-    /** A record of this node, with the time at which it is due to be republished. */
-    private record Published(KadWish command, long atNs) {}
-
     private final PeerId self;
     private final KadConfig config;
     private final Validators validators;
@@ -81,7 +78,7 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
     private final PendingRequests requests;
     private final NodeContext context = new NodeContext();
     private final Map<Long, Query> queries = new LinkedHashMap<>();
-    private final Map<Bytes, Published> published = new LinkedHashMap<>();
+    private final OwnRecords published = new OwnRecords();
     /** The queued maintenance queries, which run one at a time. */
     private final Deque<Runnable> maintenanceQueue = new ArrayDeque<>();
 
@@ -149,6 +146,23 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
         }
     }
 
+    /**
+     * Merges this node's view with a part of the network that has been unreachable. It looks up its neighbourhood, and republishes the
+     * records that only its own part has received.
+     *
+     * @param sinceNs the time from which the other part may have been unreachable
+     */
+    public void rejoin(long sinceNs, Env<? super KadOutput> given) {
+        long nowNs = given.nowNs();
+        timers.setNoLaterThan(Timer.ANNOUNCE, nowNs);
+        for (OwnRecords.Published one : published.all()) {
+            if (one.atNs() != Env.NEVER && one.atNs() - config.republishNs() >= sinceNs) {
+                publish(one.command(), nowNs);
+            }
+        }
+        handle(new KadInput.Tick(), given);
+    }
+
     private void handle(KadInput input) {
         switch (input) {
             case KadInput.Reached(List<Multiaddr> now) -> setAddresses(now);
@@ -170,8 +184,8 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
                 }
             }
             case KadInput.Withdraw(KadWish command) -> {
-                published.remove(keyOf(command));
-                providers.remove(KadKey.of(keyOf(command)), self);
+                published.remove(command);
+                providers.remove(KadKey.of(OwnRecords.keyOf(command)), self);
             }
             case KadInput.Tick() -> tick();
         }
@@ -379,24 +393,13 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
         return key;
     }
 
-    private static Bytes keyOf(KadWish command) {
-        return switch (command) {
-            case KadWish.Provide(Bytes multihash) -> multihash;
-            case KadWish.Put(Bytes key, Bytes value) -> key;
-            case KadWish.FindPeer unused -> Bytes.EMPTY;
-            case KadWish.FindProviders unused -> Bytes.EMPTY;
-            case KadWish.Get unused -> Bytes.EMPTY;
-            case KadWish.Closest unused -> Bytes.EMPTY;
-        };
-    }
-
     /** Schedules a record for republishing, because the nodes that store it may leave and closer ones may join. */
     private void publish(KadWish command) {
         publish(command, env().nowNs() + config.republishNs());
     }
 
     private void publish(KadWish command, long atNs) {
-        published.put(keyOf(command), new Published(command, atNs));
+        published.put(command, atNs);
         timers.setNoLaterThan(Timer.REPUBLISH, atNs);
     }
 
@@ -421,7 +424,10 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
         }
         if (timers.pollExpired(Timer.RESTORE, nowNs) && table.size() <= FEW_SERVERS) {
             if (maintenanceQueue.isEmpty()) {
-                published.values().forEach(one -> maintenanceQueue.add(() -> restoreRecord(one)));
+                published
+                        .all()
+                        .forEach(one -> maintenanceQueue.add(
+                                () -> published.republishEarly(one, () -> republishRecord(one.command()))));
             } else {
                 timers.set(Timer.RESTORE, nowNs + RESTORE_NS);
             }
@@ -476,38 +482,24 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
     }
 
     private void republish(long nowNs) {
-        for (Published one : new ArrayList<>(published.values())) {
-            if (one.atNs <= nowNs) {
+        for (OwnRecords.Published one : published.all()) {
+            if (one.atNs() <= nowNs) {
                 // The record is queued only once, however many other records become due in the meantime.
-                published.put(keyOf(one.command), new Published(one.command, Env.NEVER));
-                maintenanceQueue.add(() -> republishRecord(one.command));
+                published.put(one.command(), Env.NEVER);
+                maintenanceQueue.add(() -> republishRecord(one.command()));
             } else {
-                timers.setNoLaterThan(Timer.REPUBLISH, one.atNs);
+                timers.setNoLaterThan(Timer.REPUBLISH, one.atNs());
             }
         }
     }
 
-    /** Republishes a record ahead of time, without postponing its regular republication. */
-    private void restoreRecord(Published record) {
-        Bytes key = keyOf(record.command);
-        if (record.equals(published.get(key))) {
-            republishRecord(record.command);
-            published.computeIfPresent(key, (same, next) -> next.atNs < record.atNs ? next : record);
-        }
-    }
-
-    private boolean isPublished(KadWish command) {
-        Published present = published.get(keyOf(command));
-        return present != null && present.command.equals(command);
-    }
-
     private void republishRecord(KadWish command) {
-        if (!isPublished(command)) {
+        if (!published.contains(command)) {
             return;
         }
         try {
             maintenanceQuery = new Query(context, targetOf(command), event -> {
-                if (event instanceof KadNews.Failed && isPublished(command)) {
+                if (event instanceof KadNews.Failed && published.contains(command)) {
                     env().out(new KadOutput.Count("kad-not-republished"));
                     publish(command, env().nowNs() + Math.min(config.refreshNs(), config.republishNs()));
                 }
@@ -515,7 +507,7 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
             maintenanceQuery.begin(selfPeer(), List.of());
         } catch (IllegalArgumentException expired) {
             env().out(new KadOutput.Count("kad-own-value-expired"));
-            published.remove(keyOf(command));
+            published.remove(command);
         }
     }
 

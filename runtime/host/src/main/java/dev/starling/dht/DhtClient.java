@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Sends DHT requests to other nodes, each on a new stream. */
@@ -37,10 +36,15 @@ final class DhtClient {
 
     private static final int LONG_DIALS_MAX = 8;
 
+    interface Outcomes {
+        /** @param reached false if the node could not be dialed or has not responded in time, and true if it has refused the request */
+        void accept(PeerId node, KadInput outcome, boolean reached);
+    }
+
     private final ProtocolHost host;
     private final AddressPolicy addressPolicy;
     private final List<String> protocols;
-    private final Consumer<KadInput> machine;
+    private final Outcomes machine;
     private final TrafficCounter traffic;
     private final Set<PeerId> longDials = new HashSet<>();
     /** The short dials in progress, by request number. */
@@ -51,7 +55,7 @@ final class DhtClient {
             ProtocolHost host,
             AddressPolicy addressPolicy,
             List<String> protocols,
-            Consumer<KadInput> machine,
+            Outcomes machine,
             TrafficCounter traffic) {
         this.host = host;
         this.addressPolicy = addressPolicy;
@@ -146,7 +150,7 @@ final class DhtClient {
             if (!givenUp) {
                 givenUp = true;
                 host.incrementCounter("kad-unreachable");
-                machine.accept(new KadInput.Unanswered(number));
+                machine.accept(peer, new KadInput.Unanswered(number), /* reached= */ false);
             }
         }
     }
@@ -164,10 +168,10 @@ final class DhtClient {
             this.requestType = requestType;
         }
 
-        private void report(KadInput input) {
+        private void report(KadInput input, boolean reached) {
             if (!reported) {
                 reported = true;
-                host.eventLoop().execute(() -> machine.accept(input));
+                host.eventLoop().execute(() -> machine.accept(connection.remote(), input, reached));
             }
         }
 
@@ -178,7 +182,7 @@ final class DhtClient {
 
         @Override
         public void ready(Optional<KadMessage> answer) {
-            report(new KadInput.Answered(number, AddressPolicy.observedIp(connection.remoteAddress()), answer));
+            report(new KadInput.Answered(number, AddressPolicy.observedIp(connection.remoteAddress()), answer), true);
         }
 
         @Override
@@ -191,7 +195,7 @@ final class DhtClient {
             if (!reported) {
                 host.incrementCounter(CloseCode.KAD_MALFORMED.is(code) ? code : "kad-unanswered");
             }
-            report(new KadInput.Unanswered(number));
+            report(new KadInput.Unanswered(number), CloseCode.RESET.isWithAnyDetail(code));
         }
     }
 }

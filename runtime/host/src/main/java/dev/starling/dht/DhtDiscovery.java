@@ -35,6 +35,9 @@ final class DhtDiscovery implements Discovery {
      */
     private static final long REANNOUNCE_NS = 1800 * SECOND;
 
+    /** The step of the backoff after a partition has healed. The other part needs some time to announce itself. */
+    private static final int LOOKUPS_AFTER_MERGE = 3;
+
     private static final int FIRST = 10;
     private static final int LAST = 4;
 
@@ -47,6 +50,7 @@ final class DhtDiscovery implements Discovery {
         boolean announcing;
         long nextLookupNs = Long.MIN_VALUE;
         int lookups;
+        long merges;
 
         NameState(String name) {
             key = Multihash.sha2_256(Bytes.wrap(Hashes.sha256(Bytes.utf8(name).backingArray())))
@@ -66,6 +70,11 @@ final class DhtDiscovery implements Discovery {
         NameState state = names.computeIfAbsent(name, NameState::new);
         long nowNs = service.host().eventLoop().nowNs();
         announce(state, nowNs);
+        if (state.merges != service.merges()) {
+            state.merges = service.merges();
+            state.lookups = Math.min(state.lookups, LOOKUPS_AFTER_MERGE);
+            state.nextLookupNs = nowNs;
+        }
         if (nowNs >= state.nextLookupNs) {
             state.nextLookupNs = nowNs + BACKOFF.delayNs(++state.lookups);
             search(state.key, peer -> {

@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  * Runs one DHT on a host by connecting the Kademlia state machine to the host's connections, timers and storage. Runs
  * on the host's event loop.
  */
-final class DhtService implements HostProtocol {
+final class DhtService implements HostProtocol, UnreachableNodes.Listener {
     /** The interval at which the routing table is persisted and IPNS renewals are checked. */
     private static final long MAINTENANCE_INTERVAL_NS = 10 * SECOND;
 
@@ -75,6 +75,7 @@ final class DhtService implements HostProtocol {
     private final AddressPolicy addressPolicy;
     private final KadMachine machine;
     private final TrafficCounter traffic = new TrafficCounter();
+    private final UnreachableNodes unreachable;
     private final DhtClient client;
     private final DhtServer server;
     private final LoopEnv<KadOutput> env;
@@ -94,6 +95,7 @@ final class DhtService implements HostProtocol {
     /** Whether a usable DHT server was ever connected, so that an empty routing table is probably temporary. */
     private boolean serverSeen;
 
+    private long merges;
     private boolean ended;
     /** Set from any thread. */
     private volatile boolean leaving;
@@ -109,7 +111,8 @@ final class DhtService implements HostProtocol {
                 options.validators(),
                 addressPolicy::mayBeDialed,
                 addressPolicy::isSubnetLimited);
-        client = new DhtClient(host, addressPolicy, options.protocols(), this::feed, traffic);
+        unreachable = new UnreachableNodes(host, this);
+        client = new DhtClient(host, addressPolicy, options.protocols(), this::onOutcome, traffic);
         server = new DhtServer(host, options.protocols(), this::feed, traffic);
         LinkLoop home = host.eventLoop();
         env = new LoopEnv<>(home, this::out);
@@ -143,6 +146,10 @@ final class DhtService implements HostProtocol {
         }
         observers.dht().input(machine, input);
         machine.handle(input, env.refreshTime());
+        afterInput();
+    }
+
+    private void afterInput() {
         machine.cancelAbandonedRequests(client::cancelDial);
         timer.at(machine.deadlineNs());
         int known = machine.members();
@@ -152,6 +159,32 @@ final class DhtService implements HostProtocol {
                 queries.startDeferred();
             }
         }
+    }
+
+    private void onOutcome(PeerId peer, KadInput outcome, boolean reached) {
+        if (outcome instanceof KadInput.Answered) {
+            unreachable.onResponded(peer);
+        } else if (!reached && !ended) {
+            machine.known().stream().filter(node -> node.is(peer)).forEach(unreachable::onFailed);
+        }
+        feed(outcome);
+    }
+
+    @Override
+    public void probe(List<KadPeer> nodes) {
+        feed(new KadInput.Known(nodes));
+    }
+
+    @Override
+    public void onMerged(long sinceNs) {
+        merges++;
+        machine.rejoin(sinceNs, env.refreshTime());
+        afterInput();
+    }
+
+    /** Returns how often a part of the network has become reachable again, which outdates the results of earlier queries. */
+    long merges() {
+        return merges;
     }
 
     private void out(KadOutput output) {
@@ -427,6 +460,7 @@ final class DhtService implements HostProtocol {
         ended = true;
         timer.at(Env.NEVER);
         maintenanceTimer.at(Env.NEVER);
+        unreachable.stop();
         unwatch.run();
         queries.failAll(PEER_CLOSED);
     }
