@@ -11,7 +11,6 @@ import dev.starling.peer.listen.DualStack;
 import dev.starling.peer.listen.OptionalListeners;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.reach.RelayService;
-import dev.starling.rendezvous.RendezvousLimits;
 import dev.starling.swarm.SwarmConfig;
 import dev.starling.topics.RendezvousPoint;
 import dev.starling.webrtc.WebRtc;
@@ -51,7 +50,7 @@ final class RelayListeners {
                 .yamux(before ->
                         before.streams(before.streams().inboundMax(streams).outboundMax(streams)))
                 .protocol(relay)
-                .protocol(new RendezvousPoint(RendezvousLimits.DEFAULT));
+                .protocol(new RendezvousPoint());
         return relay;
     }
 

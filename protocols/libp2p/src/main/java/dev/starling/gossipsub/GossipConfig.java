@@ -203,11 +203,12 @@ public record GossipConfig(
      * @param exchangedMax the maximum number of peers listed in a PRUNE
      * @param recordBytesMax the maximum size of such a peer's signed record
      * @param topicBytesMax the maximum size of a topic name
-     * @param topicsOfPeer the maximum number of subscriptions per peer
+     * @param topicsOfPeer the number of subscriptions per peer beyond which only those to joined topics are accepted
      * @param neighbours the maximum number of concurrent peers
      * @param seenMax the capacity of the seen cache
      * @param cacheBytesMax the maximum total size of the message cache, which serves IWANT requests
-     * @param judgedMax the maximum number of messages that wait for validation
+     * @param judgedMax the maximum number of messages that wait for one topic's validator; their total size is at most
+     *     {@code cacheBytesMax}
      */
     public record Limits(
             int messageBytesMax,
@@ -229,7 +230,7 @@ public record GossipConfig(
         /** Limits that suit a process with a 128 MB heap. */
         public static final Limits DEFAULT = new Limits(
                 64 << 10, 1 << 20, 16 << 10, 5000, 5000, 1024, 10, 512, 16, 8 << 10, 1024, 1000, 4096, 200_000,
-                16L << 20, 1024);
+                16L << 20, 4096);
 
         /** Returns a copy with the given message size limit. The RPC and cache limits grow with it where necessary. */
         public Limits messageBytesMax(int value) {

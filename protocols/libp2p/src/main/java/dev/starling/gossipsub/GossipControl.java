@@ -30,7 +30,7 @@ final class GossipControl {
     }
 
     private boolean passesGossipThreshold(GossipPeer peer) {
-        if (peer.score() >= context.config.scoring().thresholds().gossip()) {
+        if (peer.ownScore() >= context.config.scoring().thresholds().gossip()) {
             return true;
         }
         context.count(GossipCount.GOSSIP_OF_LOW_SCORE);
@@ -94,9 +94,7 @@ final class GossipControl {
     }
 
     /** Sends IHAVE for recent messages to a random selection of non-mesh peers. */
-    void emitGossip(TopicState topic) {
-        List<MessageCache.CachedMessage> recent =
-                context.cache.isEmpty() ? List.of() : context.cache.recent(topic.name);
+    void emitGossip(TopicState topic, List<MessageCache.CachedMessage> recent) {
         if (recent.isEmpty()) {
             return;
         }
@@ -106,7 +104,7 @@ final class GossipControl {
                     && !topic.mesh.contains(peer)
                     && !topic.fanout.contains(peer)
                     && !context.isExplicit(peer)
-                    && peer.score() >= context.config.scoring().thresholds().gossip()) {
+                    && peer.ownScore() >= context.config.scoring().thresholds().gossip()) {
                 candidates.add(peer);
             }
         }

@@ -48,7 +48,7 @@ public enum GossipCount {
     GRAYLISTED(true),
     /** Gossip from a peer whose score is below the gossip threshold. */
     GOSSIP_OF_LOW_SCORE(true),
-    /** Subscriptions beyond the limit per peer. */
+    /** Subscriptions beyond the limit per peer, to topics that this host has not joined. */
     SUBSCRIPTIONS_FULL(true),
     /** Messages for a topic that this host has not joined. */
     FOREIGN_TOPIC(true),
@@ -66,7 +66,7 @@ public enum GossipCount {
     REJECTED(true),
     /** Messages that a validator has ignored. */
     IGNORED(true),
-    /** Messages dropped because the validation queue was full. */
+    /** Messages dropped because the validation queue was full, or because the validator had stalled. */
     UNJUDGED(true),
     /** IWANT requests beyond the retransmission limit for one message. */
     ASKED_TOO_OFTEN(true),

@@ -76,6 +76,57 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
         context.finish();
     }
 
+    /**
+     * Handles a new outbound stream that replaces a neighbour's current one. The neighbour keeps its subscriptions, meshes and score,
+     * and receives this host's subscriptions again. For any other peer, this is the same as the input.
+     */
+    public void replaceStream(GossipInput.PeerUp up, Env<? super GossipOutput> env) {
+        GossipPeer peer = context.neighbours.get(up.peer());
+        if (peer == null || peer.version != up.version()) {
+            handle(up, env);
+            return;
+        }
+        context.begin(env);
+        peerScores.onMoved(peer.peerScore, peer.ip, up.ip());
+        peer.ip = up.ip();
+        peer.outbound = up.outbound();
+        greet(peer);
+        context.finish();
+    }
+
+    /**
+     * Adds a subscriber to a topic's mesh even if that is large enough, because it may be the only link to another part of the overlay.
+     * The mesh's upper bound, the backoff and the score still apply.
+     */
+    public void graft(String topic, PeerId subscriber, Env<? super GossipOutput> env) {
+        TopicState state = context.topics.get(topic);
+        GossipPeer peer = context.neighbours.get(subscriber);
+        if (state != null && peer != null && peer.topics.contains(state)) {
+            context.begin(env);
+            meshes.graftBelow(config.mesh().high(), state, peer);
+            context.finish();
+        }
+    }
+
+    /** Returns the sequence number of the last message that this host has published, or 0. */
+    public long sequenceNumber() {
+        return pipeline.signer.sequenceNumber();
+    }
+
+    /** Makes all further sequence numbers exceed one that an earlier run may have used, whatever the clock shows. */
+    public void continueAfter(long sequenceNumber) {
+        pipeline.signer.continueAfter(sequenceNumber);
+    }
+
+    /**
+     * Returns and resets the number of messages, by joined topic, that were dropped for a reason. Each message counts once.
+     *
+     * @param reason {@link GossipCount#TOO_LONG} or {@link GossipCount#UNJUDGED}; for other counters the result is empty
+     */
+    public Map<String, Integer> takeLosses(GossipCount reason) {
+        return pipeline.losses.take(reason);
+    }
+
     private TopicState topic(String name) {
         return context.topics.computeIfAbsent(name, TopicState::new);
     }
@@ -92,6 +143,11 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
         }
         GossipPeer peer = new GossipPeer(up, peerScores.onConnected(up.peer(), up.ip(), context.nowNs()));
         context.neighbours.put(peer.id, peer);
+        greet(peer);
+    }
+
+    /** Queues the first RPC of a stream. */
+    private void greet(GossipPeer peer) {
         if (config.testExtension() && peer.version.hasExtensions()) {
             context.control(peer).testExtension();
         }
@@ -170,6 +226,7 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
         TopicState topic = context.topics.get(name);
         if (topic != null && topic.joined) {
             topic.joined = false;
+            pipeline.losses.forget(name);
             meshes.leave(topic);
             removeIfUnused(topic);
         }
@@ -182,7 +239,7 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
         if (peer == null) {
             return;
         }
-        if (peer.score() < config.scoring().thresholds().graylist() && !context.isExplicit(peer)) {
+        if (peer.ownScore() < config.scoring().thresholds().graylist() && !context.isExplicit(peer)) {
             context.count(GossipCount.GRAYLISTED);
             return;
         }
@@ -243,9 +300,14 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
                 unsubscribe(peer, known);
             }
         } else if (known == null || !peer.topics.contains(known)) {
-            if (peer.topics.size() >= config.limits().topicsOfPeer()) {
+            boolean shared = known != null && known.joined;
+            if (!shared && peer.topics.size() >= config.limits().topicsOfPeer()) {
                 context.count(GossipCount.SUBSCRIPTIONS_FULL);
                 return;
+            }
+            if (shared && context.topics.size() > config.limits().topicsOfPeer()) {
+                // The peer may have applied the same limit to our subscription before it joined the topic.
+                context.control(peer).subscription(subscription.topic(), /* joins= */ true);
             }
             TopicState topic = topic(subscription.topic());
             peer.topics.add(topic);
@@ -284,6 +346,7 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
             context.neighbours.values().forEach(peer -> peer.peerScore.decay(nowNs));
             peerScores.expire(nowNs);
         }
+        Map<String, List<MessageCache.CachedMessage>> recent = context.cache.recentByTopic();
         for (TopicState topic : new ArrayList<>(context.topics.values())) {
             if (topic.joined) {
                 meshes.heartbeat(topic, tick);
@@ -292,7 +355,7 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
                 removeIfUnused(topic);
             }
             if (topic.joined || !topic.fanout.isEmpty()) {
-                gossip.emitGossip(topic);
+                gossip.emitGossip(topic, recent.getOrDefault(topic.name, List.of()));
             }
         }
         context.cache.shift();

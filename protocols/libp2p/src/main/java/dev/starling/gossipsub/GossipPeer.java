@@ -9,12 +9,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The GossipSub state of a connected peer. It exists as long as our outbound stream to that peer is open. */
+/** The GossipSub state of a connected peer. It exists as long as we have an outbound stream to that peer. */
 final class GossipPeer {
     final PeerId id;
     final GossipVersion version;
-    final boolean outbound;
-    final Optional<IpAddress> ip;
+    // The next two fields describe the connection of the current outbound stream.
+    boolean outbound;
+    Optional<IpAddress> ip;
+
     final PeerScore peerScore;
     /** Whether the peer's exchange lists are accepted regardless of its score. */
     final boolean trusted;
@@ -53,6 +55,10 @@ final class GossipPeer {
 
     double score() {
         return peerScore.score();
+    }
+
+    double ownScore() {
+        return peerScore.ownScore();
     }
 
     @Override

@@ -60,7 +60,12 @@ final class MeshMaintainer {
 
     /** Grafts a new subscriber immediately if the mesh is too small. */
     void onSubscribed(TopicState topic, GossipPeer peer) {
-        if (topic.joined && topic.mesh.size() < config.low() && canGraft(topic, peer)) {
+        graftBelow(config.low(), topic, peer);
+    }
+
+    /** Grafts a subscriber if the mesh has fewer peers than {@code size}. */
+    void graftBelow(int size, TopicState topic, GossipPeer peer) {
+        if (topic.joined && topic.mesh.size() < size && canGraft(topic, peer)) {
             graft(topic, peer);
         }
     }

@@ -81,18 +81,20 @@ final class MessageCache {
         return messages.get(id);
     }
 
-    /** Returns the messages of the topic that are recent enough to be advertised with IHAVE. */
-    List<CachedMessage> recent(String topic) {
-        List<CachedMessage> found = new ArrayList<>();
+    /** Returns the messages that are recent enough to be advertised with IHAVE. */
+    Map<String, List<CachedMessage>> recentByTopic() {
+        if (messages.isEmpty()) {
+            return Map.of();
+        }
+        Map<String, List<CachedMessage>> found = new HashMap<>();
         int window = 0;
         for (Deque<CachedMessage> one : history) {
             if (window++ == gossipWindows) {
                 break;
             }
             for (CachedMessage cached : one) {
-                if (cached.message.topic().equals(topic)) {
-                    found.add(cached);
-                }
+                found.computeIfAbsent(cached.message.topic(), topic -> new ArrayList<>())
+                        .add(cached);
             }
         }
         return found;

@@ -2,9 +2,9 @@ package dev.starling.gossipsub;
 
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
+import dev.starling.gossipsub.ValidationQueue.PendingMessage;
 import dev.starling.identity.Identity;
 import dev.starling.identity.ProofVerifier;
-import dev.starling.tables.ExpiringMap;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -16,23 +16,20 @@ import java.util.Set;
  * publishes the host's own messages.
  */
 final class MessagePipeline {
-    /** The validation timeout. A message that has no result after this time is dropped. */
-    private static final long VALIDATION_TIMEOUT_NS = 30_000_000_000L;
-
-    private record PendingMessage(TopicState topic, GossipMessage message, GossipPeer via, SeenMessages.Entry entry) {}
+    final MessageSigner signer;
+    final MessageLosses losses = new MessageLosses();
 
     private final GossipContext context;
     private final GossipControl gossip;
-    private final MessageSigner signer;
     private final Bytes self;
-    private final ExpiringMap<Bytes, PendingMessage> validating;
+    private final ValidationQueue validating;
 
     MessagePipeline(GossipContext context, GossipControl gossip, Identity identity, ProofVerifier verifier) {
         this.context = context;
         this.gossip = gossip;
         signer = new MessageSigner(context.config.signing(), identity, verifier);
         self = identity.peerId().bytes();
-        validating = new ExpiringMap<>(context.config.limits().judgedMax());
+        validating = new ValidationQueue(context.config.limits());
     }
 
     // ---- received messages
@@ -50,7 +47,8 @@ final class MessagePipeline {
             return;
         }
         Bytes id = topic.rules.ids().of(message);
-        SeenMessages.Entry known = context.seen.get(id);
+        SeenMessages.Entry seen = context.seen.get(id);
+        SeenMessages.Entry known = seen == null ? validating.entryOf(id) : seen;
         if (known != null) {
             context.promises.fulfil(id);
             onDuplicate(via, topic, known);
@@ -58,9 +56,11 @@ final class MessagePipeline {
         }
         boolean numbered = message.from() != null && topic.rules.hasDefaultIds();
         long nowNs = context.nowNs();
+        boolean outdated = numbered && context.seen.isReplay(id, nowNs, context.epochMs());
         if (tooLong(topic, message)) {
+            losses.add(GossipCount.TOO_LONG, topic.name, id);
             drop(id, message, GossipCount.TOO_LONG);
-        } else if (numbered && context.seen.isReplay(id, nowNs, context.epochMs())) {
+        } else if (outdated && !message.isFrom(via.id.bytes())) {
             drop(id, message, GossipCount.REPLAYED);
         } else if (message.isFrom(self)) {
             drop(id, message, GossipCount.NOT_OURS);
@@ -71,6 +71,10 @@ final class MessagePipeline {
         } else {
             context.count(GossipCount.RECEIVED);
             context.promises.fulfil(id);
+            if (outdated) {
+                // An author does not replay its own messages.
+                context.seen.onRestarted(id, nowNs);
+            }
             SeenMessages.Entry entry = context.seen.add(id, numbered, nowNs, context.epochMs());
             // IDONTWANT follows the signature check. Otherwise a forged message could stop peers from sending the
             // genuine one.
@@ -109,16 +113,20 @@ final class MessagePipeline {
     }
 
     private void validate(Bytes id, PendingMessage message) {
-        if (!message.topic.rules.judged()) {
+        if (!message.topic().rules.judged()) {
             accept(id, message);
-        } else if (validating.size() >= context.config.limits().judgedMax()) {
-            // Forget the id, so that a later copy can be validated when the queue has room.
-            context.seen.remove(id);
-            context.count(GossipCount.UNJUDGED);
+        } else if (validating.offer(id, message, context.nowNs())) {
+            context.out(new GossipOutput.Judge(id, message.message(), message.via().id));
         } else {
-            validating.put(id, message, context.nowNs() + VALIDATION_TIMEOUT_NS);
-            context.out(new GossipOutput.Judge(id, message.message, message.via.id));
+            dropUnjudged(id, message);
         }
+    }
+
+    /** Drops a message and forgets its id, so that a later copy can be validated. */
+    private void dropUnjudged(Bytes id, PendingMessage message) {
+        context.seen.remove(id);
+        losses.add(GossipCount.UNJUDGED, message.topic().name, id);
+        context.count(GossipCount.UNJUDGED);
     }
 
     void onValidated(Bytes id, Verdict verdict) {
@@ -126,14 +134,14 @@ final class MessagePipeline {
         if (message == null) {
             return;
         }
-        SeenMessages.Entry entry = message.entry;
+        SeenMessages.Entry entry = message.entry();
         switch (verdict) {
             case ACCEPT -> accept(id, message);
             case REJECT -> {
                 context.count(GossipCount.REJECTED);
                 entry.setResult(SeenMessages.State.BAD, context.nowNs());
-                message.via.peerScore.onInvalidMessage(message.topic);
-                entry.takeDuplicateSenders().forEach(other -> other.peerScore.onInvalidMessage(message.topic));
+                message.via().peerScore.onInvalidMessage(message.topic());
+                entry.takeDuplicateSenders().forEach(other -> other.peerScore.onInvalidMessage(message.topic()));
             }
             case IGNORE -> {
                 context.count(GossipCount.IGNORED);
@@ -144,23 +152,23 @@ final class MessagePipeline {
     }
 
     private void accept(Bytes id, PendingMessage accepted) {
-        SeenMessages.Entry entry = accepted.entry;
-        TopicState topic = accepted.topic;
+        SeenMessages.Entry entry = accepted.entry();
+        TopicState topic = accepted.topic();
         entry.setResult(SeenMessages.State.GOOD, context.nowNs());
-        accepted.via.peerScore.onFirstDelivery(topic);
+        accepted.via().peerScore.onFirstDelivery(topic);
         List<GossipPeer> others = entry.takeDuplicateSenders();
         others.forEach(other -> other.peerScore.onDuplicateDelivery(topic));
         if (!topic.joined) {
             return;
         }
-        context.cache.add(id, accepted.message);
+        context.cache.add(id, accepted.message());
         context.count(GossipCount.DELIVERED);
-        context.out(new GossipOutput.Delivered(id, accepted.message, accepted.via.id));
+        context.out(new GossipOutput.Delivered(id, accepted.message(), accepted.via().id));
         forward(id, accepted, others);
     }
 
     private void forward(Bytes id, PendingMessage accepted, List<GossipPeer> others) {
-        TopicState topic = accepted.topic;
+        TopicState topic = accepted.topic();
         Set<GossipPeer> to = new LinkedHashSet<>();
         for (GossipPeer peer : topic.mesh) {
             offer(id, peer, to);
@@ -172,12 +180,12 @@ final class MessagePipeline {
                 }
             }
         }
-        to.remove(accepted.via);
+        to.remove(accepted.via());
         others.forEach(to::remove);
-        to.removeIf(peer -> accepted.message.isFrom(peer.id.bytes()));
+        to.removeIf(peer -> accepted.message().isFrom(peer.id.bytes()));
         if (!to.isEmpty()) {
             context.count(GossipCount.FORWARDED, to.size());
-            context.send(to, Frames.of(accepted.message), GossipOutput.Weight.MESSAGE);
+            context.send(to, Frames.of(accepted.message()), GossipOutput.Weight.MESSAGE);
         }
     }
 
@@ -185,7 +193,8 @@ final class MessagePipeline {
     private boolean receivesAll(GossipPeer peer) {
         return context.isExplicit(peer)
                 || (!peer.version.hasMesh()
-                        && peer.score() >= context.config.scoring().thresholds().publish());
+                        && peer.ownScore()
+                                >= context.config.scoring().thresholds().publish());
     }
 
     private void offer(Bytes id, GossipPeer peer, Set<GossipPeer> to) {
@@ -220,7 +229,7 @@ final class MessagePipeline {
         double threshold = context.config.scoring().thresholds().publish();
         Set<GossipPeer> to = new LinkedHashSet<>();
         for (GossipPeer peer : topic.subscribers) {
-            if (receivesAll(peer) || (context.config.floodPublish() && peer.score() >= threshold)) {
+            if (receivesAll(peer) || (context.config.floodPublish() && peer.ownScore() >= threshold)) {
                 to.add(peer);
             }
         }
@@ -230,7 +239,7 @@ final class MessagePipeline {
             to.addAll(context.choose(
                     topic.subscribers,
                     context.config.mesh().wanted() - some.size(),
-                    peer -> !to.contains(peer) && peer.score() >= threshold));
+                    peer -> !to.contains(peer) && peer.ownScore() >= threshold));
         }
         return to;
     }
@@ -241,7 +250,7 @@ final class MessagePipeline {
         topic.fanout.addAll(context.choose(
                 topic.subscribers,
                 context.config.mesh().wanted() - topic.fanout.size(),
-                peer -> !topic.fanout.contains(peer) && peer.score() >= threshold));
+                peer -> !topic.fanout.contains(peer) && peer.ownScore() >= threshold));
         return topic.fanout;
     }
 
@@ -257,7 +266,7 @@ final class MessagePipeline {
     }
 
     void expire(long nowNs) {
-        validating.expire(nowNs);
+        validating.takeStalled(nowNs).forEach(this::dropUnjudged);
         context.seen.expire(nowNs);
     }
 }

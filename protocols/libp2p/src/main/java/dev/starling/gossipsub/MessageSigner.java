@@ -31,9 +31,17 @@ final class MessageSigner {
         key = PublicKey.ed25519(identity.publicKey()).encoded();
     }
 
+    long sequenceNumber() {
+        return seqno;
+    }
+
+    void continueAfter(long used) {
+        seqno = Math.max(seqno, used);
+    }
+
     /**
-     * Builds a message and signs it if the policy requires that. Sequence numbers increase with each message and across
-     * restarts, because other peers reject a number that is not above the earlier ones.
+     * Builds a message and signs it if the policy requires that. Sequence numbers increase with each message and follow the clock,
+     * because other peers reject a number that is not above those of earlier runs.
      */
     GossipMessage publish(String topic, Bytes data, long epochMs) {
         if (signing == Signing.STRICT_NO_SIGN) {

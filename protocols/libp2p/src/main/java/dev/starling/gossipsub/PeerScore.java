@@ -87,14 +87,23 @@ final class PeerScore {
         return left < zero ? 0 : left;
     }
 
+    /** Returns the whole score, which decides about the meshes. */
     double score() {
+        Colocation others = address;
+        int excessPeers = others == null ? 0 : others.peers - scoring.peersOfAddress();
+        return excessPeers <= 0 ? ownScore() : ownScore() + scoring.ofAddress() * excessPeers * excessPeers;
+    }
+
+    /**
+     * Returns the score without P6, which the thresholds for gossip, publishing and the graylist apply to. The members of a large office
+     * share an address, and must still be able to send and receive.
+     */
+    double ownScore() {
         if (stale) {
             stale = false;
             cachedScore = sum();
         }
-        Colocation others = address;
-        int excessPeers = others == null ? 0 : others.peers - scoring.peersOfAddress();
-        return excessPeers <= 0 ? cachedScore : cachedScore + scoring.ofAddress() * excessPeers * excessPeers;
+        return cachedScore;
     }
 
     private double sum() {

@@ -40,12 +40,14 @@ final class PeerScores {
     PeerScore onConnected(PeerId peer, Optional<IpAddress> ip, long nowNs) {
         PeerScore before = retained.remove(peer, nowNs);
         PeerScore peerScore = before == null ? new PeerScore(peer, scoring) : before;
-        ip.filter(PeerScores::isCounted).ifPresent(from -> {
-            PeerScore.Colocation same = addresses.computeIfAbsent(unit(from), one -> new PeerScore.Colocation());
-            same.peers++;
-            peerScore.address = same;
-        });
+        addTo(ip, peerScore);
         return peerScore;
+    }
+
+    /** Handles a peer whose stream has moved to a connection with another address. */
+    void onMoved(PeerScore peerScore, Optional<IpAddress> from, Optional<IpAddress> to) {
+        removeFrom(from, peerScore);
+        addTo(to, peerScore);
     }
 
     /**
@@ -53,13 +55,25 @@ final class PeerScores {
      * later.
      */
     void onDisconnected(PeerScore peerScore, Optional<IpAddress> ip, long nowNs) {
+        removeFrom(ip, peerScore);
+        if (peerScore.score() < 0) {
+            retained.put(peerScore.peer, peerScore, nowNs + scoring.retainNs());
+        }
+    }
+
+    private void addTo(Optional<IpAddress> ip, PeerScore peerScore) {
+        ip.filter(PeerScores::isCounted).ifPresent(from -> {
+            PeerScore.Colocation same = addresses.computeIfAbsent(unit(from), one -> new PeerScore.Colocation());
+            same.peers++;
+            peerScore.address = same;
+        });
+    }
+
+    private void removeFrom(Optional<IpAddress> ip, PeerScore peerScore) {
         ip.filter(PeerScores::isCounted)
                 .ifPresent(
                         from -> addresses.computeIfPresent(unit(from), (one, same) -> --same.peers > 0 ? same : null));
         peerScore.address = null;
-        if (peerScore.score() < 0) {
-            retained.put(peerScore.peer, peerScore, nowNs + scoring.retainNs());
-        }
     }
 
     void expire(long nowNs) {

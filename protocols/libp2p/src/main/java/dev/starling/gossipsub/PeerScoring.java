@@ -62,7 +62,8 @@ public record PeerScoring(
     }
 
     /**
-     * The score thresholds. In addition, any negative score excludes a peer from every mesh.
+     * The score thresholds. In addition, any negative score excludes a peer from every mesh. The first three thresholds apply to the
+     * score without the IP colocation factor.
      *
      * @param gossip the score below which no gossip is sent to a peer or accepted from it
      * @param publish the score below which our own messages are not sent to a peer

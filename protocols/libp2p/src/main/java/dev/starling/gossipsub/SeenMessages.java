@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It also detects replays of older messages. An author's sequence numbers increase, so a number at or below one that
  * has already expired belongs to an old message. This rule applies only to authors whose numbers are timestamps in
- * nanoseconds, because js-libp2p picks random numbers and other implementations restart their count in each process
- * run.
+ * nanoseconds, because older releases of js-libp2p pick random numbers, and other implementations restart their count in each
+ * process run.
  */
 final class SeenMessages {
     private static final int NUMBER_BYTES = 8;
@@ -122,6 +122,11 @@ final class SeenMessages {
     boolean isReplay(Bytes id, long nowNs, long epochMs) {
         Long highest = highestExpired.get(author(id), nowNs);
         return highest != null && highest != UNORDERED && isTimestamp(id, epochMs) && number(id) <= highest;
+    }
+
+    /** Accepts the lower numbers of an author that has restarted with an earlier clock, until the higher ones are forgotten. */
+    void onRestarted(Bytes id, long nowNs) {
+        highestExpired.put(author(id), UNORDERED, nowNs + AUTHOR_NS);
     }
 
     /**

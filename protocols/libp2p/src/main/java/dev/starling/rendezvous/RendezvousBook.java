@@ -1,5 +1,6 @@
 package dev.starling.rendezvous;
 
+import static dev.starling.util.Nanos.MINUTE;
 import static dev.starling.util.Nanos.SECOND;
 
 import dev.starling.core.Bytes;
@@ -11,10 +12,17 @@ import dev.starling.tables.RateTable;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedSet;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -28,14 +36,42 @@ public final class RendezvousBook {
      * run.
      */
     private static final long NUMBER_MASK = (1L << 40) - 1;
-    /** The burst size of one peer's requests, which are limited to one every two seconds. */
-    private static final int BURST = 64;
+    /** The burst size of one peer's new records, each of which needs a signature check. One more is allowed every two seconds. */
+    private static final int RECORDS_BURST = 64;
+
+    /** A limit that has made the point refuse a request or evict a registration. */
+    public enum Shortage {
+        /** The point was full, and no other peer had clearly more registrations. */
+        FULL,
+        /** The point was full, and has evicted a registration of the peer that had the most. */
+        EVICTED,
+        /** The peer had {@link RendezvousLimits#registrationsOfPeer} registrations. */
+        REGISTRATIONS_OF_PEER,
+        /** The peer had exceeded its rate of requests or of new records. */
+        RATE
+    }
 
     private record Key(String namespace, PeerId peer) {}
 
-    private record Registration(long number, Bytes record, long untilNs) {}
+    /** A peer with registrations. They share its latest record. */
+    private static final class Registrant {
+        final PeerId peer;
+        /** The namespaces, oldest first. */
+        final SequencedSet<String> namespaces = new LinkedHashSet<>();
+
+        Bytes record = Bytes.EMPTY;
+        /** The highest registration number from before the record last changed. */
+        long changedAt;
+
+        Registrant(PeerId peer) {
+            this.peer = peer;
+        }
+    }
+
+    private record Registration(long number, Registrant owner, long untilNs) {}
 
     private final RendezvousLimits limits;
+    private final Consumer<Shortage> shortages;
     /** A random value that distinguishes this process run's cookies from those of other runs. */
     private final long runId;
 
@@ -43,16 +79,29 @@ public final class RendezvousBook {
     /** The registrations of each namespace, in registration order. */
     private final Map<String, TreeMap<Long, Key>> namespaces = new HashMap<>();
 
-    private final Map<PeerId, Integer> ofPeers = new HashMap<>();
-    private final RateTable<PeerId> rates;
+    private final Map<PeerId, Registrant> registrants = new HashMap<>();
+    private final TreeSet<Registrant> bySize = new TreeSet<>(
+            Comparator.<Registrant>comparingInt(one -> one.namespaces.size()).thenComparing(one -> one.peer));
+    private final RateTable<PeerId> requestRates;
+    private final RateTable<PeerId> recordRates;
     private long number;
 
     /** Creates an empty store. */
     public RendezvousBook(RendezvousLimits limits, RandomGenerator random) {
+        this(limits, random, shortage -> {});
+    }
+
+    /** Creates an empty store that reports the effects of its limits, inside the call of {@link #answer}. */
+    public RendezvousBook(RendezvousLimits limits, RandomGenerator random, Consumer<Shortage> shortages) {
         this.limits = limits;
+        this.shortages = shortages;
         runId = random.nextLong() & ~NUMBER_MASK;
         registrations = new ExpiringMap<>(limits.registrations());
-        rates = new RateTable<>(1, 2 * SECOND, BURST, limits.registrations());
+        // A peer registers and looks up each namespace when it starts, and again when it has learned its addresses.
+        long perMinute = Math.clamp(limits.registrationsOfPeer(), 30, 1_000_000);
+        long burst = Math.clamp(8L * limits.registrationsOfPeer(), RECORDS_BURST, 8_000_000);
+        requestRates = new RateTable<>(perMinute, MINUTE, burst, limits.registrations());
+        recordRates = new RateTable<>(1, 2 * SECOND, RECORDS_BURST, limits.registrations());
     }
 
     /**
@@ -62,21 +111,39 @@ public final class RendezvousBook {
     public @Nullable RendezvousMessage answer(
             PeerId from, RendezvousMessage message, long nowNs, RandomGenerator random) {
         expire(nowNs);
-        boolean rateLimited = !rates.take(from, 1, nowNs);
         return switch (message) {
             case RendezvousMessage.Register register ->
-                rateLimited ? refused(RendezvousStatus.UNAVAILABLE) : register(from, register, nowNs);
+                take(requestRates, from, nowNs)
+                        ? register(from, register, nowNs)
+                        : refused(RendezvousStatus.UNAVAILABLE);
             case RendezvousMessage.Unregister(String namespace) -> {
                 remove(new Key(namespace, from), nowNs);
                 yield null;
             }
             case RendezvousMessage.Discover discover ->
-                rateLimited
-                        ? new RendezvousMessage.Discovered(RendezvousStatus.UNAVAILABLE, List.of(), Bytes.EMPTY)
-                        : discover(discover, nowNs, random);
+                take(requestRates, from, nowNs)
+                        ? discover(discover, nowNs, random)
+                        : new RendezvousMessage.Discovered(RendezvousStatus.UNAVAILABLE, List.of(), Bytes.EMPTY);
             case RendezvousMessage.Registered registered -> refused(RendezvousStatus.INTERNAL_ERROR);
             case RendezvousMessage.Discovered discovered -> refused(RendezvousStatus.INTERNAL_ERROR);
         };
+    }
+
+    /** Removes all registrations of a peer. */
+    public void removePeer(PeerId peer, long nowNs) {
+        expire(nowNs);
+        Registrant registrant = registrants.get(peer);
+        if (registrant != null) {
+            List.copyOf(registrant.namespaces).forEach(namespace -> remove(new Key(namespace, peer), nowNs));
+        }
+    }
+
+    private boolean take(RateTable<PeerId> rates, PeerId from, long nowNs) {
+        boolean allowed = rates.take(from, 1, nowNs);
+        if (!allowed) {
+            shortages.accept(Shortage.RATE);
+        }
+        return allowed;
     }
 
     private static RendezvousMessage refused(RendezvousStatus status) {
@@ -91,21 +158,65 @@ public final class RendezvousBook {
         if (seconds < limits.secondsMin() || seconds > limits.secondsMax()) {
             return refused(RendezvousStatus.INVALID_TTL);
         }
-        if (!isRecordOf(from, request.record())) {
+        Registrant owner = Objects.requireNonNullElseGet(registrants.get(from), () -> new Registrant(from));
+        boolean changed = owner.namespaces.isEmpty() || !owner.record.equals(request.record());
+        if (changed && !take(recordRates, from, nowNs)) {
+            return refused(RendezvousStatus.UNAVAILABLE);
+        }
+        if (changed && !isRecordOf(from, request.record())) {
             return refused(RendezvousStatus.INVALID_SIGNED_PEER_RECORD);
         }
         Key key = new Key(request.namespace(), from);
-        remove(key, nowNs);
-        if (registrations.size() >= limits.registrations()
-                || ofPeers.getOrDefault(from, 0) >= limits.registrationsOfPeer()) {
+        Registration before = registrations.get(key, nowNs);
+        if (before == null && !makeRoom(owner, nowNs)) {
             return refused(RendezvousStatus.UNAVAILABLE);
         }
+        if (changed) {
+            owner.record = request.record();
+            owner.changedAt = number;
+        }
         long untilNs = nowNs + seconds * SECOND;
-        number++;
-        registrations.put(key, new Registration(number, request.record(), untilNs), untilNs);
-        namespaces.computeIfAbsent(request.namespace(), name -> new TreeMap<>()).put(number, key);
-        ofPeers.merge(from, 1, Integer::sum);
+        if (before != null && before.number > owner.changedAt) {
+            // A renewal keeps its number, because clients with a cookie would learn nothing from it.
+            registrations.put(key, new Registration(before.number, owner, untilNs), untilNs);
+        } else {
+            remove(key, nowNs);
+            registrations.put(key, new Registration(++number, owner, untilNs), untilNs);
+            namespaces.computeIfAbsent(key.namespace, name -> new TreeMap<>()).put(number, key);
+            update(owner, names -> names.add(key.namespace));
+        }
         return new RendezvousMessage.Registered(RendezvousStatus.OK, seconds);
+    }
+
+    /** Returns whether a peer may have another registration. A full point takes one from the peer that has the most. */
+    private boolean makeRoom(Registrant owner, long nowNs) {
+        if (owner.namespaces.size() >= limits.registrationsOfPeer()) {
+            shortages.accept(Shortage.REGISTRATIONS_OF_PEER);
+            return false;
+        }
+        if (registrations.size() < limits.registrations()) {
+            return true;
+        }
+        Registrant largest = bySize.last();
+        if (largest.namespaces.size() <= owner.namespaces.size() + 1) {
+            shortages.accept(Shortage.FULL);
+            return false;
+        }
+        remove(new Key(largest.namespaces.getLast(), largest.peer), nowNs);
+        shortages.accept(Shortage.EVICTED);
+        return true;
+    }
+
+    /** Changes the namespaces of a peer, on which its place in both indexes depends. */
+    private void update(Registrant owner, Consumer<Set<String>> change) {
+        bySize.remove(owner);
+        change.accept(owner.namespaces);
+        if (owner.namespaces.isEmpty()) {
+            registrants.remove(owner.peer);
+        } else {
+            registrants.put(owner.peer, owner);
+            bySize.add(owner);
+        }
     }
 
     private static boolean isRecordOf(PeerId peer, Bytes envelope) {
@@ -132,7 +243,7 @@ public final class RendezvousBook {
             keys.remove(before.number);
             return keys.isEmpty() ? null : keys;
         });
-        ofPeers.computeIfPresent(key.peer, (peer, count) -> count > 1 ? count - 1 : null);
+        update(before.owner, names -> names.remove(key.namespace));
     }
 
     private RendezvousMessage discover(RendezvousMessage.Discover request, long nowNs, RandomGenerator random) {
@@ -170,7 +281,7 @@ public final class RendezvousBook {
             Registration one = registrations.get(key, nowNs);
             if (one != null) {
                 found.add(new RendezvousMessage.Register(
-                        key.namespace, one.record, Math.max(1, (one.untilNs - nowNs) / SECOND)));
+                        key.namespace, one.owner.record, Math.max(1, (one.untilNs - nowNs) / SECOND)));
             }
         }
         return new RendezvousMessage.Discovered(RendezvousStatus.OK, found, cookie(request.namespace(), cursor));

@@ -4,7 +4,8 @@ package dev.starling.rendezvous;
  * The limits of a rendezvous point. Times are in seconds.
  *
  * @param registrations the maximum total number of registrations; rust-libp2p allows 10,000
- * @param registrationsOfPeer the maximum number of registrations per peer; rust-libp2p allows 32
+ * @param registrationsOfPeer the maximum number of registrations per peer; rust-libp2p allows 32. A peer may also send
+ *     this many requests in a minute, and eight times as many at once
  * @param nameBytesMax the maximum size of a namespace; 255 in the specification
  * @param secondsMin the minimum TTL, which is also used if a request has no TTL; 2 h
  * @param secondsMax the maximum TTL; 72 h
@@ -12,8 +13,8 @@ package dev.starling.rendezvous;
  */
 public record RendezvousLimits(
         int registrations, int registrationsOfPeer, int nameBytesMax, long secondsMin, long secondsMax, int answerMax) {
-    /** The limits of the specification and of rust-libp2p. A full store takes about 5 MB. */
-    public static final RendezvousLimits DEFAULT = new RendezvousLimits(10_000, 32, 255, 7200, 259_200, 100);
+    /** Limits that suit a small heap, with the TTLs of the specification. A full store takes about 6 MB. */
+    public static final RendezvousLimits DEFAULT = new RendezvousLimits(10_000, 4096, 255, 7200, 259_200, 100);
 
     /** Checks the bounds. */
     public RendezvousLimits {

@@ -7,7 +7,7 @@ import dev.starling.core.LayerOutput;
 import dev.starling.core.Machine;
 import dev.starling.encoding.LengthPrefixed;
 import java.nio.ByteBuffer;
-import java.util.Optional;
+import java.util.List;
 
 /**
  * One rendezvous stream, which carries length-prefixed messages. Each {@code Up} output is one complete message, and
@@ -16,22 +16,40 @@ import java.util.Optional;
 public final class RendezvousTalk implements Machine<LayerInput, LayerOutput<Boolean>> {
     private static final long IDLE_NS = 30_000_000_000L;
 
-    private final Optional<RendezvousMessage> request;
+    /** The client's requests. The server has no requests. */
+    private final List<RendezvousMessage> requests;
+
     private final LengthPrefixed messages = new LengthPrefixed(RendezvousCodec.MESSAGE_BYTES_MAX);
     private long deadlineNs = Env.NEVER;
 
-    private RendezvousTalk(Optional<RendezvousMessage> request) {
-        this.request = request;
+    private long missingResponses;
+
+    private RendezvousTalk(List<RendezvousMessage> requests) {
+        this.requests = requests;
+        missingResponses = requests.stream()
+                .filter(request -> !(request instanceof RendezvousMessage.Unregister))
+                .count();
     }
 
     /** Creates the client side, which sends the request, passes the response up and closes the stream. */
     public static RendezvousTalk asking(RendezvousMessage request) {
-        return new RendezvousTalk(Optional.of(request));
+        return pipelining(List.of(request));
+    }
+
+    /**
+     * Creates a client side that sends one or more requests at once, passes their responses up in the same order, and closes the stream.
+     * rust-libp2p reads only the first request of a stream.
+     */
+    public static RendezvousTalk pipelining(List<RendezvousMessage> requests) {
+        if (requests.isEmpty()) {
+            throw new IllegalArgumentException("a rendezvous stream needs at least one request");
+        }
+        return new RendezvousTalk(List.copyOf(requests));
     }
 
     /** Creates the server side, which passes up any number of requests. */
     public static RendezvousTalk answering() {
-        return new RendezvousTalk(Optional.empty());
+        return new RendezvousTalk(List.of());
     }
 
     /** Encodes a message with its length prefix. */
@@ -49,15 +67,17 @@ public final class RendezvousTalk implements Machine<LayerInput, LayerOutput<Boo
         switch (input) {
             case LayerInput.Begin() -> {
                 deadlineNs = env.nowNs() + IDLE_NS;
-                request.ifPresent(outbound -> env.out(new LayerOutput.Down<>(framed(outbound))));
+                requests.forEach(outbound -> env.out(new LayerOutput.Down<>(framed(outbound))));
                 env.out(new LayerOutput.Ready<>(true));
-                if (request.filter(RendezvousMessage.Unregister.class::isInstance)
-                        .isPresent()) {
+                if (!requests.isEmpty() && missingResponses == 0) {
                     env.out(new LayerOutput.End<>());
                 }
             }
             case LayerInput.FromBelow(ByteBuffer data) -> onData(data, env);
-            case LayerInput.FromAbove(ByteBuffer data) -> env.out(new LayerOutput.Down<>(data));
+            case LayerInput.FromAbove(ByteBuffer data) -> {
+                deadlineNs = env.nowNs() + IDLE_NS;
+                env.out(new LayerOutput.Down<>(data));
+            }
             case LayerInput.EndAbove() -> env.out(new LayerOutput.End<>());
             // The stream stays open, because the response may not have been written yet.
             case LayerInput.EndBelow() -> {}
@@ -74,7 +94,7 @@ public final class RendezvousTalk implements Machine<LayerInput, LayerOutput<Boo
         try {
             for (Bytes whole = messages.read(data); whole != null; whole = messages.read(data)) {
                 env.out(new LayerOutput.Up<>(ByteBuffer.wrap(whole.backingArray())));
-                if (request.isPresent()) {
+                if (!requests.isEmpty() && --missingResponses == 0) {
                     env.out(new LayerOutput.End<>());
                 }
             }

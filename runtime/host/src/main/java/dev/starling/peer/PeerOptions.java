@@ -311,7 +311,7 @@ public final class PeerOptions {
 
     /**
      * Sets the number of libp2p connections below which the bootstrap peers are dialed again, with backoff. The default
-     * is 4.
+     * is 4. Unless it is 0, a peer with topics or documents redials each of its seeds however many connections it has.
      */
     public PeerOptions bootstrapRedialThreshold(int connections) {
         bootstrapBelow = connections;
@@ -330,7 +330,7 @@ public final class PeerOptions {
 
     /**
      * Sets whether peers that {@linkplain #mdns(boolean) multicast DNS} discovers are dialed immediately. The default
-     * is false.
+     * is false. A peer that has joined a topic or opened a document dials them in any case.
      */
     public PeerOptions dialMdnsPeers(boolean value) {
         mdnsDials = value;

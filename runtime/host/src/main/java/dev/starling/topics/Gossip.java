@@ -50,9 +50,7 @@ public final class Gossip implements AutoCloseable {
             // The ids are already handled, either by a concurrent call or by the application.
             return new Gossip(protocols.findProtocol(GossipService.class).orElseThrow(() -> served));
         }
-        RendezvousClient rendezvous = new RendezvousClient(protocols, made::addressSource, made::rediscover);
-        made.joined(protocols.add(rendezvous));
-        made.discovery(rendezvous);
+        made.joined(protocols.add(made.rendezvous()));
         return new Gossip(made);
     }
 

@@ -53,12 +53,11 @@ import org.jspecify.annotations.Nullable;
  * Runs the gossipsub state machine on a host, with its streams, its heartbeat timer and the pending publications. Runs
  * on the host's event loop unless a method states otherwise.
  */
-final class GossipService implements HostProtocol, OutboundStream.Listener, InboundStream.Listener {
+final class GossipService implements HostProtocol, NeighbourStreams.Listener, RendezvousClient.Listener {
     private static final String TAG = "gossipsub";
     /** The connection manager weight of a mesh peer, which equals that of a relay reservation. */
     private static final int WEIGHT = 10;
 
-    private static final long REOPEN_DELAY_NS = 5_000_000_000L;
     private static final Duration INSPECT_TIMEOUT = Duration.ofSeconds(5);
 
     private record Publishing(Topic topic, Pending<Sent> result) {}
@@ -72,16 +71,15 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
     private final Deque<GossipOutput> outputs = new ArrayDeque<>();
     private final Deque<Runnable> afterOutputs = new ArrayDeque<>(0);
     private final LoopEnv<GossipOutput> env;
-    private final Map<PeerId, OutboundStream> outbound = new LinkedHashMap<>();
-    /** The outbound streams that are ready, whose peers the machine knows as neighbours. */
-    private final Map<PeerId, OutboundStream> up = new HashMap<>();
-
-    private final Map<PeerId, InboundStream> inbound = new HashMap<>();
+    private final NeighbourStreams streams;
     private final Map<PeerId, Identified> identifyByPeer = new HashMap<>();
     private final Map<String, Topic> topics = new ConcurrentHashMap<>();
     private final Map<Long, Publishing> publishing = new HashMap<>();
     private final AtomicLong tokens = new AtomicLong();
+    private final RendezvousClient rendezvous;
     private final TopicPeerFinder peerFinder;
+    private final SequenceReservation sequences;
+    private final TopicLimits limits;
     private final TopicProblems problems;
     private LinkLoop.@Nullable Timer timer;
     private boolean stopped;
@@ -97,13 +95,18 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
         home = host.eventLoop();
         machine = new GossipMachine(host.identity(), config);
         env = new LoopEnv<>(home, outputs::add);
-        problems = new TopicProblems(host);
-        peerFinder = new TopicPeerFinder(
-                host, config.mesh().wanted(), topic -> neighbours(topic).size());
+        sequences = new SequenceReservation(host.protocolStore(TAG));
+        machine.continueAfter(sequences.bound());
+        limits = new TopicLimits(host, config.limits());
+        streams = new NeighbourStreams(host, config, this);
+        rendezvous = new RendezvousClient(host, this);
+        peerFinder = new TopicPeerFinder(host, config.mesh().wanted(), rendezvous);
+        problems = new TopicProblems(host, peerFinder);
     }
 
-    private List<PeerId> neighbours(String topic) {
-        return machine.present(topic).stream().filter(this::isRemote).toList();
+    /** Returns the rendezvous client, which is a protocol of its own. */
+    HostProtocol rendezvous() {
+        return rendezvous;
     }
 
     private boolean isRemote(PeerId peer) {
@@ -117,6 +120,10 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
 
     private void feed(GossipInput input) {
         machine.handle(input, env.refreshTime());
+        performOutputs();
+    }
+
+    private void performOutputs() {
         for (GossipOutput output = outputs.poll(); output != null; output = outputs.poll()) {
             perform(output);
         }
@@ -138,18 +145,23 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
             all.put(
                     version.protocol(),
                     connection -> new StreamUse<>(
-                            Frames.reading(
-                                    version,
-                                    config.limits().rpcBytesMax(),
-                                    () -> host.incrementCounter("gossip-too-long")),
-                            new InboundStream(connection, home, this)));
+                            Frames.reading(version, config.limits().rpcBytesMax(), this::onRpcTooLong),
+                            new InboundStream(connection, home, streams)));
         }
         return all;
     }
 
+    private void onRpcTooLong() {
+        host.incrementCounter("gossip-too-long");
+        limits.onRpcTooLong();
+    }
+
     @Override
     public void begin(ProtocolHost same) {
-        timer = home.timer(() -> feed(new GossipInput.Tick()));
+        timer = home.timer(() -> {
+            streams.onHeartbeat();
+            feed(new GossipInput.Tick());
+        });
         peerFinder.begin();
     }
 
@@ -169,12 +181,12 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
         if (!connection.isOpen() || stopped) {
             return;
         }
-        identifyByPeer.put(peer, now);
-        OutboundStream present = outbound.get(peer);
-        boolean better = present != null && present.connection.relayed() && !connection.relayed();
-        if (present == null || better) {
-            openOutbound(connection);
-        } else if (up.containsKey(peer)) {
+        if (identifyByPeer.put(peer, now) == null && host.isBootstrapPeer(peer)) {
+            // The host may have been cut off from the rest of the network.
+            peerFinder.resetBackoff();
+        }
+        streams.onIdentified(connection);
+        if (streams.to(peer) != null) {
             passRecord(peer);
         }
     }
@@ -182,8 +194,7 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
     @Override
     public void disconnected(PeerId peer) {
         identifyByPeer.remove(peer);
-        inbound.remove(peer);
-        over(outbound.remove(peer), peer);
+        streams.onDisconnected(peer);
     }
 
     @Override
@@ -196,9 +207,7 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
         }
         peerFinder.end();
         problems.cancel();
-        outbound.values().forEach(OutboundStream::finish);
-        outbound.clear();
-        up.clear();
+        streams.stop();
         publishing.values().forEach(open -> open.result.fail(closed()));
         publishing.clear();
     }
@@ -208,51 +217,28 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
                 PeerException.Code.CLOSED, "gossipsub was stopped on this peer; open a new peer to use topics");
     }
 
-    // ---- outbound streams
+    // ---- neighbours
 
-    private void openOutbound(HostConnection connection) {
-        for (GossipVersion version : GossipVersion.newestFirst()) {
-            if (connection.supportsProtocol(version.protocol())) {
-                OutboundStream begun = new OutboundStream(connection, version, this);
-                OutboundStream before = outbound.put(connection.remote(), begun);
-                if (before != null) {
-                    over(before, connection.remote());
-                    before.finish();
-                }
-                connection
-                        .loop()
-                        .execute(() -> connection.open(
-                                List.of(version.protocol()), new StreamUse<>(Frames.writing(version), begun)));
-                return;
-            }
-        }
-    }
-
-    /** Runs on the connection's event loop. */
     @Override
-    public void ready(OutboundStream begun) {
-        home.execute(() -> {
-            PeerId peer = begun.connection.remote();
-            if (outbound.get(peer) != begun) {
-                return;
-            }
-            up.put(peer, begun);
-            Identified known = identifyByPeer.get(peer);
-            feed(new GossipInput.PeerUp(
-                    peer,
-                    begun.version,
-                    begun.connection.outbound(),
-                    ip(begun.connection),
-                    known == null
-                            ? IdForm.PEER_ID
-                            : IdForm.ofAgent(known.message().agentVersion().orElse("")),
-                    host.isBootstrapPeer(peer)));
-            passRecord(peer);
-            InboundStream waiting = inbound.get(peer);
-            if (waiting != null) {
-                waiting.resume();
-            }
-        });
+    public void onUp(OutboundStream stream) {
+        PeerId peer = stream.connection.remote();
+        Identified known = identifyByPeer.get(peer);
+        GossipInput.PeerUp up = new GossipInput.PeerUp(
+                peer,
+                stream.version,
+                stream.connection.outbound(),
+                ip(stream.connection),
+                known == null
+                        ? IdForm.PEER_ID
+                        : IdForm.ofAgent(known.message().agentVersion().orElse("")),
+                host.isBootstrapPeer(peer));
+        long refusals = machine.counted(GossipCount.TOO_MANY);
+        machine.replaceStream(up, env.refreshTime());
+        if (machine.counted(GossipCount.TOO_MANY) > refusals) {
+            limits.onNeighbourRefused();
+        }
+        performOutputs();
+        passRecord(peer);
     }
 
     /**
@@ -272,76 +258,29 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
         }
     }
 
-    /** Runs on the connection's event loop. */
     @Override
-    public void over(OutboundStream ended) {
-        home.execute(() -> {
-            PeerId peer = ended.connection.remote();
-            if (outbound.remove(peer, ended)) {
-                over(ended, peer);
-                // The peer may have another connection. If it refused the stream on an open connection, retry after a
-                // delay.
-                LinkLoop.Timer again = home.timer(() -> reopenOutbound(peer));
-                again.at(home.nowNs() + (ended.connection.isOpen() ? REOPEN_DELAY_NS : 0));
-            }
-        });
+    public void onDown(PeerId peer) {
+        feed(new GossipInput.PeerDown(peer));
     }
 
-    private void over(@Nullable OutboundStream ended, PeerId peer) {
-        if (ended != null && up.remove(peer, ended)) {
-            InboundStream remaining = inbound.get(peer);
-            if (remaining != null) {
-                remaining.hold(machine.subscriptionsOf(peer));
-            }
-            feed(new GossipInput.PeerDown(peer));
-        }
+    @Override
+    public void onRpc(PeerId from, Bytes rpc) {
+        feed(new GossipInput.Received(from, rpc));
     }
 
-    private void reopenOutbound(PeerId peer) {
-        // A connection that has not been identified supports no protocol, and may close before it does.
-        for (HostConnection connection : host.connections()) {
-            if (connection.remote().equals(peer)
-                    && connection.isOpen()
-                    && identifyByPeer.containsKey(peer)
-                    && !outbound.containsKey(peer)) {
-                openOutbound(connection);
-            }
-        }
+    @Override
+    public Bytes subscriptionsOf(PeerId peer) {
+        return machine.subscriptionsOf(peer);
     }
 
     @Override
     public void onDropped(GossipOutput.Weight weight) {
-        host.incrementCounter(
-                weight == GossipOutput.Weight.MESSAGE
-                        ? "gossip-messages-not-sent-to-slow-peers"
-                        : "gossip-not-sent-to-slow-peers");
-    }
-
-    // ---- inbound streams
-
-    /** Runs on the connection's event loop. */
-    @Override
-    public void opened(InboundStream begun) {
-        home.execute(() -> {
-            PeerId peer = begun.connection.remote();
-            InboundStream before = inbound.put(peer, begun);
-            if (before != null) {
-                before.reset();
-            }
-            if (up.containsKey(peer)) {
-                begun.resume();
-            }
-        });
-    }
-
-    @Override
-    public void onRpc(InboundStream from, Bytes rpc) {
-        feed(new GossipInput.Received(from.connection.remote(), rpc));
-    }
-
-    @Override
-    public void over(InboundStream ended) {
-        inbound.remove(ended.connection.remote(), ended);
+        if (weight == GossipOutput.Weight.MESSAGE) {
+            host.incrementCounter("gossip-messages-not-sent-to-slow-peers");
+            limits.onSlowNeighbour();
+        } else {
+            host.incrementCounter("gossip-not-sent-to-slow-peers");
+        }
     }
 
     // ---- machine outputs
@@ -351,7 +290,7 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
         switch (output) {
             case GossipOutput.Send(List<PeerId> to, Bytes frame, GossipOutput.Weight weight) -> {
                 for (PeerId peer : to) {
-                    OutboundStream stream = up.get(peer);
+                    OutboundStream stream = streams.to(peer);
                     if (stream != null) {
                         stream.send(frame, weight);
                     }
@@ -371,20 +310,41 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
             }
             case GossipOutput.Meshed(PeerId peer, boolean wanted) -> host.tagPeer(peer, TAG, wanted ? WEIGHT : 0);
             case GossipOutput.Seek(PeerId peer, Bytes record, PeerId source) -> seek(peer, record, source);
-            case GossipOutput.Refused(GossipCount what) -> host.incrementCounter("gossip-" + what.code());
+            case GossipOutput.Refused(GossipCount what) -> onRefused(what);
         }
     }
 
+    private void onRefused(GossipCount reason) {
+        host.incrementCounter("gossip-" + reason.code());
+        if (reason == GossipCount.SUBSCRIPTIONS_FULL) {
+            limits.onSubscriptionRefused();
+        }
+        machine.takeLosses(reason).forEach((name, count) -> {
+            Topic topic = topics.get(name);
+            if (topic != null) {
+                topic.onLost(reason, count);
+            }
+        });
+    }
+
     private void present(Topic topic, PeerId peer, boolean there) {
-        OutboundStream stream = up.get(peer);
+        OutboundStream stream = streams.to(peer);
         if (there && stream != null) {
             // The unsent messages follow in later outputs.
             afterOutputs.add(() -> topic.backlog.onNeighbour(stream));
         }
-        if (isRemote(peer)) {
-            topic.present(peer, there);
-        } else {
+        if (!isRemote(peer)) {
             Succession.setPartnerIn(host, topic.name(), there);
+            return;
+        }
+        topic.present(peer, there);
+        if (!there) {
+            peerFinder.onNeighbourLost(topic.name(), peer, /* unsubscribed= */ stream != null);
+        } else if (peerFinder.onNeighbour(topic.name(), peer)) {
+            afterOutputs.add(() -> {
+                machine.graft(topic.name(), peer, env.refreshTime());
+                performOutputs();
+            });
         }
     }
 
@@ -404,16 +364,17 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
         if (waiting == null) {
             return;
         }
-        List<OutboundStream> streams = sent.to().stream()
+        sequences.onUsed(machine.sequenceNumber());
+        List<OutboundStream> recipients = sent.to().stream()
                 .filter(this::isRemote)
-                .map(up::get)
+                .map(streams::to)
                 .filter(stream -> stream != null)
                 .toList();
         lastPublished = Optional.of(sent.id());
         boolean alone =
                 sent.to().isEmpty() && machine.present(waiting.topic.name()).isEmpty();
-        waiting.topic.backlog.onRouted(sent, streams, waiting.result, alone);
-        PublishTracker.track(sent, streams, waiting.result);
+        waiting.topic.backlog.onRouted(sent, recipients, waiting.result, alone);
+        PublishTracker.track(sent, recipients, waiting.result);
     }
 
     private void seek(PeerId peer, Bytes record, PeerId from) {
@@ -421,7 +382,7 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
             peerFinder.dial(peer);
             return;
         }
-        OutboundStream known = up.get(from);
+        OutboundStream known = streams.to(from);
         if (known != null) {
             host.withPeerBook(book -> {
                 book.certified(SignedEnvelope.of(record), addressSource(known.connection), home.nowNs());
@@ -434,34 +395,48 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
      * Returns the source for addresses that a peer supplies, so that it cannot direct this host to a network that is
      * more private than its own.
      */
-    Optional<IpAddress> addressSource(HostConnection connection) {
+    @Override
+    public Optional<IpAddress> addressSource(HostConnection connection) {
         return nearby ? Optional.of(IpAddress.LOOPBACK) : ip(connection).or(() -> PeerBook.ANYBODY);
+    }
+
+    @Override
+    public boolean hasJoined(PeerId neighbour, String name) {
+        return peerFinder.isNeighbour(name.substring(TopicPeerFinder.PREFIX.length()), neighbour);
+    }
+
+    @Override
+    public void rediscover() {
+        peerFinder.resetBackoff();
     }
 
     // ---- from any thread
 
     Topic join(String name, TopicOptions options) {
         int nameBytes = Bytes.utf8(name).length();
-        GossipConfig.Limits limits = config.limits();
-        int messageBytesMax = options.rules().messageBytesMax().orElse(limits.messageBytesMax());
-        if (nameBytes == 0 || nameBytes > limits.topicBytesMax()) {
+        GossipConfig.Limits bounds = config.limits();
+        int messageBytesMax = options.rules().messageBytesMax().orElse(bounds.messageBytesMax());
+        if (nameBytes == 0 || nameBytes > bounds.topicBytesMax()) {
             throw new PeerException(
                     PeerException.Code.TOO_LARGE,
-                    "a topic name must have 1 to " + limits.topicBytesMax() + " bytes, not " + nameBytes);
+                    "a topic name must have 1 to " + bounds.topicBytesMax() + " bytes, not " + nameBytes);
         }
-        if (messageBytesMax > limits.rpcBytesMax() / 2 && messageBytesMax > limits.messageBytesMax()) {
+        if (messageBytesMax > bounds.rpcBytesMax() / 2 && messageBytesMax > bounds.messageBytesMax()) {
             throw new PeerException(
                     PeerException.Code.TOO_LARGE,
                     "messages of " + messageBytesMax
                             + " bytes exceed the limits of the GossipConfig; raise those limits");
         }
         return topics.computeIfAbsent(name, key -> {
-            Topic topic = new Topic(this, key, options, messageBytesMax, new TopicBacklog(host, machine::isCached));
+            Topic topic =
+                    new Topic(this, key, options, messageBytesMax, new TopicBacklog(host, machine::isCached), limits);
             linger.add(topic, "topic message", " in " + options.labelOf(key), topic.backlog);
             home.execute(() -> {
                 feed(new GossipInput.Join(key, options.rules()));
+                if (!stopped) {
+                    peerFinder.join(key);
+                }
                 machine.present(key).forEach(peer -> present(topic, peer, true));
-                peerFinder.join(key);
                 if (options.warnsIfAlone() && !stopped) {
                     problems.watch(key, options.labelOf(key));
                     problems.update(key, machine.present(key).isEmpty());
@@ -542,11 +517,6 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
         home.execute(() -> peerFinder.addSource(source));
     }
 
-    /** Restarts discovery because a source has a new server to ask. Runs on the host's event loop. */
-    void rediscover() {
-        peerFinder.resetBackoff();
-    }
-
     private <T> T inspect(Supplier<T> what, T otherwise) {
         Pending<T> seen = host.pending();
         home.execute(() -> seen.complete(what.get()));
@@ -558,7 +528,7 @@ final class GossipService implements HostProtocol, OutboundStream.Listener, Inbo
         DeliveryConfirmation confirmation = new DeliveryConfirmation(host, timeout);
         home.execute(() -> {
             confirmation.watch(
-                    up.values().stream()
+                    streams.all().stream()
                             .filter(stream ->
                                     lastPublished.filter(stream::lastPublished).isPresent())
                             .toList(),

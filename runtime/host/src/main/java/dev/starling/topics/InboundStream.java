@@ -34,7 +34,7 @@ final class InboundStream implements StreamUse.Result<GossipVersion> {
     private final AtomicBoolean drainScheduled = new AtomicBoolean();
     private final AtomicLong waiting = new AtomicLong();
     private volatile boolean suspended = true;
-    /** The neighbour's subscriptions while the outbound stream is being replaced, and otherwise null. Accessed on the host's event loop. */
+    /** The neighbour's subscriptions while it has no outbound stream, and otherwise null. Accessed on the host's event loop. */
     private @Nullable Bytes subscriptions;
 
     /** Accessed on the connection's event loop. */
@@ -80,7 +80,7 @@ final class InboundStream implements StreamUse.Result<GossipVersion> {
         });
     }
 
-    /** Resets the stream because a newer one has replaced it. */
+    /** Resets the stream because the neighbour has too many. */
     void reset() {
         connection.loop().execute(() -> {
             OpenedStream open = stream;

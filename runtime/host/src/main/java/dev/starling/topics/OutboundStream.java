@@ -7,9 +7,11 @@ import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.OpenedStream;
 import dev.starling.peer.protocol.StreamUse;
+import dev.starling.util.CloseCode;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -19,10 +21,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The outbound stream to one neighbour. If the neighbour reads too slowly, frames are dropped before they are written:
- * gossip first, and then messages. Methods may be called from any thread.
+ * gossip first, and then messages. Its owner calls it on the host's event loop.
  */
 final class OutboundStream implements StreamUse.Result<GossipVersion> {
-    private static final long MESSAGES_BYTES_MAX = 4 << 20;
+    static final long MESSAGES_BYTES_MAX = 4 << 20;
     private static final long GOSSIP_BYTES_MAX = 1 << 20;
     /** The stream is reset if this much data is waiting, including frames that are never dropped. */
     private static final int ALL_BYTES_MAX = 16 << 20;
@@ -56,15 +58,27 @@ final class OutboundStream implements StreamUse.Result<GossipVersion> {
     private final AtomicLong waiting = new AtomicLong();
     private volatile boolean lastDropped;
     private volatile Consumer<Boolean> endListener = clean -> {};
-    /** The last local message that was queued without being dropped. Confined to the host's event loop. */
+    /** Whether the trackers must fail at the end of this stream, because no other stream will send their messages. */
+    private volatile boolean abandoned;
+    /** Whether the stream has ended because its connection was reset or has timed out. */
+    private volatile boolean cut;
+    /** The stream position up to which the connection has taken data. The connection's event loop writes it. */
+    private volatile long taken;
+
+    // The following fields are confined to the host's event loop.
+    private final UnconfirmedFrames unconfirmed = new UnconfirmedFrames();
+    /** The last local message that was queued without being dropped. */
     private Bytes lastPublished = Bytes.EMPTY;
+
+    private long queued;
+    private long receiveCount;
 
     // The following fields are confined to the connection's event loop.
     private final Deque<Mark> marks = new ArrayDeque<>(0);
     private @Nullable OpenedStream stream;
     private long written;
-    private long taken;
     private boolean over;
+    private boolean finishing;
     private boolean stalled;
     private LinkLoop.@Nullable Timer watch;
     private boolean watching;
@@ -90,15 +104,77 @@ final class OutboundStream implements StreamUse.Result<GossipVersion> {
             listener.onDropped(weight);
             return;
         }
+        enqueue(frame);
+        if (weight == Weight.MESSAGE) {
+            retain(frame, null, connection.loop().nowNs());
+        }
+    }
+
+    private void enqueue(Bytes frame) {
+        queued += frame.length();
         waiting.addAndGet(frame.length());
         next.add(new QueueEntry.Frame(frame));
         wake();
     }
 
+    private void retain(Bytes frame, @Nullable PublishTracker tracker, long queuedNs) {
+        unconfirmed.add(
+                new UnconfirmedFrames.Entry(
+                        frame, tracker, queued, queuedNs, connection.loop().nowNs()),
+                taken);
+    }
+
     /** Reports the outcome of the most recently queued message to a tracker. */
     void track(PublishTracker message) {
-        lastPublished = lastDropped ? lastPublished : message.id();
+        if (!lastDropped) {
+            lastPublished = message.id();
+            retain(Bytes.EMPTY, message, connection.loop().nowNs());
+        }
         next.add(new QueueEntry.Track(message, lastDropped));
+        wake();
+    }
+
+    boolean hasUnconfirmed() {
+        return !unconfirmed.isEmpty();
+    }
+
+    /** Forgets the messages that a replacing stream would not have to send again. */
+    void expireUnconfirmed(long ageMaxNs, long nowNs) {
+        long before = receiveCount;
+        receiveCount = connection.activityMonitor().receiveCount();
+        unconfirmed.expire(taken, receiveCount != before, ageMaxNs, nowNs);
+    }
+
+    /** Queues the messages that may not have arrived, and their trackers, on the stream that replaces this one. */
+    void moveTo(OutboundStream successor) {
+        successor.lastPublished = lastPublished;
+        for (UnconfirmedFrames.Entry entry : unconfirmed.takeAll()) {
+            if (entry.tracker == null) {
+                successor.enqueue(entry.frame);
+            } else {
+                successor.next.add(new QueueEntry.Track(entry.tracker, false));
+                successor.wake();
+            }
+            successor.retain(entry.frame, entry.tracker, entry.queuedNs);
+        }
+    }
+
+    /**
+     * Queues the latest messages on a later stream if this one's connection has failed. Its neighbour may have restarted since, so they
+     * must be no older than those that gossip would offer.
+     */
+    void repeatOn(OutboundStream later, long sinceNs) {
+        for (UnconfirmedFrames.Entry entry : unconfirmed.takeAll()) {
+            if (cut && entry.tracker == null && entry.queuedNs >= sinceNs) {
+                later.enqueue(entry.frame);
+                later.retain(entry.frame, null, entry.queuedNs);
+            }
+        }
+    }
+
+    /** States that no other stream will send this one's messages. */
+    void abandon() {
+        abandoned = true;
         wake();
     }
 
@@ -110,6 +186,9 @@ final class OutboundStream implements StreamUse.Result<GossipVersion> {
 
     private void write() {
         writeScheduled.set(false);
+        if (stream == null && !over) {
+            return;
+        }
         for (QueueEntry one = next.poll(); one != null; one = next.poll()) {
             switch (one) {
                 case QueueEntry.Frame(Bytes bytes) -> {
@@ -121,6 +200,10 @@ final class OutboundStream implements StreamUse.Result<GossipVersion> {
                 }
                 case QueueEntry.Track(PublishTracker message, boolean dropped) -> mark(message, dropped);
             }
+        }
+        OpenedStream open = stream;
+        if (finishing && open != null && !over) {
+            open.finish();
         }
         checkMarks();
     }
@@ -137,9 +220,17 @@ final class OutboundStream implements StreamUse.Result<GossipVersion> {
     }
 
     private void checkMarks() {
-        for (Mark mark = marks.peek(); mark != null && (over || mark.at <= taken); mark = marks.peek()) {
+        for (Mark mark = marks.peek(); mark != null && mark.at <= taken; mark = marks.peek()) {
             marks.remove();
-            mark.message.ended(connection.remote(), !mark.dropped && mark.at <= taken);
+            mark.message.ended(connection.remote(), !mark.dropped);
+        }
+        if (over) {
+            boolean all = abandoned;
+            List<Mark> failed =
+                    marks.stream().filter(mark -> all || mark.dropped).toList();
+            marks.removeIf(mark -> all || mark.dropped);
+            failed.forEach(mark -> mark.message.ended(connection.remote(), false));
+            return;
         }
         stalled &= taken < written;
         if (!marks.isEmpty() && !stalled && !watching) {
@@ -160,7 +251,7 @@ final class OutboundStream implements StreamUse.Result<GossipVersion> {
 
     private void onStallTimer() {
         watching = false;
-        if (taken == takenBefore) {
+        if (taken == takenBefore && !over) {
             stalled = true;
             marks.forEach(mark -> mark.message.stalled(connection.remote()));
         }
@@ -184,16 +275,15 @@ final class OutboundStream implements StreamUse.Result<GossipVersion> {
     /** Closes the stream for writing. */
     void finish() {
         connection.loop().execute(() -> {
-            OpenedStream open = stream;
-            if (open != null && !over) {
-                open.finish();
-            }
+            finishing = true;
+            write();
         });
     }
 
     @Override
     public void opened(OpenedStream opened) {
         stream = opened;
+        wake();
     }
 
     @Override
@@ -207,6 +297,7 @@ final class OutboundStream implements StreamUse.Result<GossipVersion> {
     }
 
     @Override
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only this event loop writes the position.
     public void sent(int bytes) {
         taken += bytes;
         waiting.addAndGet(-bytes);
@@ -216,7 +307,8 @@ final class OutboundStream implements StreamUse.Result<GossipVersion> {
     @Override
     public void ended(String code, String reason) {
         over = true;
-        checkMarks();
+        cut = !connection.isOpen() && (CloseCode.RESET.isAtAnyLayer(code) || CloseCode.TIMEOUT.isAtAnyLayer(code));
+        write();
         endListener.accept(code.equals(StreamUse.DONE));
         listener.over(this);
     }

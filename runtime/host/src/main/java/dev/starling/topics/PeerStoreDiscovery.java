@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  * Discovers peers from the peer store, which includes bootstrap peers, mDNS peers and peers from earlier runs. They are
  * known to support gossipsub, but their topics are unknown.
  */
-final class PeerStoreDiscovery implements Discovery {
+final class PeerStoreDiscovery {
     /** The maximum number of peers returned by one lookup. */
     private static final int PEERS_MAX = 4;
 
@@ -22,8 +22,7 @@ final class PeerStoreDiscovery implements Discovery {
         this.host = host;
     }
 
-    @Override
-    public void look(String name, Consumer<? super PeerId> found) {
+    void look(Consumer<? super PeerId> found) {
         host.withPeerBook(book -> {
             long nowNs = host.eventLoop().nowNs();
             List<PeerId> all = new ArrayList<>();
@@ -44,7 +43,4 @@ final class PeerStoreDiscovery implements Discovery {
                 && peer.protocols().stream()
                         .anyMatch(protocol -> GossipVersion.of(protocol).isPresent());
     }
-
-    @Override
-    public void leave(String name) {}
 }

@@ -2,7 +2,9 @@ package dev.starling.topics;
 
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
+import dev.starling.gossipsub.GossipCount;
 import dev.starling.gossipsub.Verdict;
+import dev.starling.peer.DrainReport;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Subscription;
@@ -14,6 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -27,8 +30,16 @@ public final class Topic implements AutoCloseable {
 
     private final GossipService host;
     private final String name;
+    private final String label;
     private final int messageBytesMax;
+    private final TopicLimits limits;
+    /** The messages that a limit has kept from all subscriptions. */
+    private final AtomicLong lost = new AtomicLong();
+
     private final List<Inbox<TopicMessage>> subscriptions = new CopyOnWriteArrayList<>();
+    /** The subscriptions that refuse messages on purpose. */
+    private final List<Inbox<TopicMessage>> draining = new CopyOnWriteArrayList<>();
+
     private final @Nullable Inbox<TopicMessage> validatorInbox;
 
     /** Guards the following fields. */
@@ -40,7 +51,15 @@ public final class Topic implements AutoCloseable {
 
     private record Awaited(int count, Pending<Boolean> there) {}
 
-    Topic(GossipService host, String name, TopicOptions options, int messageBytesMax, TopicBacklog backlog) {
+    Topic(
+            GossipService host,
+            String name,
+            TopicOptions options,
+            int messageBytesMax,
+            TopicBacklog backlog,
+            TopicLimits limits) {
+        this.limits = limits;
+        label = options.labelOf(name);
         this.backlog = backlog;
         this.host = host;
         this.name = name;
@@ -88,14 +107,36 @@ public final class Topic implements AutoCloseable {
 
     /**
      * Subscribes to the messages of other peers, in order of arrival. The handler runs on its own thread, one message
-     * at a time, and may block. If more than 4,096 messages or 16 MiB are waiting for it, new messages are dropped and
-     * counted in {@link Subscription#dropped()}.
+     * at a time, and may block. If more than 4,096 messages or 16 MiB are waiting for it, new messages are dropped.
+     * {@link Subscription#dropped()} counts those, the messages that exceed the topic's size limit, and those that did not reach the
+     * validator because it was too slow. The log names the limit.
      */
     public Subscription subscribe(Consumer<? super TopicMessage> handler) {
         Objects.requireNonNull(handler, "handler");
         Inbox<TopicMessage> inbox = host.inbox("messages of " + name, handler, subscriptions::remove);
         subscriptions.add(inbox);
-        return inbox;
+        long lostBefore = lost.get();
+        return new Subscription() {
+            @Override
+            public long dropped() {
+                return inbox.dropped() + lost.get() - lostBefore;
+            }
+
+            @Override
+            public DrainReport drain(Duration timeout) {
+                draining.add(inbox);
+                try {
+                    return inbox.drain(timeout);
+                } finally {
+                    draining.remove(inbox);
+                }
+            }
+
+            @Override
+            public void close() {
+                inbox.close();
+            }
+        };
     }
 
     /**
@@ -183,13 +224,33 @@ public final class Topic implements AutoCloseable {
     }
 
     void delivered(TopicMessage message) {
-        subscriptions.forEach(reader -> reader.put(message));
+        for (Inbox<TopicMessage> reader : subscriptions) {
+            if (!offer(reader, message) && !draining.contains(reader)) {
+                limits.onSlowSubscriber(label);
+            }
+        }
     }
 
     void validate(TopicMessage message) {
         Inbox<TopicMessage> inbox = validatorInbox;
-        if (inbox != null) {
-            inbox.put(message);
+        if (inbox != null && !offer(inbox, message)) {
+            onLost(GossipCount.UNJUDGED, 1);
+            host.judged(message.id(), Verdict.IGNORE);
+        }
+    }
+
+    private static boolean offer(Inbox<TopicMessage> inbox, TopicMessage message) {
+        long before = inbox.dropped();
+        inbox.put(message);
+        return inbox.dropped() == before;
+    }
+
+    void onLost(GossipCount reason, int count) {
+        lost.addAndGet(count);
+        if (reason == GossipCount.TOO_LONG) {
+            limits.onMessagesTooLong(label, messageBytesMax, count);
+        } else {
+            limits.onUnvalidated(label, count);
         }
     }
 

@@ -44,7 +44,8 @@ public final class TopicOptions {
 
     /**
      * Sets a validator, which decides whether each received message is delivered and forwarded. It runs on its own
-     * thread, one message at a time, and may block. If it throws, the message is ignored.
+     * thread, one message at a time, and may block. If it throws, the message is ignored. Messages that overflow its queue, or that
+     * wait while it gives no verdict for 30 seconds, are logged and counted in each subscription's {@code dropped()}.
      */
     public TopicOptions validator(Function<? super TopicMessage, Verdict> value) {
         validator = value;

@@ -1,74 +1,86 @@
 package dev.starling.topics;
 
+import static dev.starling.util.Nanos.MINUTE;
 import static dev.starling.util.Nanos.SECOND;
 
 import dev.starling.core.Env;
 import dev.starling.encoding.PeerId;
-import dev.starling.peer.PeerException;
+import dev.starling.peer.bootstrap.BootstrapStatus;
 import dev.starling.peer.link.LinkLoop;
-import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.retry.Backoff;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Collections;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.function.ToIntFunction;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds peers for topics that have too few. It queries every {@link Discovery} with exponential backoff and dials the
- * results. Runs on the host's event loop.
+ * Keeps each topic's overlay connected. It queries every {@link Discovery}, and dials the members that are adjacent on the
+ * {@link MemberRing}, and random ones while the topic has too few neighbours. Runs on the host's event loop.
  */
-final class TopicPeerFinder {
-    private static final Backoff BACKOFF = Backoff.exponential(SECOND, 60 * SECOND);
-    private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(30);
-    private static final int DIALS_MAX = 16;
-    /** The number of peers from the previous lookup that a topic without neighbours dials again. */
-    private static final int REDIALS_MAX = 4;
+final class TopicPeerFinder implements MemberDialer.Listener {
     /** The prefix of discovery names, as in go-libp2p, so that its peers and Starling's find each other. */
-    private static final String PREFIX = "floodsub:";
+    static final String PREFIX = "floodsub:";
+
+    private static final Backoff BACKOFF = Backoff.exponential(SECOND, MINUTE);
+    /** After this many lookups, all topics are looked up at the same time once a minute, so that their requests share packets. */
+    private static final int EARLY_LOOKUPS = 6;
+    /** The time for which an unreachable member is dialed after a source has reported it. */
+    private static final long REPORTED_NS = 2 * MINUTE;
+    /** The same for a lost neighbour, if no server can tell whether it is still running. */
+    private static final long LOST_NS = 60 * MINUTE;
+    /** The age of a topic from which its mesh counts as formed. */
+    private static final long SETTLED_NS = 10 * SECOND;
+
+    private static final class Joined {
+        final String name;
+        final MemberRing ring;
+        final long sinceNs;
+        int lookups;
+        long lookupNs;
+        /** The time at which the candidates are next considered for a dial. */
+        long checkNs = Env.NEVER;
+
+        Joined(String name, MemberRing ring, long nowNs) {
+            this.name = name;
+            this.ring = ring;
+            sinceNs = nowNs;
+            lookupNs = nowNs;
+        }
+    }
 
     private final ProtocolHost host;
     private final int targetPeers;
-    private final ToIntFunction<String> peerCount;
+    private final RendezvousClient rendezvous;
     private final List<Discovery> sources = new ArrayList<>();
     /** The fallback for topics without any peer. The peers that it returns may not be in the topic. */
-    private final Discovery knownPeers;
+    private final PeerStoreDiscovery knownPeers;
 
-    /** The next lookup time and the following backoff of each topic. */
-    private final Map<String, Schedule> topics = new LinkedHashMap<>();
-
-    private final Set<PeerId> dialed = new HashSet<>();
-    /**
-     * The peers that the sources have returned for each topic since its last lookup. A source need not repeat them: a
-     * rendezvous point, for example, returns only new registrations.
-     */
-    private final Map<String, Set<PeerId>> lastFound = new LinkedHashMap<>();
-
+    private final MemberDialer dialer;
+    private final Map<String, Joined> topics = new LinkedHashMap<>();
     private LinkLoop.@Nullable Timer timer;
+    private long timerNs = Env.NEVER;
+    private long roundNs = Long.MIN_VALUE;
 
-    private record Schedule(long atNs, int queries) {}
-
-    /**
-     * Creates the finder for one host.
-     *
-     * @param targetPeers the number of neighbours in a topic at which no more are dialed
-     * @param peerCount returns the number of neighbours in a topic
-     */
-    TopicPeerFinder(ProtocolHost host, int targetPeers, ToIntFunction<String> peerCount) {
-        knownPeers = new PeerStoreDiscovery(host);
+    /** @param targetPeers the number of neighbours in a topic from which only adjacent members are dialed */
+    TopicPeerFinder(ProtocolHost host, int targetPeers, RendezvousClient rendezvous) {
         this.host = host;
         this.targetPeers = targetPeers;
-        this.peerCount = peerCount;
+        this.rendezvous = rendezvous;
+        sources.add(rendezvous);
+        knownPeers = new PeerStoreDiscovery(host);
+        dialer = new MemberDialer(host, this);
     }
 
     void begin() {
-        timer = host.eventLoop().timer(this::runDueLookups);
+        timer = host.eventLoop().timer(this::runDueWork);
+    }
+
+    private long nowNs() {
+        return host.eventLoop().nowNs();
     }
 
     void addSource(Discovery source) {
@@ -76,89 +88,199 @@ final class TopicPeerFinder {
         resetBackoff();
     }
 
-    void join(String topic) {
-        topics.put(topic, new Schedule(host.eventLoop().nowNs(), 0));
-        schedule();
+    void join(String name) {
+        leave(name);
+        if (topics.isEmpty() && host instanceof BootstrapStatus bootstrap) {
+            // Multicast DNS does not tell which topics a peer has, and only a connection does.
+            bootstrap.dialLocalPeers();
+        }
+        topics.put(name, new Joined(name, new MemberRing(host.identity().peerId()), nowNs()));
+        wake(nowNs());
     }
 
-    void leave(String topic) {
-        lastFound.remove(topic);
-        if (topics.remove(topic) != null) {
-            sources.forEach(source -> source.leave(PREFIX + topic));
+    void leave(String name) {
+        Joined topic = topics.remove(name);
+        if (topic != null) {
+            topic.ring.neighbours().forEach(dialer::onNeighbourLost);
+            topic.ring.neighbours().forEach(peer -> dialer.release(peer, name));
+            topic.ring.candidates().forEach(peer -> dialer.release(peer, name));
+            sources.forEach(source -> source.leave(PREFIX + name));
         }
     }
 
-    /** Resets all backoffs, because a new lookup may now find more peers. */
+    /** Resets all backoffs, because lookups and dials may now succeed. */
     void resetBackoff() {
-        long nowNs = host.eventLoop().nowNs();
-        topics.replaceAll((topic, next) -> new Schedule(nowNs, 0));
-        schedule();
+        dialer.resetBackoffs();
+        for (Joined topic : topics.values()) {
+            topic.lookups = 0;
+            topic.lookupNs = nowNs();
+            checkNow(topic);
+        }
     }
 
     void end() {
         List.copyOf(topics.keySet()).forEach(this::leave);
-        schedule();
-    }
-
-    private void schedule() {
-        LinkLoop.Timer next = timer;
-        if (next != null) {
-            next.at(topics.values().stream().mapToLong(Schedule::atNs).min().orElse(Env.NEVER));
+        dialer.clear();
+        if (timer != null) {
+            timer.at(Env.NEVER);
         }
     }
 
-    private void runDueLookups() {
-        long nowNs = host.eventLoop().nowNs();
-        topics.replaceAll((topic, next) -> {
-            if (next.atNs > nowNs) {
-                return next;
-            }
-            Set<PeerId> previous = lastFound.remove(topic);
-            // Run discovery even with enough neighbours, so that later peers can find this one.
-            sources.forEach(source -> source.look(PREFIX + topic, peer -> discovered(topic, peer)));
-            if (peerCount.applyAsInt(topic) == 0) {
-                if (previous != null) {
-                    previous.forEach(this::dial);
-                }
-                knownPeers.look(PREFIX + topic, peer -> found(topic, peer));
-            }
-            return new Schedule(nowNs + BACKOFF.delayNs(next.queries + 1), next.queries + 1);
-        });
-        schedule();
-    }
-
-    private void discovered(String topic, PeerId peer) {
-        if (topics.containsKey(topic)) {
-            Set<PeerId> peers = lastFound.computeIfAbsent(topic, first -> new LinkedHashSet<>());
-            if (peers.size() < REDIALS_MAX) {
-                peers.add(peer);
-            }
-        }
-        found(topic, peer);
-    }
-
-    private void found(String topic, PeerId peer) {
-        if (topics.containsKey(topic) && peerCount.applyAsInt(topic) < targetPeers) {
-            dial(peer);
-        }
-    }
-
-    /** Dials a peer. An existing connection is reused. */
+    /** Dials a peer once. An existing connection is reused. */
     void dial(PeerId peer) {
-        if (dialed.size() >= DIALS_MAX) {
-            host.incrementCounter("gossip-peers-not-dialed");
-        } else if (!peer.equals(host.identity().peerId()) && dialed.add(peer)) {
-            host.connect(peer, List.of(), DIAL_TIMEOUT, new ProtocolHost.Answer() {
-                @Override
-                public void connected(HostConnection connection) {
-                    dialed.remove(peer);
-                }
+        dialer.dial(peer);
+    }
 
-                @Override
-                public void failed(PeerException why) {
-                    dialed.remove(peer);
-                }
-            });
+    boolean isNeighbour(String name, PeerId peer) {
+        Joined topic = topics.get(name);
+        return topic != null && topic.ring.isNeighbour(peer);
+    }
+
+    /** Returns the number of a topic's known members that are not neighbours. */
+    int unreached(String name) {
+        Joined topic = topics.get(name);
+        return topic == null ? 0 : topic.ring.candidates().size();
+    }
+
+    Optional<PeerId> refusingServer(String name) {
+        return rendezvous.refusingServer(PREFIX + name);
+    }
+
+    // ---- members
+
+    /** Records a new neighbour, and returns whether it may be the only link to a part of the overlay that has a mesh of its own. */
+    boolean onNeighbour(String name, PeerId peer) {
+        Joined topic = topics.get(name);
+        if (topic == null || topic.ring.isNeighbour(peer)) {
+            return false;
+        }
+        topic.ring.addNeighbour(peer);
+        dialer.onNeighbour(peer, name);
+        return topic.ring.isAdjacent(peer) && nowNs() - topic.sinceNs >= SETTLED_NS;
+    }
+
+    /** @param unsubscribed whether the neighbour has left the topic, rather than lost its connection */
+    void onNeighbourLost(String name, PeerId peer, boolean unsubscribed) {
+        Joined topic = topics.get(name);
+        if (topic == null || !topic.ring.isNeighbour(peer)) {
+            return;
+        }
+        topic.ring.removeNeighbour(peer);
+        dialer.onNeighbourLost(peer);
+        if (unsubscribed) {
+            dialer.release(peer, name);
+            checkNow(topic);
+        } else {
+            addCandidate(topic, peer, rendezvous.hasServer() ? REPORTED_NS : LOST_NS);
+        }
+    }
+
+    private void onFound(String name, PeerId peer) {
+        Joined topic = topics.get(name);
+        if (topic != null
+                && !topic.ring.isNeighbour(peer)
+                && !peer.equals(host.identity().peerId())) {
+            addCandidate(topic, peer, REPORTED_NS);
+        }
+    }
+
+    private void addCandidate(Joined topic, PeerId peer, long keptNs) {
+        dialer.report(peer, topic.name, keptNs);
+        topic.ring
+                .addCandidate(peer, host.eventLoop().random())
+                .ifPresent(evicted -> dialer.release(evicted, topic.name));
+        checkNow(topic);
+    }
+
+    @Override
+    public void onDialed(String name) {
+        Joined topic = topics.get(name);
+        if (topic != null) {
+            checkNow(topic);
+        }
+    }
+
+    @Override
+    public void onDoubt(String name) {
+        rendezvous.refresh(PREFIX + name);
+    }
+
+    @Override
+    public void onForgotten(String name, PeerId peer) {
+        Joined topic = topics.get(name);
+        if (topic != null && !topic.ring.isNeighbour(peer)) {
+            topic.ring.removeCandidate(peer);
+            dialer.release(peer, name);
+        }
+    }
+
+    // ---- lookups and dials
+
+    private void checkNow(Joined topic) {
+        topic.checkNs = nowNs();
+        wake(topic.checkNs);
+    }
+
+    private void wake(long atNs) {
+        if (atNs < timerNs && timer != null) {
+            timerNs = atNs;
+            timer.at(atNs);
+        }
+    }
+
+    private void runDueWork() {
+        long nowNs = nowNs();
+        timerNs = Env.NEVER;
+        if (nowNs >= roundNs) {
+            roundNs = nowNs + MINUTE;
+        }
+        boolean needsFallback = false;
+        for (Joined topic : List.copyOf(topics.values())) {
+            if (nowNs >= topic.lookupNs) {
+                lookUp(topic, nowNs);
+                // Beside a server, the peer store would only lead to peers that have left.
+                needsFallback |= topic.ring.neighbours().isEmpty()
+                        && (topic.lookups <= EARLY_LOOKUPS || !rendezvous.hasServer());
+            }
+            if (nowNs >= topic.checkNs) {
+                dialMembers(topic);
+            }
+            wake(Math.min(topic.lookupNs, topic.checkNs));
+        }
+        if (needsFallback) {
+            knownPeers.look(dialer::dial);
+        }
+    }
+
+    /** Runs discovery even with enough neighbours, so that later peers can find this one. */
+    private void lookUp(Joined topic, long nowNs) {
+        topic.lookups = Math.min(topic.lookups + 1, EARLY_LOOKUPS + 1);
+        topic.lookupNs = topic.lookups <= EARLY_LOOKUPS ? nowNs + BACKOFF.delayNs(topic.lookups) : roundNs;
+        sources.forEach(source -> source.look(PREFIX + topic.name, peer -> onFound(topic.name, peer)));
+    }
+
+    private void dialMembers(Joined topic) {
+        topic.checkNs = Env.NEVER;
+        dial(topic, topic.ring.gapAfter(), 1);
+        dial(topic, topic.ring.gapBefore(), 1);
+        int missing = targetPeers - topic.ring.neighbours().size();
+        if (missing > 0) {
+            List<PeerId> candidates = new ArrayList<>(topic.ring.candidates());
+            Collections.shuffle(candidates, host.eventLoop().random());
+            candidates.sort((one, other) -> Boolean.compare(dialer.isPromising(other), dialer.isPromising(one)));
+            dial(topic, candidates, missing);
+        }
+    }
+
+    /** Requests dials of the candidates in their order, until enough of them are likely to succeed. */
+    private void dial(Joined topic, List<PeerId> candidates, int wanted) {
+        int promising = 0;
+        for (PeerId peer : candidates) {
+            dialer.request(peer);
+            topic.checkNs = Math.min(topic.checkNs, dialer.nextChangeNs(peer));
+            if (dialer.isPromising(peer) && ++promising == wanted) {
+                return;
+            }
         }
     }
 }

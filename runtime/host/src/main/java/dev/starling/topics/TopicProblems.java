@@ -2,12 +2,14 @@ package dev.starling.topics;
 
 import static dev.starling.util.Nanos.SECOND;
 
+import dev.starling.encoding.PeerId;
 import dev.starling.peer.problems.Problem;
 import dev.starling.peer.problems.ProblemLog;
 import dev.starling.peer.problems.TimedProblem;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /** Logs the topics that have no peers. Runs on the host's event loop. */
 final class TopicProblems {
@@ -15,10 +17,12 @@ final class TopicProblems {
     private static final long GRACE_NS = 30 * SECOND;
 
     private final ProtocolHost host;
+    private final TopicPeerFinder finder;
     private final Map<String, TimedProblem> byTopic = new HashMap<>();
 
-    TopicProblems(ProtocolHost host) {
+    TopicProblems(ProtocolHost host, TopicPeerFinder finder) {
         this.host = host;
+        this.finder = finder;
     }
 
     /** Starts to watch a topic, which the log calls {@code label}. */
@@ -27,7 +31,7 @@ final class TopicProblems {
         Problem problem = new Problem(
                 ProblemLog.of(host),
                 GRACE_NS,
-                () -> label + " has no peers, because " + cause(),
+                () -> label + " has no peers, because " + cause(topic),
                 () -> label + " has peers now");
         byTopic.put(topic, new TimedProblem(host.eventLoop(), problem));
     }
@@ -51,11 +55,20 @@ final class TopicProblems {
         byTopic.clear();
     }
 
-    private String cause() {
+    private String cause(String topic) {
         if (host.connections().isEmpty()) {
             return host.bootstrap().isEmpty()
                     ? "this peer has no connection and no bootstrap peer; add one, enable mdns, or connect to a member"
                     : "no bootstrap peer is connected";
+        }
+        Optional<PeerId> refusing = finder.refusingServer(topic);
+        if (refusing.isPresent()) {
+            return "the rendezvous point " + refusing.get()
+                    + " has reached a limit; raise the limit that its log names, or" + " join fewer topics";
+        }
+        if (finder.unreached(topic) > 0) {
+            return "no other member was found that can be reached; check that the others are still running, and that the"
+                    + " seed is a relay with free capacity";
         }
         if (host.connections().stream().noneMatch(RendezvousClient::isPoint)) {
             return "no connected peer has joined it or is a rendezvous point; bootstrap from a seed, or connect to a member";

@@ -12,6 +12,12 @@ public interface BootstrapStatus {
     /** Reports that a bootstrap peer with a reservation has disconnected. Call this on the host's event loop. */
     void onBootstrapRelayLost();
 
+    /** Sets whether each bootstrap peer is redialed, however many other connections there are. Call this on the host's event loop. */
+    void setAllBootstrapPeersNeeded(boolean needed);
+
+    /** Dials the peers that multicast DNS finds from now on, if it is enabled. Call this on the host's event loop. */
+    void dialLocalPeers();
+
     /** Resets the backoff. Call this on the host's event loop. */
     void onNetworkChange();
 

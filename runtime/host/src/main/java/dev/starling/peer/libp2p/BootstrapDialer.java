@@ -94,6 +94,8 @@ final class BootstrapDialer {
     private boolean fallbackPending;
     /** Whether the host needs a bootstrap peer as its relay, which no other connection can replace. */
     private boolean relayMissing;
+    /** Whether the host needs each bootstrap peer, because other peers look for it there. */
+    private boolean allNeeded;
 
     private int open;
     private long rounds;
@@ -238,6 +240,15 @@ final class BootstrapDialer {
         reschedule();
     }
 
+    void setAllNeeded(boolean needed) {
+        allNeeded = needed;
+        reschedule();
+    }
+
+    private boolean isNeededPeerMissing() {
+        return allNeeded && minConnections > 0 && !problems.areAllConnected();
+    }
+
     void onNetworkChange() {
         schedule.restart();
         if (waiting && open == 0) {
@@ -290,10 +301,10 @@ final class BootstrapDialer {
         }
         int count = connections.getAsInt();
         relayMissing = relayMissing && !isBootstrapPeerConnected();
-        boolean alone = count == 0 || relayMissing;
+        boolean alone = count == 0 || relayMissing || isNeededPeerMissing();
         boolean lostAll = alone && connectionsBefore > 0;
         connectionsBefore = alone ? 0 : count;
-        if (count >= minConnections && !relayMissing) {
+        if (count >= minConnections && !relayMissing && !isNeededPeerMissing()) {
             schedule.restart();
             waiting = false;
             timer.at(Env.NEVER);
@@ -311,7 +322,7 @@ final class BootstrapDialer {
 
     private void due() {
         waiting = false;
-        if (connections.getAsInt() < minConnections || relayMissing) {
+        if (connections.getAsInt() < minConnections || relayMissing || isNeededPeerMissing()) {
             round();
         } else {
             reschedule();

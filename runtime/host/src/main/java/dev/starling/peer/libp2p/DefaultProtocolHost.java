@@ -245,6 +245,16 @@ record DefaultProtocolHost(
     }
 
     @Override
+    public void setAllBootstrapPeersNeeded(boolean needed) {
+        swarm.bootstrap().setAllNeeded(needed);
+    }
+
+    @Override
+    public void dialLocalPeers() {
+        swarm.mdnsPeers.enableDials();
+    }
+
+    @Override
     public void onNetworkChange() {
         swarm.bootstrap().onNetworkChange();
     }

@@ -28,7 +28,7 @@ final class MdnsPeerTracker {
     /** The maximum number of concurrent dials. The swarm limits the number of connections. */
     private static final int DIALED_MAX = 64;
 
-    private final boolean dials;
+    private boolean dials;
     private final PeerBook book;
     private final Predicate<PeerId> connected;
     private final Consumer<ConnectRequests.ConnectRequest> connect;
@@ -73,6 +73,12 @@ final class MdnsPeerTracker {
                 lost++;
             }
         }
+    }
+
+    /** Starts to dial the peers, even if the application has not enabled that. */
+    void enableDials() {
+        dials = true;
+        List.copyOf(found.keySet()).forEach(this::dial);
     }
 
     private void dialAll() {

@@ -72,6 +72,10 @@ public final class BootstrapProblems {
         byAddress.values().stream().filter(Entry::isConnected).forEach(entry -> entry.problem.update(false));
     }
 
+    public boolean areAllConnected() {
+        return byAddress.values().stream().allMatch(Entry::isConnected);
+    }
+
     public void cancel() {
         byAddress.values().forEach(entry -> entry.problem.cancel());
     }
