@@ -12,6 +12,7 @@ import dev.starling.cli.session.SrpNetworkOptions;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.net.FileProblems;
+import dev.starling.peer.PeerException;
 import dev.starling.peer.Publication;
 import dev.starling.peer.PublishOptions;
 import dev.starling.srp.ClusterKeys;
@@ -173,7 +174,7 @@ public final class PublishCommand extends CliCommand {
         Bytes packetId = session.await(publication.stored(), until)
                 .orElseThrow(() -> new CommandFailed("the message was not stored within " + Durations.text(timeout)
                         + "; try a longer --timeout, and check the disk if you use --state"));
-        if (!session.await(time -> publication.awaitHolders(holders, time), until)) {
+        if (!awaitHolders(session, publication, until)) {
             throw new CommandFailed(notHeld(publication.holders(), packetId));
         }
         int held = publication.holders();
@@ -192,6 +193,18 @@ public final class PublishCommand extends CliCommand {
                         held,
                         held == 1 ? "peer" : "peers",
                         members == 0 ? "; no member of " + group.cluster + " seen yet" : ""));
+    }
+
+    /** Returns false if the time is over, or if the message has expired without a holder. */
+    private boolean awaitHolders(PeerSession session, Publication publication, Duration until) {
+        try {
+            return session.await(time -> publication.awaitHolders(holders, time), until);
+        } catch (PeerException e) {
+            if (e.code() != PeerException.Code.UNREACHABLE) {
+                throw e;
+            }
+            return false;
+        }
     }
 
     private static int members(PeerSession session, Publication publication, Duration until) {

@@ -55,18 +55,30 @@ final class BootstrapDialer {
     }
 
     void add(Endpoint endpoint) {
-        if (entries.size() >= MAX) {
-            context.reject(SrpRejection.TABLE_FULL, "bootstrap " + endpoint);
-            return;
-        }
         if (endpoint.equals(context.mainLocal)) {
             context.reject(SrpRejection.SELF);
+            return;
+        }
+        if (entries.size() >= MAX && !entries.containsKey(endpoint) && !removeOneRemembered()) {
+            context.reject(SrpRejection.TABLE_FULL, "bootstrap " + endpoint);
+            context.reached(SrpLimit.BOOTSTRAP_PEERS, MAX);
             return;
         }
         context.budget.trusted(endpoint);
         Entry entry = new Entry();
         entry.nextNs = context.now();
         entries.put(endpoint, entry);
+    }
+
+    /** Makes room for a configured peer, and returns false if all entries are configured. */
+    private boolean removeOneRemembered() {
+        for (Endpoint endpoint : entries.keySet()) {
+            if (!context.budget.isTrusted(endpoint)) {
+                entries.remove(endpoint);
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns whether this peer actively looks for neighbours. */

@@ -9,6 +9,7 @@ import dev.starling.srp.sending.SendClass;
 import dev.starling.srp.sketch.CatchUpScheduler;
 import dev.starling.srp.sketch.SyncNote;
 import dev.starling.srp.summary.CacheSummary;
+import dev.starling.srp.summary.ComparisonState;
 import dev.starling.tables.ExpiringMap;
 import dev.starling.tables.TokenBucket;
 import java.util.ArrayList;
@@ -83,9 +84,13 @@ final class CacheSynchronizer {
     /** Marks a queued prefix for which the peer should send all its packets. */
     private static final String ALL_OF = "*";
 
-    /** The callback that receives a peer's summary together with the local one. */
+    /** The callbacks for the results of comparisons. */
     interface Listener {
+        /** Reports a peer's summary together with the local one. */
         void compared(KnownPeer peer, CacheSummary theirs, CacheSummary ours);
+
+        /** Reports that some peer holds all locally cached packets except these. */
+        void holdsAllBut(List<Bytes> lacking);
     }
 
     private final SrpContext context;
@@ -125,7 +130,7 @@ final class CacheSynchronizer {
         this.publisher = publisher;
         this.pushQueue = pushQueue;
         this.listener = listener;
-        sketches = new SketchReconciler(context, pushQueue, this::bySummaries);
+        sketches = new SketchReconciler(context, pushQueue, this::bySummaries, listener::holdsAllBut);
     }
 
     void start() {
@@ -311,10 +316,11 @@ final class CacheSynchronizer {
 
     void onProbe(KnownPeer peer, SyncNote.Probe probe) {
         peer.packets = probe.packets();
-        if (sketches.isEqual(probe)
-                || !wantsHistory()
-                || pushQueue.hasBacklog(peer)
-                || !mayCompareNow(peer, /* drawn= */ false)) {
+        if (sketches.isEqual(probe)) {
+            listener.holdsAllBut(List.of());
+            return;
+        }
+        if (!wantsHistory() || pushQueue.hasBacklog(peer) || !mayCompareNow(peer, /* drawn= */ false)) {
             return;
         }
         if (publisher.waiting() > PUBLISHING_MANY) {
@@ -497,6 +503,7 @@ final class CacheSynchronizer {
                 comparing.add(peer.id);
             } else {
                 context.reject(SrpRejection.TABLE_FULL, "differences");
+                context.reached(SrpLimit.REPAIRS, ComparisonState.DIFFERING_MAX);
             }
         }
     }

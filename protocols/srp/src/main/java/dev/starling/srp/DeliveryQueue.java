@@ -151,6 +151,7 @@ final class DeliveryQueue {
             Runnable retry) {
         if (ReplayWindow.isExpired(signed.content(), context.epochMs())) {
             context.reject(SrpRejection.STALE, "strict message");
+            context.reached(SrpLimit.CLOCK_SKEW, ReplayWindow.CLOCK_SKEW_MS);
             context.expired.hold(signed, context.now(), () -> {
                 if (context.groups.isJoined(strict)) {
                     retry.run();

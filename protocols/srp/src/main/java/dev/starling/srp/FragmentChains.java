@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FragmentChains {
     private static final int CHAINS_MAX = 1024;
-    private static final int PENDING_HEADS_MAX = 64;
+    static final int PENDING_HEADS_MAX = 64;
     private static final long PENDING_BYTES_MAX = 4_000_000;
     private static final long CHAIN_NS = 600_000_000_000L;
     private static final long PENDING_NS = 20_000_000_000L;

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,8 +38,11 @@ final class FragmentReassembler {
     private final int fragmentsMax;
     private final ExpiringMap<Bytes, PartialMessage> open;
     private final int openMax;
+    private final IntConsumer onFull;
 
-    FragmentReassembler(int openMax, int fragmentsMax) {
+    /** Creates a reassembler that passes the value of the limit to {@code onFull} when it refuses a message. */
+    FragmentReassembler(int openMax, int fragmentsMax, IntConsumer onFull) {
+        this.onFull = onFull;
         this.openMax = openMax;
         this.fragmentsMax = fragmentsMax;
         open = new ExpiringMap<>(openMax);
@@ -68,6 +72,7 @@ final class FragmentReassembler {
         PartialMessage composition = open.get(headId, nowNs);
         if (composition == null) {
             if (!hasCapacityFor(sender, nowNs)) {
+                onFull.accept(open.size() < openMax ? PER_SENDER_MAX : openMax);
                 throw new ReassemblyException("too many incomplete messages");
             }
             composition = new PartialMessage(sender, nowNs + OPEN_MAX_NS);

@@ -92,6 +92,7 @@ final class GapRepair {
         }
         if (gaps.size() >= GAPS_MAX) {
             context.reject(SrpRejection.TABLE_FULL, "gaps");
+            context.reached(SrpLimit.REPAIRS, GAPS_MAX);
             return;
         }
         gaps.put(packetId, new Gap(from, context.now() + delayNs));

@@ -3,12 +3,15 @@ package dev.starling.srp;
 import dev.starling.core.Bytes;
 import dev.starling.srp.group.GroupBloomFilter;
 import dev.starling.srp.group.GroupId;
+import dev.starling.srp.group.GroupList;
 import dev.starling.srp.peers.KnownPeer;
+import dev.starling.srp.peers.PeerTable;
+import dev.starling.srp.peers.PingExtension;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the groups of other peers. Starling peers send all their groups with each ping and pong ({@link GroupBloomFilter}),
- * so a departure is known by the next heartbeat at the latest. Reference peers reveal their groups only by announcing
+ * or offer a list if they have many ({@link GroupListExchange}), so a departure is known by the next heartbeat at the latest. Reference peers reveal their groups only by announcing
  * themselves, and count as members until they have not done so for a long time.
  */
 final class GroupMembership {
@@ -27,9 +30,11 @@ final class GroupMembership {
     private static final int MEMBERSHIP_TICKS = 20;
 
     private final SrpContext context;
+    final GroupListExchange lists;
 
     GroupMembership(SrpContext context) {
         this.context = context;
+        lists = new GroupListExchange(context);
     }
 
     /** Returns whether this group is joined and has so few connected members that more are wanted with priority. */
@@ -37,9 +42,14 @@ final class GroupMembership {
         return context.groups.joined(group) && context.peers.countIn(group) < MEMBERS_WANTED;
     }
 
+    /** Returns whether this group is joined and has no connected member. */
+    boolean lacksMembers(GroupId group) {
+        return context.groups.joined(group) && context.peers.countIn(group) == 0;
+    }
+
     /** Returns the usr2 value that states this peer's need for connections, optionally for a specific group. */
     Bytes need(@Nullable GroupId group) {
-        if (context.config.limits().degree() == 0) {
+        if (context.seeksNone()) {
             return SrpPacket.UNSET;
         }
         if (context.peers.neighbours() < JoinHandler.SETTLED_DEGREE) {
@@ -84,7 +94,11 @@ final class GroupMembership {
     /** Updates a peer's groups from a ping or pong that it created. */
     void update(KnownPeer peer, SrpPacket packet) {
         Bytes filter = packet.usr3();
-        if (SrpContext.isFromStarling(packet)
+        if (peer.direct() && SrpContext.isFromStarling(packet)) {
+            updateList(peer, packet);
+        }
+        if (peer.groupList() == null
+                && SrpContext.isFromStarling(packet)
                 && GroupBloomFilter.isFilter(filter)
                 && !filter.equals(peer.groupFilter)) {
             // Most neighbours are in the same groups as this peer, so share the filter instance.
@@ -98,19 +112,44 @@ final class GroupMembership {
         }
         GroupId named = JoinedGroups.idOf(packet);
         if (SrpPacket.isSet(named.clusterId())) {
-            context.peers.seenIn(peer, named, context.now());
+            seenIn(peer, named);
         } else if (SrpPacket.isSet(named.subclusterId()) && !SrpPacket.isSet(filter)) {
             // Earlier Starling versions omit the cluster id.
             context.groups.ids().stream()
                     .filter(group -> group.subclusterId().equals(named.subclusterId()))
-                    .forEach(group -> context.peers.seenIn(peer, group, context.now()));
+                    .forEach(group -> seenIn(peer, group));
+        }
+    }
+
+    private void updateList(KnownPeer peer, SrpPacket packet) {
+        PingExtension extension = PingExtension.decode(packet.usr1());
+        if (extension != null && extension.has(PingExtension.GROUP_LIST)) {
+            lists.onOffer(peer, PingExtension.digestOf(packet.usr1()));
+        } else if (peer.groupList() != null && GroupBloomFilter.isFilter(packet.usr3())) {
+            lists.forget(peer);
+            peer.groupFilter = SrpPacket.UNSET;
+        }
+    }
+
+    private void seenIn(KnownPeer peer, GroupId group) {
+        GroupList list = peer.groupList();
+        if (list != null) {
+            lists.add(peer, list, group);
+        } else if (!context.peers.seenIn(peer, group, context.now())) {
+            context.reached(SrpLimit.GROUPS_OF_PEER, PeerTable.GROUPS_MAX);
         }
     }
 
     /** Records a peer's JOIN in a group, unless its Bloom filter shows that it has since left. */
     void announced(KnownPeer peer, GroupId group) {
-        if (!SrpPacket.isSet(peer.groupFilter) || GroupBloomFilter.contains(peer.groupFilter, group)) {
-            context.peers.seenIn(peer, group, context.now());
+        if (!peer.starling && context.groups.joined(group) && !peer.isIn(group)) {
+            // A reference peer learns of this peer's membership only from a JOIN.
+            context.groups.announceNext(group);
+        }
+        if (peer.groupList() != null
+                || !SrpPacket.isSet(peer.groupFilter)
+                || GroupBloomFilter.contains(peer.groupFilter, group)) {
+            seenIn(peer, group);
         }
     }
 
@@ -120,8 +159,10 @@ final class GroupMembership {
     }
 
     private void addIfInFilter(KnownPeer peer, GroupId group) {
-        if (SrpPacket.isSet(peer.groupFilter) && GroupBloomFilter.contains(peer.groupFilter, group)) {
-            context.peers.seenIn(peer, group, context.now());
+        if (peer.groupList() == null
+                && SrpPacket.isSet(peer.groupFilter)
+                && GroupBloomFilter.contains(peer.groupFilter, group)) {
+            seenIn(peer, group);
         }
     }
 

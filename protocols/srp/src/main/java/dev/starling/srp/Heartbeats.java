@@ -38,6 +38,7 @@ final class Heartbeats {
     private final PingHandler pingHandler;
     private final AddressMigrations migrations;
     private long nextNs = Env.NEVER;
+    private boolean groupsChanged;
 
     Heartbeats(SrpContext context, PingHandler pingHandler, AddressMigrations migrations) {
         this.context = context;
@@ -53,8 +54,19 @@ final class Heartbeats {
         return nextNs;
     }
 
-    /** Sends a heartbeat with the current groups to the connected Starling peers. */
+    /**
+     * Sends a heartbeat with the current groups to the connected Starling peers. Each of them then fetches a changed list, so the changes
+     * of a list are announced together at the next check.
+     */
     void announceGroups() {
+        groupsChanged = true;
+        if (!context.groups.isListed()) {
+            sendGroups();
+        }
+    }
+
+    private void sendGroups() {
+        groupsChanged = false;
         if (context.ready()) {
             context.peers.where(peer -> peer.direct() && peer.starling).forEach(this::sendHeartbeat);
         }
@@ -79,6 +91,10 @@ final class Heartbeats {
         nextNs = now + Math.max(SECOND, context.config.timers().keepalive() / CHECKS_PER_TICK);
         context.expire();
         pingHandler.expire();
+        pingHandler.memberships.lists.tick();
+        if (groupsChanged) {
+            sendGroups();
+        }
         for (KnownPeer peer : context.peers.where(KnownPeer::connected)) {
             if (peer.direct()) {
                 checkPeer(peer, now);

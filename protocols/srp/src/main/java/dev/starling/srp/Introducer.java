@@ -1,5 +1,7 @@
 package dev.starling.srp;
 
+import static dev.starling.util.Nanos.MS;
+
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.nat.traversal.TraversalStrategy;
@@ -44,6 +46,17 @@ final class Introducer {
     /** In usr1 of a JOIN, states that the sender knows enough members of the group, so the JOIN need not be relayed. */
     static final Bytes ENOUGH = Bytes.utf8("enough");
 
+    /** In usr3 of a JOIN, states that the sender knows no member of the group and wants no other introductions (§22). */
+    static final Bytes MEMBERS_ONLY = Bytes.utf8("members");
+
+    /** In usr3 of an INTRO, states that one of the two peers has a list of groups, so the introducer serves those of both (§22). */
+    static final Bytes LISTS = Bytes.utf8("lists");
+
+    /** The number of members that a search is introduced to. The next constant is the time before a search may repeat a pair. */
+    private static final int MEMBERS_PER_SEARCH = 2;
+
+    private static final long SEARCH_PAIR_NS = 900 * MS;
+
     /** One in this many JOINs of a peer with few connections is answered regardless of NAT types. */
     private static final int ANY_NAT_EVERY = 4;
 
@@ -61,8 +74,18 @@ final class Introducer {
         SrpConfig.Limits limits = context.config.limits();
         recentPairs = new ExpiringMap<>(Math.max(PAIRS, 2 * limits.peers()));
         int atOnce = Math.ceilDiv(limits.sendQueue(), QUEUE_SHARE);
-        budget = TokenBucket.perSecond(Math.ceilDiv(limits.sendPerSecond(), RATE_SHARE), atOnce);
+        budget = TokenBucket.perSecond(pairsPerSecond(), atOnce);
         reserve = atOnce / 2;
+    }
+
+    private int pairsPerSecond() {
+        return Math.ceilDiv(context.config.limits().sendPerSecond(), RATE_SHARE);
+    }
+
+    /** Counts work that is left out because the budget is low. */
+    void reject(String detail) {
+        context.reject(SrpRejection.RATE, detail);
+        context.reached(SrpLimit.INTRODUCTION_RATE, pairsPerSecond());
     }
 
     /** Returns whether the budget has fallen below the reserve, so that introductions must be rationed. */
@@ -79,22 +102,31 @@ final class Introducer {
      * Returns a predicate for the peers to which a peer may be introduced: live peers to which it was not introduced
      * recently.
      */
-    private Predicate<KnownPeer> candidatesFor(KnownPeer about) {
+    private Predicate<KnownPeer> candidatesFor(Joiner joiner) {
+        KnownPeer about = joiner.peer();
         return peer -> peer != about
                 && !peer.indexed
                 && peer.natBits != 0
                 && pingHandler.alive(peer)
                 && !peer.id.equals(about.id)
-                && recentPairs.get(pairKey(peer.id, about.id), context.now()) == null;
+                && recentPairs.get(pairKey(joiner, peer), context.now()) == null;
     }
 
     /**
      * The peer to introduce, as it announced itself.
      *
      * @param need its stated need for connections
+     * @param search whether it wants only members, even those that it has recently declined as mere neighbours
      */
     private record Joiner(
-            KnownPeer peer, GroupId group, int natBits, Endpoint at, Bytes need, long hops, boolean rendezvous) {}
+            KnownPeer peer,
+            GroupId group,
+            int natBits,
+            Endpoint at,
+            Bytes need,
+            long hops,
+            boolean rendezvous,
+            boolean search) {}
 
     /**
      * Introduces the sender of a JOIN to some peers. If the JOIN is a rendezvous reply, the peer that it refers to is
@@ -102,16 +134,25 @@ final class Introducer {
      */
     void introduceToSome(SrpPacket packet, SrpBody.Join join, KnownPeer joiner) {
         Bytes other = join.rendezvousRequesterPeerId();
-        introduceToSome(
-                joiner(packet, join, joiner, join.rendezvousPeerId() != null),
-                peer -> other == null || !peer.id.equals(other),
-                packet.usr1());
+        Joiner announced = joiner(packet, join, joiner, join.rendezvousPeerId() != null);
+        if (announced.search()) {
+            introduceToMembers(announced);
+        } else {
+            introduceToSome(announced, peer -> other == null || !peer.id.equals(other), packet.usr1());
+        }
+    }
+
+    private void introduceToMembers(Joiner joiner) {
+        int wanted = Math.min(context.config.relay().introsPerJoin(), isRationed() ? 1 : MEMBERS_PER_SEARCH);
+        context.peers
+                .drawFrom(joiner.group(), wanted, context.random(), candidatesFor(joiner))
+                .forEach(peer -> pair(joiner, peer));
     }
 
     /** Introduces exactly these two peers, for a rendezvous. */
     void pair(SrpPacket packet, SrpBody.Join join, KnownPeer joiner, KnownPeer peer) {
         if (isRationed()) {
-            context.reject(SrpRejection.RATE, "rendezvous");
+            reject("rendezvous");
         } else {
             pair(joiner(packet, join, joiner, /* rendezvous= */ true), peer);
         }
@@ -131,7 +172,8 @@ final class Introducer {
                 at,
                 GroupMembership.needOf(packet),
                 packet.hops(),
-                rendezvous);
+                rendezvous,
+                SrpContext.isFromStarling(packet) && packet.usr3().equals(MEMBERS_ONLY));
     }
 
     /**
@@ -145,13 +187,13 @@ final class Introducer {
         boolean few = GroupMembership.isFew(joiner.need());
         boolean anyNat = few && !reach.equals(NEAR) && context.random().nextInt(ANY_NAT_EVERY) == 0;
         List<KnownPeer> chosen = new ArrayList<>();
-        Predicate<KnownPeer> fits = candidatesFor(joiner.peer()).and(wantedToo).and(peer -> !chosen.contains(peer));
+        Predicate<KnownPeer> fits = candidatesFor(joiner).and(wantedToo).and(peer -> !chosen.contains(peer));
         Predicate<KnownPeer> easy = fits.and(
                 peer -> anyNat || NatType.approach(joiner.natBits(), peer.natBits) == TraversalStrategy.DIRECT);
         int usual = context.config.relay().introsPerJoin();
         int wanted = reach.equals(ENOUGH) && !few ? Math.min(1, usual) : usual;
         if (isRationed()) {
-            context.reject(SrpRejection.RATE, "further introductions");
+            reject("further introductions");
             wanted = Math.min(wanted, joiner.peer().starling && !SrpPacket.isSet(joiner.need()) ? 0 : 1);
         }
         // At first an indexed peer has more candidates than an ordinary neighbour.
@@ -179,7 +221,15 @@ final class Introducer {
                 : peer.groups().getLast();
         if (NatType.valid(peer.natBits)) {
             introduceToSome(
-                    new Joiner(peer, group, peer.natBits, peer.endpoint, SrpPacket.UNSET, 0, /* rendezvous= */ false),
+                    new Joiner(
+                            peer,
+                            group,
+                            peer.natBits,
+                            peer.endpoint,
+                            SrpPacket.UNSET,
+                            0,
+                            /* rendezvous= */ false,
+                            /* search= */ false),
                     any -> true,
                     SrpPacket.UNSET);
         }
@@ -188,38 +238,44 @@ final class Introducer {
     /** Introduces a peer and the joiner to each other. */
     private void pair(Joiner joiner, KnownPeer peer) {
         if (!budget.take(1, context.now())) {
-            context.reject(SrpRejection.RATE, "introductions");
+            reject("introductions");
             return;
         }
         KnownPeer joined = joiner.peer();
         recentPairs.put(
-                pairKey(peer.id, joined.id),
+                pairKey(joiner, peer),
                 Boolean.TRUE,
-                context.now() + 2 * context.config.timers().keepalive());
-        boolean together = joined.isIn(joiner.group()) && peer.isIn(joiner.group());
+                context.now()
+                        + (joiner.search()
+                                ? SEARCH_PAIR_NS
+                                : 2 * context.config.timers().keepalive()));
         context.send(
-                peer,
-                intro(joiner, joined.id, joiner.natBits(), joiner.at(), joiner.need(), together),
-                SendClass.CONTROL);
+                peer, intro(joiner, peer, joined.id, joiner.natBits(), joiner.at(), joiner.need()), SendClass.CONTROL);
         context.send(
-                joined,
-                intro(joiner, peer.id, peer.natBits, peer.endpoint, SrpPacket.UNSET, together),
-                SendClass.CONTROL);
+                joined, intro(joiner, peer, peer.id, peer.natBits, peer.endpoint, SrpPacket.UNSET), SendClass.CONTROL);
     }
 
-    private static Bytes pairKey(Bytes one, Bytes other) {
-        return one.compareTo(other) < 0 ? Bytes.concat(one, other) : Bytes.concat(other, one);
+    private static Bytes pairKey(Joiner joiner, KnownPeer peer) {
+        Bytes one = joiner.peer().id;
+        Bytes pair = one.compareTo(peer.id) < 0 ? Bytes.concat(one, peer.id) : Bytes.concat(peer.id, one);
+        return joiner.search() ? Bytes.concat(pair, MEMBERS_ONLY) : pair;
     }
 
-    private SrpPacket intro(Joiner joiner, Bytes about, int natBits, Endpoint at, Bytes need, boolean together) {
+    /** Builds one of the two INTROs for the joiner and a peer. */
+    private SrpPacket intro(Joiner joiner, KnownPeer peer, Bytes about, int natBits, Endpoint at, Bytes need) {
+        boolean together = joiner.peer().isIn(joiner.group()) && peer.isIn(joiner.group());
+        boolean lists = joiner.peer().groupList() != null || peer.groupList() != null;
+        // The timestamp changes the id, so that the receiver does not drop the response to a search as a duplicate.
+        Long timestamp = joiner.search() ? context.epochMs() : null;
         SrpBody.Intro body =
-                new SrpBody.Intro(about, context.selfId, joiner.rendezvous(), natBits, at.ip(), at.port(), null);
+                new SrpBody.Intro(about, context.selfId, joiner.rendezvous(), natBits, at.ip(), at.port(), timestamp);
         SrpPacket packet = context.control(SrpType.INTRO, body)
                 .clusterId(joiner.group().clusterId())
                 .subclusterId(joiner.group().subclusterId())
                 .hops(joiner.hops() + 1)
                 .usr1(Bytes.utf8(Long.toString(context.epochMs())))
                 .usr2(need)
+                .usr3(lists ? LISTS : SrpPacket.UNSET)
                 .usr4(together ? TOGETHER : SrpPacket.UNSET)
                 .build();
         context.seenPackets.remember(

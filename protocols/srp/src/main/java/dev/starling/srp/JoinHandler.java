@@ -4,7 +4,6 @@ import static dev.starling.util.Nanos.MS;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
-import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.srp.body.DecimalField;
 import dev.starling.srp.body.JoinBodyRewriter;
@@ -17,8 +16,8 @@ import dev.starling.tables.RateTable;
 import java.util.List;
 
 /**
- * Handles JOIN, INTRO and rendezvous (§7): it announces this peer in its groups and introduces the peers that announce
- * themselves. Only the first hop makes introductions, and only for validated endpoints. A peer acts on an introduction
+ * Handles JOIN, INTRO and rendezvous (§7): it introduces the peers that announce themselves, and acts on
+ * introductions. Only the first hop makes introductions, and only for validated endpoints. A peer acts on an introduction
  * only if it comes from a connected peer and more connections are wanted. Control traffic therefore does not grow with
  * the size of the network.
  */
@@ -28,15 +27,6 @@ final class JoinHandler {
      * The number of connections to non-indexed peers from which a peer counts as settled and sends JOINs less often.
      */
     static final int SETTLED_DEGREE = 8;
-
-    private static final int SETTLED_TICKS = 4;
-    /**
-     * The number of ticks with the same small number of neighbours after which a peer assumes a small network and sends
-     * JOINs half as often.
-     */
-    private static final int UNCHANGED_TICKS = 4;
-    /** The interval, in ticks, between relayed JOINs of a settled peer that knows few members of its group. */
-    private static final int FAR_TICKS = 16;
 
     /** The minimum capacity for JOINs that await the validation of their sender's address. */
     private static final int WAITING = 256;
@@ -49,11 +39,6 @@ final class JoinHandler {
     private static final int JOINS_PER_SECOND = 20;
 
     private static final int JOINS_AT_ONCE = 200;
-    /** The times of the first JOINs after the start, while introductions are most needed. */
-    private static final long[] EARLY_NS = {30 * MS, 300 * MS, 1000 * MS, 3000 * MS, 7000 * MS};
-
-    /** The number of initial JOINs that go only to direct neighbours, which usually know enough other peers. */
-    private static final int NEAR_JOINS = 2;
 
     /** A JOIN whose sender has a pending address challenge. */
     private record DeferredJoin(int socket, SrpPacket packet, SrpBody.Join join) {}
@@ -66,13 +51,6 @@ final class JoinHandler {
     private final Introducer intros;
     private final ExpiringMap<Endpoint, DeferredJoin> waiting;
     private final RateTable<Bytes> rates;
-    private int early = EARLY_NS.length;
-    private long earlySinceNs;
-    private long nextNs = Env.NEVER;
-    private long clock;
-    private int tick;
-    private int neighbours;
-    private int unchangedTicks;
 
     JoinHandler(
             SrpContext context,
@@ -91,100 +69,11 @@ final class JoinHandler {
                 JOINS_PER_SECOND, JOINS_AT_ONCE, context.config.limits().peers());
     }
 
-    long clock() {
-        return clock;
-    }
-
-    void restoreClock(long value) {
-        clock = Math.max(clock, SrpCodec.clock(value));
-    }
-
-    long deadlineNs() {
-        return nextNs;
-    }
-
-    /** Schedules a series of early JOINs, for example after the NAT type was detected or a group was joined. */
-    void scheduleEarlyJoins() {
-        early = 0;
-        // A random phase desynchronizes peers that start together.
-        tick = context.random().nextInt(SETTLED_TICKS);
-        earlySinceNs = context.now();
-        nextNs = context.now() + EARLY_NS[0];
-    }
-
-    void tick() {
-        if (context.now() < nextNs) {
-            return;
-        }
-        if (!context.ready() || context.setup.indexed()) {
-            nextNs = Env.NEVER;
-            return;
-        }
-        boolean settled = seeksNone() || context.peers.neighbours() >= SETTLED_DEGREE;
-        boolean isEarly = early < EARLY_NS.length;
-        if (isEarly) {
-            // A peer that wants no introductions announces itself once, so that its groups know it.
-            early = seeksNone() ? EARLY_NS.length : early + 1;
-        } else {
-            tick++;
-        }
-        unchangedTicks = !isEarly && neighbours == context.peers.neighbours()
-                ? Math.min(unchangedTicks + 1, UNCHANGED_TICKS)
-                : 0;
-        neighbours = context.peers.neighbours();
-        int every = settled ? SETTLED_TICKS : neighbours > 0 && unchangedTicks == UNCHANGED_TICKS ? 2 : 1;
-        boolean full = context.peers.neighbours() >= context.config.limits().degree();
-        for (ClusterKeys keys : context.groups.keys()) {
-            boolean seeks = pingHandler.memberships.seeks(JoinedGroups.idOf(keys));
-            boolean first = isEarly && early <= NEAR_JOINS;
-            // Relay JOINs rarely, because a group may stay small and later members search on their own.
-            boolean near = !seeksNone() && (isEarly ? first : settled && tick % FAR_TICKS != 0);
-            if (isEarly ? first || seeks || !full : tick % every == 0) {
-                join(keys, !seeks ? Introducer.ENOUGH : near ? Introducer.NEAR : SrpPacket.UNSET);
-            }
-        }
-        nextNs = early < EARLY_NS.length
-                ? earlySinceNs + EARLY_NS[early]
-                : context.now() + jittered(context.config.timers().keepalive());
-    }
-
     /** Removes expired state. */
     void expire() {
         waiting.expire(context.now());
         rates.expire(context.now());
         intros.expire();
-    }
-
-    /** Returns whether this peer connects only to configured peers and to peers that initiate the connection. */
-    private boolean seeksNone() {
-        return context.config.limits().degree() == 0;
-    }
-
-    private long jittered(long period) {
-        return period - period / 10 + context.random().nextLong(period / 10);
-    }
-
-    private void join(ClusterKeys keys, Bytes reach) {
-        Endpoint own = context.publicEndpoint;
-        if (own == null) {
-            return;
-        }
-        SrpBody.Join body = new JoinBuilder(context.selfId, context.natBits, own)
-                .group(keys.clusterId(), keys.subclusterId())
-                .build();
-        clock = SrpCodec.clock(clock + 1);
-        SrpPacket packet = context.control(SrpType.JOIN, body)
-                .clock(clock)
-                .clusterId(keys.clusterId())
-                .subclusterId(keys.subclusterId())
-                .usr1(reach)
-                .usr2(pingHandler.memberships.need(JoinedGroups.idOf(keys)))
-                .usr4(context.mark())
-                .build();
-        context.seenPackets.remember(
-                seenKey(packet, PacketIds.Verdict.VALID),
-                context.now() + 2 * context.config.timers().keepalive());
-        multicast.send(packet, List.of(), List.of());
     }
 
     void onJoin(int socket, Endpoint from, SrpPacket packet, SrpBody.Join join) {
@@ -220,6 +109,7 @@ final class JoinHandler {
             process(packet, join, sender);
         } else {
             context.reject(SrpRejection.RATE, "joins of " + from);
+            context.reached(SrpLimit.JOIN_RATE, JOINS_PER_SECOND);
         }
     }
 
@@ -303,7 +193,7 @@ final class JoinHandler {
      * only in their clock. If the id cannot be verified, the key is derived from the body, so that it suppresses only
      * an identical body.
      */
-    private static Bytes seenKey(SrpPacket join, PacketIds.Verdict verdict) {
+    static Bytes seenKey(SrpPacket join, PacketIds.Verdict verdict) {
         Bytes id = verdict == PacketIds.Verdict.VALID ? join.packetId() : PacketIds.first(join.message());
         return Bytes.concat(id, DecimalField.of(join.clock()));
     }
@@ -320,7 +210,7 @@ final class JoinHandler {
         if (join.rendezvousDeadline() == null
                 || rendezvousNode == null
                 || context.setup.indexed()
-                || seeksNone()
+                || context.seeksNone()
                 || join.rendezvousRequesterPeerId() != null
                 || !isWanted(packet)
                 || address == null
@@ -381,7 +271,7 @@ final class JoinHandler {
             return;
         }
         if (intros.isRationed()) {
-            context.reject(SrpRejection.RATE, "joins to relay");
+            intros.reject("joins to relay");
             // At the first hop, the JOIN has no rendezvous yet to which the members could reply.
             if (packet.hops() > 1) {
                 forwardToSmallGroup(packet, join, from);
@@ -462,21 +352,33 @@ final class JoinHandler {
         }
         bootstraps.recordAddress(intro.requesterPeerId(), to, intro.natType(), from);
         KnownPeer known = context.peers.get(intro.requesterPeerId());
-        if ((known != null && known.direct()) || traversal.attempting(intro.requesterPeerId())) {
+        if (known != null && known.direct()) {
             return;
         }
         GroupId group = JoinedGroups.idOf(packet);
-        boolean companion = !seeksNone()
+        boolean companion = !context.seeksNone()
                 && Introducer.isSameGroup(packet, intro, introducer)
                 && pingHandler.memberships.seeks(group);
-        int wanted = !seeksNone() && pingHandler.memberships.needed(packet)
-                ? 2 * context.config.limits().degreeMax()
-                : context.config.limits().degree() + (companion ? GroupMembership.MEMBERS_WANTED : 0);
-        if (context.peers.neighbours() >= wanted) {
+        NatTraversal.Introduction introduction = new NatTraversal.Introduction(
+                intro.requesterPeerId(),
+                to,
+                intro.natType(),
+                introducer.id,
+                companion ? group : null,
+                introducer.starling && packet.usr3().equals(Introducer.LISTS));
+        if (context.peers.neighbours() < degreeFor(packet, companion)) {
+            traversal.introduced(introduction);
+        } else if (!traversal.proxyIfOnlyMember(introduction)) {
             context.reject(SrpRejection.ENOUGH_PEERS, "degree");
-            return;
         }
-        traversal.introduced(intro.requesterPeerId(), to, intro.natType(), introducer, companion ? group : null);
+    }
+
+    /** Returns the number of neighbours from which an introduction no longer leads to a direct connection. */
+    private int degreeFor(SrpPacket intro, boolean companion) {
+        SrpConfig.Limits limits = context.config.limits();
+        return !context.seeksNone() && pingHandler.memberships.needed(intro)
+                ? 2 * limits.degreeMax()
+                : limits.degree() + (companion ? GroupMembership.MEMBERS_WANTED : 0);
     }
 
     /** Returns whether the decimal timestamp in a user field is before the given time, or cannot be parsed. */

@@ -4,17 +4,22 @@ import dev.starling.core.Bytes;
 import dev.starling.srp.group.GroupBloomFilter;
 import dev.starling.srp.group.GroupCipher;
 import dev.starling.srp.group.GroupId;
+import dev.starling.srp.group.GroupList;
 import dev.starling.srp.group.ReplayWindow;
 import dev.starling.srp.group.StrictGroupCipher;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
 /** The groups that this peer has joined, with their derived keys. The same secret under two names yields two groups. */
 final class JoinedGroups {
+    /** The maximum number of groups in one round of JOINs. A peer with more groups has a list (§22). */
+    static final int PER_ROUND = 4;
+
     /** A group's keys and cipher, plus the additional state of a strict group. */
     record Group(
             ClusterKeys keys, GroupCipher cipher, @Nullable StrictState strict) {
@@ -49,6 +54,10 @@ final class JoinedGroups {
 
     private final Map<GroupId, Group> byId = new LinkedHashMap<>();
     private Bytes filter = GroupBloomFilter.of(List.of());
+    /** Null after a change, until it is needed. */
+    private @Nullable GroupList list;
+    /** The groups in the order in which they are announced, if they take more than one round. */
+    private final SequencedSet<GroupId> turns = new LinkedHashSet<>(0);
 
     /** Returns the id of the group that a packet names. */
     static GroupId idOf(SrpPacket packet) {
@@ -68,7 +77,8 @@ final class JoinedGroups {
         if (byId.putIfAbsent(idOf(keys), new Group(keys)) != null) {
             return false;
         }
-        filter = GroupBloomFilter.of(byId.keySet());
+        turns.addFirst(idOf(keys));
+        changed();
         return true;
     }
 
@@ -77,8 +87,45 @@ final class JoinedGroups {
         if (byId.remove(id) == null) {
             return false;
         }
-        filter = GroupBloomFilter.of(byId.keySet());
+        turns.remove(id);
+        changed();
         return true;
+    }
+
+    private void changed() {
+        filter = GroupBloomFilter.of(byId.keySet());
+        list = null;
+    }
+
+    /** Returns whether this peer has so many groups that it offers a list of them. */
+    boolean isListed() {
+        return byId.size() > PER_ROUND;
+    }
+
+    GroupList list() {
+        list = list == null ? GroupList.of(byId.keySet()) : list;
+        return list;
+    }
+
+    /**
+     * Returns the groups for a round of JOINs.
+     *
+     * @param advance whether the next round gets the following groups
+     */
+    List<GroupId> nextRound(boolean advance) {
+        if (!isListed()) {
+            return List.copyOf(byId.keySet());
+        }
+        List<GroupId> round = turns.stream().limit(PER_ROUND).toList();
+        if (advance) {
+            round.forEach(turns::addLast);
+        }
+        return round;
+    }
+
+    /** Moves a joined group into the next round of JOINs. */
+    void announceNext(GroupId id) {
+        turns.addFirst(id);
     }
 
     /** Returns whether the strict group with this state has not been left. */
@@ -124,11 +171,5 @@ final class JoinedGroups {
 
     Collection<GroupId> ids() {
         return byId.keySet();
-    }
-
-    List<ClusterKeys> keys() {
-        List<ClusterKeys> keys = new ArrayList<>();
-        byId.values().forEach(group -> keys.add(group.keys()));
-        return keys;
     }
 }

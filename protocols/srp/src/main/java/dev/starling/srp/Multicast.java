@@ -4,6 +4,7 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.srp.peers.FeederSelector;
 import dev.starling.srp.peers.KnownPeer;
+import dev.starling.srp.sending.ReferencePeerQuota;
 import dev.starling.srp.sending.SendClass;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -133,6 +134,7 @@ final class Multicast {
         for (KnownPeer peer : targets) {
             if (!context.withinQuota(peer, packet)) {
                 context.reject(SrpRejection.PEER_QUOTA, peer.endpoint.toString());
+                context.reached(SrpLimit.REFERENCE_QUOTA, ReferencePeerQuota.PER_MINUTE);
                 continue;
             }
             if (context.send(peer, packet.type(), data, priority)) {

@@ -27,23 +27,38 @@ final class NatTraversal {
     private static final byte[] OPENER = {1};
 
     /**
-     * A peer with a connection attempt in progress.
+     * What an INTRO states about a peer.
      *
      * @param to the endpoint that the introducer named
-     * @param group the group for which the peer is wanted, or null
+     * @param group the joined group for which the peer is wanted, or null
+     * @param listed whether the introducer serves the peer's list of groups (§22)
      */
-    private record Introduced(
+    record Introduction(
             Bytes peerId,
             Endpoint to,
             int natBits,
             Bytes introducerId,
             @Nullable GroupId group,
-            PunchSchedule attempt) {}
+            boolean listed) {}
+
+    /** A connection attempt in progress. */
+    private static final class Attempt {
+        static final int UNDECIDED = -1;
+
+        final Introduction peer;
+        final PunchSchedule schedule;
+        int socket = UNDECIDED;
+
+        Attempt(Introduction peer, PunchSchedule schedule) {
+            this.peer = peer;
+            this.schedule = schedule;
+        }
+    }
 
     private final SrpContext context;
     private final PingHandler pingHandler;
     private final SocketPool<SrpEvent> pool;
-    private final Map<Bytes, Introduced> attempts = new LinkedHashMap<>(4);
+    private final Map<Bytes, Attempt> attempts = new LinkedHashMap<>(4);
     /** The earliest time at which any attempt has a step. */
     private long nextNs = Env.NEVER;
 
@@ -57,30 +72,39 @@ final class NatTraversal {
         return pool;
     }
 
-    boolean attempting(Bytes peerId) {
-        return attempts.containsKey(peerId);
-    }
-
-    /**
-     * Starts to connect to a peer at the endpoint that the introducer names.
-     *
-     * @param group the joined group for which the peer is wanted, or null
-     */
-    void introduced(Bytes peerId, Endpoint to, int natBits, KnownPeer introducer, @Nullable GroupId group) {
-        if (attempts.size() >= ATTEMPTS_MAX) {
-            context.reject(SrpRejection.TABLE_FULL, "attempts");
+    /** Starts to connect to an introduced peer, unless an attempt is in progress. */
+    void introduced(Introduction peer) {
+        if (attempts.containsKey(peer.peerId())) {
+            proxyIfOnlyMember(peer);
             return;
         }
-        TraversalStrategy approach = NatType.approach(context.natBits, natBits);
-        boolean burst = approach.isBurst() && context.budget.openBurst(to.ip(), context.now());
+        if (attempts.size() >= ATTEMPTS_MAX) {
+            context.reject(SrpRejection.TABLE_FULL, "attempts");
+            context.reached(SrpLimit.CONNECTION_ATTEMPTS, ATTEMPTS_MAX);
+            return;
+        }
+        TraversalStrategy approach = NatType.approach(context.natBits, peer.natBits());
+        boolean burst = approach.isBurst() && context.budget.openBurst(peer.to().ip(), context.now());
         if (burst && approach == TraversalStrategy.MANY_SOCKETS) {
             pool.fill(context.now(), context::out);
         }
-        PunchSchedule attempt =
-                new PunchSchedule(approach, burst, context.config.timers().introFallback(), context.now());
-        Introduced peer = new Introduced(peerId, to, natBits, introducer.id, group, attempt);
-        attempts.put(peerId, peer);
-        advance(peer);
+        Attempt attempt = new Attempt(
+                peer, new PunchSchedule(approach, burst, context.config.timers().introFallback(), context.now()));
+        attempts.put(peer.peerId(), attempt);
+        advance(attempt);
+    }
+
+    /**
+     * Reaches the only known member of a group through its introducer, and returns whether it does. A peer with hundreds of groups thus
+     * has a member in each, although it cannot keep as many direct connections.
+     */
+    boolean proxyIfOnlyMember(Introduction peer) {
+        GroupId group = peer.group();
+        boolean needed = peer.listed() && group != null && pingHandler.memberships.lacksMembers(group);
+        if (needed) {
+            fallBack(peer);
+        }
+        return needed;
     }
 
     long deadlineNs() {
@@ -93,17 +117,18 @@ final class NatTraversal {
             return;
         }
         nextNs = Env.NEVER;
-        for (Introduced peer : List.copyOf(attempts.values())) {
-            if (peer.attempt().isOver(context.now())) {
-                attempts.remove(peer.peerId());
+        for (Attempt attempt : List.copyOf(attempts.values())) {
+            if (attempt.schedule.isOver(context.now())) {
+                attempts.remove(attempt.peer.peerId());
             } else {
-                advance(peer);
+                advance(attempt);
             }
         }
     }
 
-    private void advance(Introduced peer) {
-        for (PunchSchedule.Step step : peer.attempt().due(context.now())) {
+    private void advance(Attempt attempt) {
+        Introduction peer = attempt.peer;
+        for (PunchSchedule.Step step : attempt.schedule.due(context.now())) {
             switch (step) {
                 case PING -> context.probe(peer.to(), SrpMachine.MAIN, ping(peer));
                 case OPEN_PORTS -> openPorts(peer.to().ip());
@@ -111,17 +136,17 @@ final class NatTraversal {
                 case RELAY -> fallBack(peer);
             }
         }
-        nextNs = Math.min(nextNs, peer.attempt().nextNs());
+        nextNs = Math.min(nextNs, attempt.schedule.nextNs());
     }
 
-    private SrpPacket ping(Introduced peer) {
+    private SrpPacket ping(Introduction peer) {
         String pingId = pingHandler.expectPong(peer.to(), SrpMachine.MAIN, false);
         return peer.group() == null
                 ? pingHandler.connectionPing(pingId)
                 : pingHandler.connectionPing(pingId, peer.group());
     }
 
-    private void pingFromPool(Introduced peer) {
+    private void pingFromPool(Introduction peer) {
         byte[] data = SrpCodec.encode(ping(peer));
         for (int socket : pool.idle()) {
             if (!context.burst(peer.to(), socket, data)) {
@@ -138,9 +163,9 @@ final class NatTraversal {
         if (!pool.owns(socket)) {
             return;
         }
-        for (Introduced peer : List.copyOf(attempts.values())) {
-            if (peer.to().equals(from)) {
-                context.probe(from, socket, ping(peer));
+        for (Attempt attempt : List.copyOf(attempts.values())) {
+            if (attempt.peer.to().equals(from)) {
+                context.probe(from, socket, ping(attempt.peer));
             }
         }
     }
@@ -157,7 +182,7 @@ final class NatTraversal {
     }
 
     /** Marks the peer as proxied by its introducer until a direct response arrives. */
-    private void fallBack(Introduced introduced) {
+    private void fallBack(Introduction introduced) {
         KnownPeer introducer = context.peers.get(introduced.introducerId());
         KnownPeer peer = pingHandler.admit(introduced.peerId(), introduced.to(), false);
         if (peer == null) {
@@ -172,6 +197,9 @@ final class NatTraversal {
         peer.proxyId = introducer.id;
         peer.natBits = introduced.natBits();
         peer.lastReceivedNs = context.now();
+        if (introduced.listed()) {
+            pingHandler.memberships.lists.fetch(peer);
+        }
         if (first) {
             context.emit(new SrpEvent.Connected(
                     peer.id, introduced.to(), NatType.of(introduced.natBits()), SrpEvent.Path.PROXIED));
@@ -186,9 +214,33 @@ final class NatTraversal {
         }
     }
 
+    /**
+     * Returns whether a datagram has arrived on the one socket that this peer uses for its sender. Several sockets can succeed in one
+     * traversal, and the first to hear from the remote peer wins. If the others responded too, each side could validate another path.
+     */
+    boolean isOnPath(int socket, Endpoint from) {
+        if (socket == SrpMachine.PROBE) {
+            return true;
+        }
+        KnownPeer sender = context.peers.at(from);
+        if (sender != null && sender.direct()) {
+            return socket == sender.socket || !(pool.owns(socket) || pool.owns(sender.socket));
+        }
+        for (Attempt attempt : attempts.values()) {
+            if (attempt.peer.to().equals(from)) {
+                attempt.socket = attempt.socket == Attempt.UNDECIDED ? socket : attempt.socket;
+                return socket == attempt.socket;
+            }
+        }
+        return true;
+    }
+
     /** Ends the attempt because the peer has refused the connection. */
     void refused(Bytes peerId) {
-        attempts.remove(peerId);
+        Attempt attempt = attempts.remove(peerId);
+        if (attempt != null) {
+            proxyIfOnlyMember(attempt.peer);
+        }
     }
 
     void disconnected(KnownPeer peer) {

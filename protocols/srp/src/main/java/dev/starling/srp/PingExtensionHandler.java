@@ -51,7 +51,8 @@ final class PingExtensionHandler {
     }
 
     private int flags() {
-        return feeds.chooses() ? PingExtension.CHOOSES_FEEDERS : 0;
+        return (feeds.chooses() ? PingExtension.CHOOSES_FEEDERS : 0)
+                | (context.groups.isListed() ? PingExtension.GROUP_LIST : 0);
     }
 
     /** Returns the extension field for a ping to an unconnected peer, which requests an identity proof. */
@@ -61,11 +62,14 @@ final class PingExtensionHandler {
 
     /** Returns the extension field for a heartbeat. */
     Bytes forHeartbeat(KnownPeer peer) {
+        int flags = flags();
         if (peer.supportsNotes() && peer.proof != IdentityProof.PLACED && peer.proofsAsked < PROOF_REQUESTS_MAX) {
             peer.proofsAsked++;
-            return forFirstContact();
+            flags |= PingExtension.PROVE;
         }
-        return PingExtension.ofPing(flags());
+        return context.groups.isListed()
+                ? PingExtension.ofPing(flags, context.groups.list().digest())
+                : PingExtension.ofPing(flags);
     }
 
     /** Returns the extension field for a ping that measures the path. */

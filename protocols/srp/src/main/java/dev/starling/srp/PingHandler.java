@@ -36,9 +36,6 @@ final class PingHandler {
     /** The number of unanswered heartbeats after which a peer gets no more packets. */
     private static final int SUSPECT_AFTER = 2;
 
-    /** The divisor of the connection limit that gives the share of one network; it may hold at most half. */
-    private static final int NETWORK_SHARE = 2;
-
     /** The reason for which a ping was sent. */
     private enum Purpose {
         USUAL,
@@ -67,6 +64,9 @@ final class PingHandler {
         /** Reports that a new or proxied peer is now directly connected. */
         void connected(KnownPeer peer);
 
+        /** Reports a connection that is about to end, while the peer's groups are still known. */
+        void disconnecting(KnownPeer peer);
+
         void disconnected(KnownPeer peer);
 
         /** Reports that a validated peer has no slot in the table and should be introduced to others. */
@@ -88,6 +88,7 @@ final class PingHandler {
     private final SrpContext context;
     private final Listener listener;
     final GroupMembership memberships;
+    private final ConnectionLimits limits;
     private final ExpiringMap<String, PendingPing> pending;
     private final AddressMigrations migrations;
     private final ExpiringMap<Endpoint, Boolean> challenged;
@@ -99,6 +100,7 @@ final class PingHandler {
         this.context = context;
         this.listener = listener;
         memberships = new GroupMembership(context);
+        limits = new ConnectionLimits(context, memberships);
         migrations = new AddressMigrations(context.peers);
         extensions = new PingExtensionHandler(context, feeds);
         heartbeats = new Heartbeats(context, this, migrations);
@@ -244,43 +246,9 @@ final class PingHandler {
         }
     }
 
-    /**
-     * Returns whether to refuse a connection from a peer that understands refusals. The limit is higher for peers
-     * behind hard NATs, which can reach few others, for peers with few connections, and for the first members of a
-     * joined group. Peers with a pending challenge count as connected.
-     */
     private boolean isAtConnectionLimit(Endpoint from, SrpPacket ping, int natOfNewcomer) {
-        if (context.setup.indexed()) {
-            return false;
-        }
         challenged.expire(context.now());
-        int max = context.config.limits().degreeMax();
-        if (memberships.needed(ping)) {
-            max *= 2;
-        } else if (NatType.hard(natOfNewcomer)) {
-            max += max / 2;
-        }
-        if (memberships.seeks(JoinedGroups.idOf(ping))) {
-            max += GroupMembership.MEMBERS_WANTED;
-        }
-        return context.peers.neighbours() + challenged.size() >= max || isNetworkFull(from, max / NETWORK_SHARE);
-    }
-
-    /**
-     * Returns whether the endpoint's network already has the given number of connections. The local network and
-     * configured peers are exempt.
-     */
-    private boolean isNetworkFull(Endpoint at, int slots) {
-        return context.peers.inNetworkOf(at.ip()) >= slots
-                && !context.budget.isTrusted(at)
-                && !isOwn(at.ip().prefix());
-    }
-
-    private boolean isOwn(IpAddress prefix) {
-        Endpoint local = context.mainLocal;
-        Endpoint seen = context.publicEndpoint;
-        return (local != null && local.ip().prefix().equals(prefix))
-                || (seen != null && seen.ip().prefix().equals(prefix));
+        return limits.refuses(from, ping, natOfNewcomer, challenged.size());
     }
 
     private void sendPong(
@@ -491,10 +459,8 @@ final class PingHandler {
     }
 
     /**
-     * Returns the table entry for a peer, adding it if necessary. A full table first evicts a peer that is not directly
-     * connected, then the oldest peer of a network that exceeds its share. An indexed peer, which exists to serve new
-     * peers, finally evicts its oldest peer. An evicted peer is introduced to others and is admitted again on its next
-     * request.
+     * Returns the table entry for a peer, adding it if necessary. A peer that is evicted for it is introduced to others, and is
+     * admitted again on its next request.
      *
      * @param proven whether the peer's address is validated; an unvalidated peer never displaces a validated one
      * @return the entry, or null if no slot is available
@@ -505,13 +471,8 @@ final class PingHandler {
         if (peer != null) {
             return peer;
         }
-        KnownPeer leaving = context.peers.idlest();
-        if (leaving == null && proven) {
-            leaving = context.peers.evictionCandidate(at.ip(), other -> context.budget.isTrusted(other.endpoint));
-            if (leaving == null && context.setup.indexed()) {
-                leaving = context.peers.longestKnown(other -> !context.budget.isTrusted(other.endpoint));
-            }
-        }
+        context.reached(SrpLimit.PEERS, context.config.limits().peers());
+        KnownPeer leaving = limits.evictionFor(at, proven);
         if (leaving == null) {
             return null;
         }
@@ -521,6 +482,7 @@ final class PingHandler {
             listener.displaced(leaving);
         }
         drop(leaving);
+        context.peers.remove(leaving);
         return context.peers.add(id, at);
     }
 
@@ -562,7 +524,10 @@ final class PingHandler {
         peer.unanswered = 0;
         extensions.onDisconnect(peer);
         boolean connected = peer.connected();
-
+        if (connected) {
+            listener.disconnecting(peer);
+        }
+        memberships.lists.forget(peer);
         if (peer.indexed) {
             context.peers.state(peer, KnownPeer.State.KNOWN);
         } else {

@@ -45,6 +45,9 @@ final class PublishHandler {
 
         /** Reports a fragment that was buffered because its predecessor is missing. */
         void buffered(SrpPacket packet, PacketOrigin origin);
+
+        /** Reports packets that have expired or were evicted. */
+        void removed(List<Bytes> packetIds, boolean expired);
     }
 
     /**
@@ -113,6 +116,7 @@ final class PublishHandler {
                     listener.buffered(packet, origin);
                 } else {
                     context.reject(SrpRejection.PEN_FULL);
+                    context.reached(SrpLimit.REASSEMBLY, FragmentChains.PENDING_HEADS_MAX);
                 }
             }
             case VALID -> acceptChain(packet, origin);
@@ -187,11 +191,16 @@ final class PublishHandler {
                     evicted.forEach(id -> context.seenPackets.remember(id, context.now() + REPLAY_GUARD_NS));
                     evicted.forEach(id -> context.evictions.add(id, context.now() + REPLAY_GUARD_NS));
                     context.emit(new SrpEvent.Removed(evicted));
+                    context.counters.reached(
+                            SrpLimit.CACHE, context.config.limits().cacheBytes(), evicted.size());
+                    listener.removed(evicted, /* expired= */ false);
                 }
             }
             case PacketCache.Outcome.Duplicate() -> context.reject(SrpRejection.DUPLICATE);
-            case PacketCache.Outcome.Refused(PacketCache.Refusal reason) ->
+            case PacketCache.Outcome.Refused(PacketCache.Refusal reason) -> {
                 context.reject(SrpRejection.CACHE_QUOTA, reason.toString());
+                context.reached(SrpLimit.CACHE, context.config.limits().cacheBytes());
+            }
         }
     }
 
@@ -266,6 +275,7 @@ final class PublishHandler {
         }
         if (!gone.isEmpty()) {
             context.emit(new SrpEvent.Removed(gone));
+            listener.removed(gone, /* expired= */ true);
         }
     }
 

@@ -90,6 +90,7 @@ final class Publisher {
             return null;
         }
         if (waiting() + packets > OUTBOX_MAX) {
+            context.reached(SrpLimit.OUTBOX, OUTBOX_MAX);
             fail(command.token(), "the send queue is full with " + waiting() + " packets; publish again later");
             return null;
         }
@@ -154,6 +155,7 @@ final class Publisher {
         SrpPacket frame = packet.build();
         boolean direct = frame.type() == SrpType.STREAM;
         int lifetimeMs = direct ? DIRECT_LIFETIME_MS : (int) (PacketLifetime.ns(frame.ttlMs()) / 1_000_000);
+        lifetimeMs += context.clockEra.at(context.epochMs(), context.random());
         StrictGroupCipher.Content content = new StrictGroupCipher.Content(
                 direct, context.epochMs() + lifetimeMs, lifetimeMs, eventHash, about, message);
         Bytes sealed = strict.seal().seal(identity, content, context.random());

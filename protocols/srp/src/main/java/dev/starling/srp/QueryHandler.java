@@ -49,7 +49,8 @@ final class QueryHandler {
         routes = new ExpiringMap<>(context.config.limits().routeEntries());
         reassembler = new FragmentReassembler(
                 context.config.limits().openCompositions(),
-                context.config.limits().fragments());
+                context.config.limits().fragments(),
+                max -> context.reached(SrpLimit.REASSEMBLY, max));
     }
 
     /** Multicasts an application query. */

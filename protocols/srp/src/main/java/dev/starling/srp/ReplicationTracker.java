@@ -9,10 +9,12 @@ import dev.starling.srp.peers.PeerTable;
 import dev.starling.srp.summary.CacheSummary;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,8 +26,11 @@ import org.jspecify.annotations.Nullable;
  * <p>A Starling peer accepts a fragment only after all earlier ones and evicts the oldest first, so it holds the whole
  * message if it holds the first and the last packet. Reference peers accept fragments in any order and are asked about
  * each. A confirmation therefore costs two requests or one per packet, regardless of what else the caches hold.
+ *
+ * <p>Without such a request, a publication is confirmed by whatever shows that some peer holds it: an equal cache hash, a comparison or
+ * an echo. One that leaves the cache unconfirmed is reported as failed.
  */
-final class ReplicationTracker {
+final class ReplicationTracker implements CacheSynchronizer.Listener {
     /** The maximum number of remembered ids of published packets, which is more than a typical cache holds. */
     private static final int PUBLISHED_IDS_MAX = 32_768;
 
@@ -36,6 +41,17 @@ final class ReplicationTracker {
     private static final long FIRST_NS = 60 * MS;
     private static final long PERIOD_MAX_NS = 1000 * MS;
     private static final int HOLDERS_MAX = 16;
+
+    /** The minimum interval between two heartbeats that confirm publications before they expire. */
+    private static final long CHECK_INTERVAL_NS = 250 * MS;
+
+    /** A publication that no other peer is known to hold. */
+    private record Unconfirmed(long token, List<Bytes> ids, long publishedNs, long lifetimeNs) {
+        /** Returns the middle of the lifetime. Packets expire in its last quarter. */
+        long checkNs() {
+            return publishedNs + lifetimeNs / 2;
+        }
+    }
 
     private static final class Watch {
         final long token;
@@ -65,11 +81,12 @@ final class ReplicationTracker {
     private final Publisher publisher;
     private @Nullable CacheSynchronizer cacheSync;
     private final SequencedMap<Long, List<Bytes>> publications = new LinkedHashMap<>();
-    private final Map<Long, Watch> watches = new LinkedHashMap<>();
-    /** The publications that no other peer is known to hold, oldest first. */
-    private final Map<Long, List<Bytes>> unconfirmed = new LinkedHashMap<>();
+    private final SequencedMap<Long, Watch> watches = new LinkedHashMap<>();
+    /** The unconfirmed publications by the id of their first packet, oldest first. */
+    private final Map<Bytes, Unconfirmed> unconfirmed = new LinkedHashMap<>();
 
     private int publishedIds;
+    private long checkNs = Env.NEVER;
 
     ReplicationTracker(SrpContext context, PingHandler pingHandler, Publisher publisher) {
         this.context = context;
@@ -82,14 +99,57 @@ final class ReplicationTracker {
     }
 
     /** Remembers a published message, so that it can be watched later. Only the most recent messages are retained. */
-    void published(long token, List<Bytes> ids) {
+    void published(long token, List<Bytes> ids, long lifetimeNs) {
         List<Bytes> before = publications.put(token, ids);
-        unconfirmed.put(token, ids);
+        Unconfirmed publication = new Unconfirmed(token, ids, context.now(), lifetimeNs);
+        unconfirmed.put(ids.getFirst(), publication);
+        checkNs = Math.min(checkNs, publication.checkNs());
         publishedIds += ids.size() - (before == null ? 0 : before.size());
         while (publishedIds > PUBLISHED_IDS_MAX && publications.size() > 1) {
             Map.Entry<Long, List<Bytes>> oldest = publications.pollFirstEntry();
             publishedIds -= oldest.getValue().size();
-            unconfirmed.remove(oldest.getKey());
+            if (unconfirmed.remove(oldest.getValue().getFirst()) != null) {
+                context.reached(SrpLimit.TRACKED_PUBLICATIONS, publications.size());
+            }
+        }
+        if (context.cache.get(ids.getFirst()) == null) {
+            removed(ids.getFirst(), /* expired= */ false);
+        }
+    }
+
+    /** Reports the loss of an unconfirmed publication if its first packet has left the cache. */
+    void removed(Bytes packetId, boolean expired) {
+        Unconfirmed lost = unconfirmed.remove(packetId);
+        if (lost == null) {
+            return;
+        }
+        watches.remove(lost.token());
+        if (expired) {
+            context.reached(SrpLimit.UNCONFIRMED_EXPIRED, lost.lifetimeNs() / MS);
+        } else {
+            context.reached(
+                    SrpLimit.UNCONFIRMED_EVICTED, context.config.limits().cacheBytes());
+        }
+        context.emit(new SrpEvent.Failed(
+                lost.token(),
+                "the message " + (expired ? "expired" : "was evicted from the full cache")
+                        + " before another peer was known to hold it; publish it again when a peer is connected"));
+    }
+
+    /** Handles a copy of a cached packet, which shows that its sender has received it. */
+    void echoed(SrpPacket packet, @Nullable KnownPeer sender) {
+        if (packet.index() < 0 && sender != null && sender.direct()) {
+            unconfirmed.remove(packet.packetId());
+        }
+    }
+
+    @Override
+    public void holdsAllBut(List<Bytes> lacking) {
+        if (!unconfirmed.isEmpty()) {
+            Set<Bytes> missing = new HashSet<>(lacking);
+            unconfirmed
+                    .values()
+                    .removeIf(publication -> publication.ids().stream().noneMatch(missing::contains));
         }
     }
 
@@ -98,12 +158,11 @@ final class ReplicationTracker {
     }
 
     /**
-     * Returns the unconfirmed publications to watch next. Watches that have found a holder give up their slots to them, and
-     * messages that have left the cache are forgotten.
+     * Returns the unconfirmed publications to watch next. Watches that have found a holder give up their slots to them.
      */
     List<Long> nextToConfirm() {
-        unconfirmed.values().removeIf(ids -> context.cache.get(ids.getFirst()) == null);
-        List<Long> next = unconfirmed.keySet().stream()
+        List<Long> next = unconfirmed.values().stream()
+                .map(Unconfirmed::token)
                 .limit(WATCHES_MAX / 2)
                 .filter(token -> !watches.containsKey(token))
                 .toList();
@@ -130,23 +189,29 @@ final class ReplicationTracker {
             return;
         }
         if (watches.size() >= WATCHES_MAX) {
-            watches.remove(watches.keySet().iterator().next());
+            if (watches.pollFirstEntry().getValue().holders == 0) {
+                context.reached(SrpLimit.TRACKED_PUBLICATIONS, WATCHES_MAX);
+            }
             context.reject(SrpRejection.TABLE_FULL, "watched publications");
         }
         watches.putIfAbsent(token, new Watch(token, ids, context.now()));
     }
 
     long deadlineNs() {
-        long next = Env.NEVER;
+        long next = unconfirmed.isEmpty() ? Env.NEVER : checkNs;
         for (Watch watch : watches.values()) {
             next = Math.min(next, watch.nextNs);
         }
         return next;
     }
 
-    void compared(KnownPeer peer, CacheSummary theirs, CacheSummary ours) {
+    @Override
+    public void compared(KnownPeer peer, CacheSummary theirs, CacheSummary ours) {
         if (theirs.prefix().isEmpty()) {
-            unconfirmed.values().removeIf(ids -> ids.stream().allMatch(id -> provesPossession(id, theirs, ours)));
+            unconfirmed
+                    .values()
+                    .removeIf(publication ->
+                            publication.ids().stream().allMatch(id -> provesPossession(id, theirs, ours)));
         }
         for (Watch watch : watches.values()) {
             boolean before = watch.complete(peer);
@@ -158,7 +223,7 @@ final class ReplicationTracker {
             }
             if (!before && watch.complete(peer)) {
                 watch.holders++;
-                unconfirmed.remove(watch.token);
+                unconfirmed.remove(watch.ids.getFirst());
                 context.emit(new SrpEvent.Holders(watch.token, watch.holders));
             }
         }
@@ -184,6 +249,9 @@ final class ReplicationTracker {
     }
 
     void tick() {
+        if (context.now() >= checkNs) {
+            checkBeforeExpiry();
+        }
         watches.values().removeIf(watch -> watch.untilNs <= context.now() || watch.holders >= HOLDERS_MAX);
         for (Watch watch : watches.values()) {
             if (context.now() >= watch.nextNs) {
@@ -193,6 +261,23 @@ final class ReplicationTracker {
                     checkPeers(watch);
                 }
             }
+        }
+    }
+
+    /** Pings a neighbour if a publication is still unconfirmed halfway through its lifetime, because the pong has that peer's cache hash. */
+    private void checkBeforeExpiry() {
+        long now = context.now();
+        boolean due = false;
+        checkNs = Env.NEVER;
+        for (Unconfirmed publication : unconfirmed.values()) {
+            if (publication.checkNs() > now) {
+                checkNs = Math.min(checkNs, Math.max(publication.checkNs(), now + CHECK_INTERVAL_NS));
+            } else {
+                due = true;
+            }
+        }
+        if (due) {
+            context.peers.draw(1, context.random(), pingHandler::alive).forEach(pingHandler.heartbeats::sendHeartbeat);
         }
     }
 

@@ -76,6 +76,7 @@ final class SketchReconciler {
     private final SrpContext context;
     private final SyncPushQueue pushQueue;
     private final Consumer<KnownPeer> bySummaries;
+    private final Consumer<List<Bytes>> lacking;
     private final Map<KnownPeer, ReceivedSymbols> open = new LinkedHashMap<>(0);
     private final TokenBucket work = TokenBucket.perSecond(WORK_PER_SECOND, WORK_PER_SECOND);
     private final RateTable<Bytes> workFor;
@@ -85,8 +86,14 @@ final class SketchReconciler {
      * Creates the reconciler.
      *
      * @param bySummaries the fallback for a peer whose cache differs too much for a sketch
+     * @param lacking receives the local ids that a peer lacks, after each comparison that this peer has decoded
      */
-    SketchReconciler(SrpContext context, SyncPushQueue pushQueue, Consumer<KnownPeer> bySummaries) {
+    SketchReconciler(
+            SrpContext context,
+            SyncPushQueue pushQueue,
+            Consumer<KnownPeer> bySummaries,
+            Consumer<List<Bytes>> lacking) {
+        this.lacking = lacking;
         this.context = context;
         this.pushQueue = pushQueue;
         this.bySummaries = bySummaries;
@@ -211,6 +218,7 @@ final class SketchReconciler {
         }
         if (before == null && open.size() >= OPEN_MAX && note.symbols().size() < note.end()) {
             context.reject(SrpRejection.TABLE_FULL, "sketches");
+            context.reached(SrpLimit.REPAIRS, OPEN_MAX);
             return;
         }
         ReceivedSymbols incoming = before;
@@ -263,6 +271,7 @@ final class SketchReconciler {
     private void resolveDifference(KnownPeer peer, long salt, IbltSketch.Difference difference) {
         List<Long> shortIds = context.evictions.withoutEvicted(difference.theirs(), salt, context.now());
         List<Bytes> ours = difference.ours();
+        lacking.accept(ours);
         int withheld = peer.full ? Math.max(0, ours.size() - UNSOLICITED_MAX) : 0;
         boolean pushing = pushQueue.enqueue(peer, ours.subList(withheld, ours.size()));
         lastDifference = difference.theirs().size() + (pushing ? withheld : ours.size());

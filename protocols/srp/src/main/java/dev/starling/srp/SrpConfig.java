@@ -216,6 +216,30 @@ public record SrpConfig(Timers timers, Limits limits, Relay relay, Repair repair
                     openers);
         }
 
+        /** Returns a copy with the given number of known peers. */
+        public Limits peers(int value) {
+            return new Limits(
+                    value,
+                    cacheBytes,
+                    foreignClusterShare,
+                    senderShare,
+                    fragments,
+                    openCompositions,
+                    gateEntries,
+                    routeEntries,
+                    sendQueue,
+                    sendPerSecond,
+                    sendPerSecondPerPeer,
+                    receivePerSecond,
+                    receiveBurst,
+                    controlPerSecond,
+                    controlBurst,
+                    degree,
+                    degreeMax,
+                    pool,
+                    openers);
+        }
+
         /** Returns a copy with the given cache size. */
         public Limits cacheBytes(long value) {
             return new Limits(

@@ -9,7 +9,9 @@ import dev.starling.srp.body.SrpBody;
 import dev.starling.srp.cache.ComposedMessageIds;
 import dev.starling.srp.cache.PacketCache;
 import dev.starling.srp.cache.RecentEvictions;
+import dev.starling.srp.group.ClockEra;
 import dev.starling.srp.group.ExpiredMessages;
+import dev.starling.srp.group.GroupId;
 import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.peers.PeerTable;
 import dev.starling.srp.sending.AmplificationLimiter;
@@ -71,6 +73,7 @@ final class SrpContext {
     final ComposedMessageIds composed = new ComposedMessageIds();
     final JoinedGroups groups = new JoinedGroups();
     final ExpiredMessages expired = new ExpiredMessages();
+    final ClockEra clockEra = new ClockEra();
 
     /** The wire value of the local NAT type, or 0 while it is unknown. */
     int natBits;
@@ -215,6 +218,7 @@ final class SrpContext {
         @Override
         public void expired(byte[] data) {
             reject(SrpRejection.STALE, "stream");
+            reached(SrpLimit.UNICAST_WAIT, StreamPacketHandler.QUEUE_NS_MAX / 1_000_000);
             Long ended = pendingStreams.onDequeued(data);
             if (ended != null) {
                 emit(new SrpEvent.Failed(ended, "the message was dropped because it had waited too long for the path"));
@@ -298,6 +302,16 @@ final class SrpContext {
         if (env().span().recording()) {
             env().span().event(reason.code(), detail);
         }
+    }
+
+    /** Counts a refusal, eviction or loss at a limit that has the given value. */
+    void reached(SrpLimit limit, long value) {
+        counters.reached(limit, value, 1);
+    }
+
+    /** Returns whether this peer connects only to configured peers and to peers that initiate the connection. */
+    boolean seeksNone() {
+        return config.limits().degree() == 0;
     }
 
     /** Returns this peer's Starling marker. */
@@ -459,6 +473,7 @@ final class SrpContext {
             return true;
         }
         reject(SrpRejection.QUEUE_FULL, loss.of().toString());
+        reached(SrpLimit.SEND_QUEUE, config.limits().sendQueue());
         return !loss.newcomer();
     }
 
@@ -473,6 +488,17 @@ final class SrpContext {
     static SrpMachine.Link linkOf(KnownPeer peer) {
         SrpEvent.Path path = peer.direct() ? SrpEvent.Path.DIRECT : SrpEvent.Path.PROXIED;
         return new SrpMachine.Link(peer.id, peer.endpoint, peer.natBits, path, peer.indexed);
+    }
+
+    /** Returns the sorted ids of the connected peers in any group with this subcluster id. */
+    List<Bytes> members(Bytes subclusterId) {
+        // A list has only tags, which can be compared only with the groups whose cluster id is known here.
+        List<GroupId> joined = groups.ids().stream()
+                .filter(group -> group.subclusterId().equals(subclusterId))
+                .toList();
+        return peers.ids(peer -> peer.groupList() == null
+                ? peer.isIn(subclusterId)
+                : joined.stream().anyMatch(peer::isIn));
     }
 
     /** Returns the connected peers, sorted by id. */

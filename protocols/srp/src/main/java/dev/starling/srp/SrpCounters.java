@@ -1,7 +1,9 @@
 package dev.starling.srp;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -22,6 +24,7 @@ final class SrpCounters {
     private long relayed;
     private long delivered;
     private long openersOut;
+    private final Map<SrpLimit, SrpLimit.Reached> limits = new TreeMap<>();
 
     void received(int bytes) {
         bytesIn += bytes;
@@ -43,6 +46,21 @@ final class SrpCounters {
 
     void rejected(SrpRejection reason) {
         rejected[reason.ordinal()]++;
+    }
+
+    void reached(SrpLimit limit, long value, long events) {
+        SrpLimit.Reached before = limits.get(limit);
+        limits.put(limit, new SrpLimit.Reached(limit, value, events + (before == null ? 0 : before.events())));
+    }
+
+    /** Returns the limits that were reached since the last call. */
+    List<SrpLimit.Reached> takeLimits() {
+        if (limits.isEmpty()) {
+            return List.of();
+        }
+        List<SrpLimit.Reached> taken = List.copyOf(limits.values());
+        limits.clear();
+        return taken;
     }
 
     void relayed() {

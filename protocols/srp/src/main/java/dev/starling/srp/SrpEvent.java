@@ -82,7 +82,7 @@ public sealed interface SrpEvent {
     /** The given number of other peers have proven that they hold the whole message. */
     record Holders(long token, int count) implements SrpEvent {}
 
-    /** A command has failed. */
+    /** A command has failed. After {@link Published}, the message has left the cache unconfirmed, or is no longer tracked. */
     record Failed(long token, String reason) implements SrpEvent {}
 
     /**

@@ -61,6 +61,8 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
     private final Multicast multicast;
     private final NatTraversal traversal;
     private final JoinHandler joinHandler;
+    private final GroupAnnouncer announcer;
+    private final InboundFilter inbound;
     private final PublishHandler publishHandler;
     private final SyncPushQueue pushQueue;
     private final Publisher publisher;
@@ -97,13 +99,15 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         multicast = new Multicast(context, heartbeats, feeds);
         traversal = new NatTraversal(context, pingHandler);
         joinHandler = new JoinHandler(context, pingHandler, multicast, traversal, bootstraps);
+        announcer = new GroupAnnouncer(context, pingHandler, multicast);
+        inbound = new InboundFilter(context, traversal);
         publishHandler = new PublishHandler(context, multicast, deliveries, new IntakeEvents());
         pushQueue = new SyncPushQueue(context, heartbeats);
         publisher = new Publisher(context, pingHandler, multicast, publishHandler, pushQueue);
         replication = new ReplicationTracker(context, pingHandler, publisher);
-        cacheSync = new CacheSynchronizer(context, pingHandler, publisher, pushQueue, replication::compared);
+        cacheSync = new CacheSynchronizer(context, pingHandler, publisher, pushQueue, replication);
         replication.setCacheSync(cacheSync);
-        syncHandler = new SyncHandler(context, pingHandler.extensions, feeds, cacheSync);
+        syncHandler = new SyncHandler(context, pingHandler, feeds, cacheSync);
         queries = new QueryHandler(context, multicast, this::fetched);
         gaps = new GapRepair(context, pingHandler, publishHandler, cacheSync, queries);
         streams = new StreamPacketHandler(context);
@@ -116,10 +120,16 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
             bootstraps.connected(peer);
             traversal.connected(peer);
             joinHandler.connected(peer);
+            announcer.connected(peer);
             natDetector.onCandidate();
             feeds.connected(peer);
             cacheSync.connected(peer);
             publisher.wake();
+        }
+
+        @Override
+        public void disconnecting(KnownPeer peer) {
+            announcer.disconnecting(peer);
         }
 
         @Override
@@ -240,7 +250,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
     }
 
     private void restore(SrpState state) {
-        joinHandler.restoreClock(state.clock());
+        announcer.restoreClock(state.clock());
         publishHandler.restore(state.packets());
         bootstraps.restore(state.peers());
     }
@@ -251,7 +261,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
             publishHandler.deliverCached(keys);
             pingHandler.memberships.joined(JoinedGroups.idOf(keys));
             pingHandler.heartbeats.announceGroups();
-            joinHandler.scheduleEarlyJoins();
+            announcer.joined(JoinedGroups.idOf(keys));
         }
     }
 
@@ -260,7 +270,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         if (ids == null) {
             return;
         }
-        replication.published(command.token(), ids);
+        replication.published(command.token(), ids, PacketLifetime.ns(PacketLifetime.granted(command.ttlMs())));
         cacheSync.active();
         if (command.confirm()) {
             replication.watch(command.token());
@@ -288,7 +298,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
             NatType type = NatType.of(natBits);
             context.emit(new SrpEvent.Ready(type == null ? NatType.ENDPOINT_RESTRICTED : type, endpoint));
             pingHandler.announce();
-            joinHandler.scheduleEarlyJoins();
+            announcer.reachable();
             publisher.wake();
             feeds.choose();
             cacheSync.ready();
@@ -296,29 +306,11 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
     }
 
     private void receive(int socket, Endpoint from, byte[] data) {
-        context.counters.received(data.length);
-        context.budget.received(from, data.length, context.now());
-        SrpPacket packet;
-        switch (SrpCodec.decode(data)) {
-            case SrpCodec.Decoded.Ok(SrpPacket decoded, int consumed) -> packet = decoded;
-            case SrpCodec.Decoded.Refused(SrpRejection reason, String detail) -> {
-                context.reject(reason, detail);
-                if (reason == SrpRejection.PORT_OPENER) {
-                    traversal.onPortOpener(socket, from);
-                }
-                return;
-            }
-        }
-        if (packet.version() != SrpPacket.VERSION) {
-            context.reject(SrpRejection.BAD_VERSION, "version " + packet.version());
+        SrpPacket packet = inbound.admit(socket, from, data);
+        if (packet == null) {
             return;
         }
         KnownPeer sender = context.peers.at(from);
-        if (!withinRate(sender, from, packet.type())) {
-            context.reject(SrpRejection.RATE, from.toString());
-            return;
-        }
-        context.counters.received(packet.type());
         lastHeardNs = context.now();
         silence.heard(lastHeardNs);
         if (sender != null && sender.direct()) {
@@ -326,11 +318,6 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
             pingHandler.alive(sender, context.now());
         }
         dispatch(socket, from, sender, packet);
-    }
-
-    private boolean withinRate(@Nullable KnownPeer sender, Endpoint from, SrpType type) {
-        boolean spreads = type == SrpType.PUBLISH || type == SrpType.JOIN;
-        return context.rates.take(from, sender != null && sender.direct(), spreads, context.now());
     }
 
     private void dispatch(int socket, Endpoint from, @Nullable KnownPeer sender, SrpPacket packet) {
@@ -394,6 +381,12 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         @Override
         public void duplicate(SrpPacket packet, PacketOrigin origin) {
             feeds.onCopy(packet.packetId(), sender(origin));
+            replication.echoed(packet, sender(origin));
+        }
+
+        @Override
+        public void removed(List<Bytes> packetIds, boolean expired) {
+            packetIds.forEach(id -> replication.removed(id, expired));
         }
 
         private @Nullable KnownPeer sender(PacketOrigin origin) {
@@ -464,7 +457,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         feeds.tick();
         natDetector.tick();
         traversal.tick();
-        joinHandler.tick();
+        announcer.tick();
         if (context.cache.nextExpiryNs() <= context.now()) {
             publishHandler.expire();
         }
@@ -485,7 +478,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         next = Math.min(next, Math.min(bootstraps.deadlineNs(), pingHandler.heartbeats.deadlineNs()));
         next = Math.min(next, Math.min(silence.deadlineNs(), Math.min(feeds.deadlineNs(), deliveries.deadlineNs())));
         next = Math.min(next, Math.min(natDetector.deadlineNs(), traversal.deadlineNs()));
-        next = Math.min(next, Math.min(joinHandler.deadlineNs(), publisher.deadlineNs()));
+        next = Math.min(next, Math.min(announcer.deadlineNs(), publisher.deadlineNs()));
         next = Math.min(next, Math.min(replication.deadlineNs(), cacheSync.deadlineNs()));
         return Math.min(next, Math.min(pushQueue.deadlineNs(), gaps.deadlineNs()));
     }
@@ -493,6 +486,11 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
     /** Returns the counters sorted by name: datagrams by type, bytes, and rejections by reason. */
     public SortedMap<String, Long> counters() {
         return context.counters.snapshot();
+    }
+
+    /** Returns the limits that have caused a refusal, an eviction or a loss since the last call, for the driver to report. */
+    public List<SrpLimit.Reached> takeLimitsReached() {
+        return context.counters.takeLimits();
     }
 
     /** Returns the connected peers, sorted by id. */
@@ -521,7 +519,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
      * Returns the sorted ids of the connected peers in any group with this subcluster id, regardless of the cluster.
      */
     public List<Bytes> members(Bytes subclusterId) {
-        return context.peers.ids(peer -> peer.isIn(subclusterId));
+        return context.members(subclusterId);
     }
 
     /**
@@ -569,7 +567,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
 
     /** Returns the state to persist for the next run, without the packets. */
     public SrpState state() {
-        return new SrpState(bootstraps.peersToPersist(), List.of(), joinHandler.clock());
+        return new SrpState(bootstraps.peersToPersist(), List.of(), announcer.clock());
     }
 
     /** Returns whether the local NAT type and public endpoint are known. */

@@ -25,7 +25,7 @@ final class StreamPacketHandler {
     private static final int SEALS_MAX = 16;
 
     /** The time for which a single-packet message may wait in a send queue. */
-    private static final long QUEUE_NS_MAX = 500_000_000L;
+    static final long QUEUE_NS_MAX = 500_000_000L;
 
     private final SrpContext context;
     private final FragmentReassembler reassembler;
@@ -34,7 +34,8 @@ final class StreamPacketHandler {
         this.context = context;
         reassembler = new FragmentReassembler(
                 context.config.limits().openCompositions(),
-                context.config.limits().fragments());
+                context.config.limits().fragments(),
+                max -> context.reached(SrpLimit.REASSEMBLY, max));
     }
 
     /**
@@ -73,6 +74,7 @@ final class StreamPacketHandler {
         boolean behindOthers = waiting > 0 || (packets.size() > 1 && context.queue.waiting(SendClass.STREAM) > 0);
         if (behindOthers && context.queue.remainingCapacity(hop.endpoint, SendClass.STREAM) < packets.size()) {
             context.reject(SrpRejection.QUEUE_FULL, "stream");
+            context.reached(SrpLimit.SEND_QUEUE, context.config.limits().sendQueue());
             context.emit(new SrpEvent.Failed(
                     command.token(),
                     context.queue.waiting(SendClass.STREAM)

@@ -16,11 +16,12 @@ final class SyncHandler {
     private final PingExtensionHandler extensions;
     private final FeederSelector feeds;
     private final CacheSynchronizer cacheSync;
+    private final GroupListExchange groupLists;
 
-    SyncHandler(
-            SrpContext context, PingExtensionHandler extensions, FeederSelector feeds, CacheSynchronizer cacheSync) {
+    SyncHandler(SrpContext context, PingHandler pingHandler, FeederSelector feeds, CacheSynchronizer cacheSync) {
         this.context = context;
-        this.extensions = extensions;
+        extensions = pingHandler.extensions;
+        groupLists = pingHandler.memberships.lists;
         this.feeds = feeds;
         this.cacheSync = cacheSync;
     }
@@ -50,6 +51,8 @@ final class SyncHandler {
             case SyncNote.Symbols symbols -> cacheSync.sketches.onSymbols(sender, symbols);
             case SyncNote.MoreSymbols more -> cacheSync.sketches.onMore(sender, more);
             case SyncNote.Want want -> cacheSync.sketches.onWant(sender, want);
+            case SyncNote.GroupsRequest request -> groupLists.onRequest(sender, request);
+            case SyncNote.Groups page -> groupLists.onPage(sender, page);
         }
     }
 }

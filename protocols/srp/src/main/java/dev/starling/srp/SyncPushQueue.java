@@ -5,6 +5,7 @@ import static dev.starling.util.Nanos.MS;
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.srp.peers.KnownPeer;
+import dev.starling.srp.sending.ReferencePeerQuota;
 import dev.starling.srp.sending.SendClass;
 import dev.starling.tables.ExpiringMap;
 import java.util.Collection;
@@ -114,6 +115,7 @@ final class SyncPushQueue {
             }
             if (count >= WAITING_MAX) {
                 context.reject(SrpRejection.TABLE_FULL, "packets to hand over");
+                context.reached(SrpLimit.REPAIRS, WAITING_MAX);
                 return any;
             }
             any = true;
@@ -214,6 +216,7 @@ final class SyncPushQueue {
                 return false;
             }
             context.reject(SrpRejection.PEER_QUOTA, peer.endpoint.toString());
+            context.reached(SrpLimit.REFERENCE_QUOTA, ReferencePeerQuota.PER_MINUTE);
             return true;
         }
         offer(peer, packetId);

@@ -18,7 +18,10 @@
  *                                       │                BootstrapDialer       configured and remembered peers
  *                                       │                NatTypeDetector       the local NAT type and public endpoint
  *                                       │                GroupMembership       the groups of other peers
- *                                       ├─ JOIN, INTRO ► JoinHandler           local and remote announcements
+ *                                       │                ConnectionLimits      refusals and evictions
+ *                                       ├─ JOIN, INTRO ► JoinHandler           remote announcements and introductions
+ *                                       │                GroupAnnouncer        local announcements
+ *                                       │                MemberSearch          requests for groups without a member
  *                                       │                Introducer            introduces two peers to each other
  *                                       │                NatTraversal          connects to an introduced peer
  *                                       ├─ PUBLISH ────► PublishHandler        verifies, caches and relays
@@ -29,6 +32,7 @@
  *                                       │                CacheSynchronizer     anti-entropy by summaries
  *                                       │                SketchReconciler      anti-entropy by sketches
  *                                       │                SyncPushQueue         sends the missing packets
+ *                                       │                GroupListExchange     the lists of peers with many groups
  *                                       ├─ QUERY ──────► QueryHandler          queries and responses
  *                                       │                GapRepair             requests missing linked packets
  *                                       └─ STREAM ─────► StreamPacketHandler   messages to one peer
@@ -42,7 +46,7 @@
  * <pre>
  *   srp ─┬─► srp.body      the JSON bodies of control packets
  *        ├─► srp.cache ─► srp.summary    the packet cache and its hashes
- *        ├─► srp.group     group ids, Bloom filters, encryption and signatures
+ *        ├─► srp.group     group ids, Bloom filters, lists, encryption and signatures
  *        ├─► srp.peers     the peer table, feeder selection and the address book
  *        ├─► srp.sketch    set reconciliation and its messages
  *        ├─► srp.sending   rate limits, priorities and congestion control

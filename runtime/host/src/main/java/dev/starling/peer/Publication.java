@@ -35,8 +35,8 @@ public interface Publication {
      * are tracked for the peer's latest 8,192 messages while these are in its cache, and for 64 messages at a time.
      *
      * @return false if the timeout elapses first
-     * @throws PeerException with {@code CLOSED} if the peer is closed, or {@code TOO_LARGE} if the protocol rejected
-     *     the message
+     * @throws PeerException with {@code CLOSED} if the peer is closed, {@code TOO_LARGE} if the protocol rejected
+     *     the message, or {@code UNREACHABLE} if it expired or was evicted before another peer was known to hold it
      */
     boolean awaitHolders(int count, Duration timeout);
 }

@@ -139,7 +139,7 @@ public final class SrpParts {
         Bytes message = Bytes.wrap(text);
         List<SrpPacket> packets =
                 Fragments.split(SrpPacket.of(SrpType.STREAM).build(), message, script.number(), Fragments.NO_META);
-        FragmentReassembler compositions = new FragmentReassembler(4, FRAGMENTS_MAX);
+        FragmentReassembler compositions = new FragmentReassembler(4, FRAGMENTS_MAX, max -> {});
         Bytes sender = packets.getFirst().packetId();
         List<Integer> came = new ArrayList<>();
         boolean forged = false;

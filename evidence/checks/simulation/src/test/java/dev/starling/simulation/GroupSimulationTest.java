@@ -22,16 +22,23 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 
 @Tag("large")
 class GroupSimulationTest {
     private static final ClusterKeys KEYS = ClusterKeys.derive("club", "secret");
+    private static final List<ClusterKeys> OTHER_KEYS = IntStream.range(0, 130)
+            .mapToObj(i -> ClusterKeys.derive("other " + i, "secret"))
+            .toList();
     /** The default lifetime of a message, less the duration of a run. */
     private static final Duration LIFETIME = Duration.ofHours(12).minusMinutes(6);
 
     /** The messages that each member has received in any of its starts. */
     private final Map<String, Set<String>> received = new TreeMap<>();
+
+    /** The idle groups of each member in its latest start. */
+    private final Map<String, List<PeerGroup>> others = new TreeMap<>();
 
     private final Map<String, String> authors = new TreeMap<>();
     /** The time of each publication by its author's wall clock. */
@@ -78,20 +85,33 @@ class GroupSimulationTest {
         ClusterKeys keys = variety.chooses("strict") ? KEYS.strict() : KEYS;
         Duration ttl = variety.oneOf("lifetime", List.of(ofSeconds(10), ofSeconds(25)));
         int fanout = variety.between("fanout", 1, 3);
-        List<Node> members = variety.nodes("member", 2, 4, node -> {
+        // The larger sizes exceed the members that a group seeks, the degree of a peer, a round of JOINs and a Bloom
+        // filter.
+        int membersMax = variety.oneOf("most members", List.of(4, 4, 4, 7, 19));
+        int otherGroups = variety.oneOf("other groups", List.of(0, 4, OTHER_KEYS.size()));
+        List<Node> members = variety.nodes("member", membersMax - 2, membersMax, node -> {
             Peer peer = node.openPeer(
                     options -> options.srp(srp -> srp.relay(srp.relay().fanout(fanout))));
+            others.put(
+                    node.name(),
+                    OTHER_KEYS.stream().limit(otherGroups).map(peer::joinGroup).toList());
             while (!stopped) {
                 visit(simulation, node, peer.joinGroup(keys), ttl);
             }
         });
         members.forEach(member -> received.put(member.name(), new TreeSet<>()));
-        simulation.runWithFaults(ofSeconds(40), ofMinutes(15));
+        simulation.runWithFaults(ofSeconds(40), ofMinutes(membersMax > 4 ? 2 : 15));
         simulation.eventually(
                 "each member hears the others",
                 ofMinutes(5),
                 () -> received.forEach((member, texts) ->
                         assertThat(texts).as("the new messages at %s", member).hasSize(members.size() - 1)));
+        simulation.eventually("each of the other groups has a member", ofMinutes(2), () -> {
+            simulation.world().run(ofSeconds(2));
+            others.forEach((member, groups) -> assertThat(groups)
+                    .as("the other groups of %s", member)
+                    .allMatch(group -> !group.peers().isEmpty()));
+        });
         stopped = true;
         // The nodes are still connected, so they could keep a message alive by passing it back and forth.
         simulation.eventually("all messages have expired", ttl.plusMinutes(2), () -> {

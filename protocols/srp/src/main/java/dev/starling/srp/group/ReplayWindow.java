@@ -15,7 +15,7 @@ public final class ReplayWindow {
     private static final int MESSAGES_MAX = 16_384;
     private static final int FLOORS_MAX = 16_384;
     /** The tolerated clock skew. */
-    static final long CLOCK_SKEW_MS = 300_000;
+    public static final long CLOCK_SKEW_MS = 300_000;
 
     /**
      * The key of a floor. Messages with different lifetimes do not expire in the order in which they were written, so

@@ -6,6 +6,7 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.srp.group.GroupBloomFilter;
 import dev.starling.srp.group.GroupId;
+import dev.starling.srp.group.GroupList;
 import dev.starling.srp.summary.ComparisonState;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -124,6 +125,13 @@ public final class KnownPeer {
     /** The peer's last Bloom filter of groups ({@link GroupBloomFilter}), which is unset if it sends no filter. */
     public Bytes groupFilter = NO_FILTER;
 
+    /** The peer's list of groups, which replaces its filter and {@link #groups}, or null if it has none. */
+    @Nullable
+    GroupList groupList;
+
+    /** The digest of the list when it was last fetched. */
+    public long groupListDigest = GroupList.NO_DIGEST;
+
     /** The peer's network, or null if it is not directly connected or has a loopback or private address. */
     PeerTable.@Nullable Network network;
 
@@ -184,6 +192,10 @@ public final class KnownPeer {
         return groups;
     }
 
+    public @Nullable GroupList groupList() {
+        return groupList;
+    }
+
     /** Returns the time at which the peer was last seen in one of its {@link #groups}. */
     public long seenInNs(GroupId group) {
         return seenInNs[groups.indexOf(group)];
@@ -216,8 +228,11 @@ public final class KnownPeer {
         return index >= 0;
     }
 
-    /** Returns whether the peer has been seen in this group or its Bloom filter contains it. */
+    /** Returns whether the peer's list contains this group, or else whether the peer has been seen in it or its filter contains it. */
     public boolean isIn(GroupId group) {
+        if (groupList != null) {
+            return groupList.contains(group.tag());
+        }
         return groups.contains(group)
                 || (!groupFilter.isZero() && group.isComplete() && GroupBloomFilter.contains(groupFilter, group));
     }

@@ -4,6 +4,7 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.srp.group.GroupId;
+import dev.starling.srp.group.GroupList;
 import dev.starling.tables.ShrinkingMap;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,8 +28,12 @@ public final class PeerTable {
      */
     static final int NETWORK_SHARE = 4;
 
-    /** The maximum number of groups remembered per peer. */
-    private static final int GROUPS_MAX = 16;
+    /** The maximum number of groups remembered for a peer without a list. */
+    public static final int GROUPS_MAX = 16;
+
+    /** The minimum capacity for the entries of all lists, which suffices for 64 neighbours with a thousand groups each. */
+    private static final int LISTED_MIN = 65_536;
+
     /** The maximum number of peers examined in one draw. */
     private static final int TRIES_MAX = 512;
 
@@ -42,8 +47,14 @@ public final class PeerTable {
         }
     }
 
-    /** The peers that have been seen in a group. They all share this instance of its id. */
-    private record Members(GroupId group, List<KnownPeer> peers) {}
+    /** The peers in a group. */
+    private static final class Members {
+        final List<KnownPeer> peers = new ArrayList<>(1);
+
+        /** The instance of the id that the peers share, or null if only lists have named the group. */
+        @Nullable
+        GroupId group;
+    }
 
     private final int max;
     /** The peers by id, oldest first. */
@@ -51,13 +62,16 @@ public final class PeerTable {
 
     private final ShrinkingMap<Endpoint, KnownPeer> byEndpoint = new ShrinkingMap<>(/* byUse= */ false);
     private final ShrinkingMap<IpAddress, Network> networks = new ShrinkingMap<>(/* byUse= */ false);
-    // This map is never iterated.
-    private final Map<GroupId, Members> members = new HashMap<>(4);
+    /** The members by their group's tag. This map is never iterated. */
+    private final Map<Long, Members> members = new HashMap<>(4);
     // Drawing reorders these lists, and nothing else depends on their order.
     private final List<KnownPeer> direct = new ArrayList<>();
     private final List<KnownPeer> indexed = new ArrayList<>();
     private int proxied;
     private int inNetworks;
+
+    /** The number of entries in all lists of groups. */
+    private int listed;
 
     /** The few networks that have reached their share of a full table. */
     private final List<Network> fullNetworks = new ArrayList<>();
@@ -129,16 +143,16 @@ public final class PeerTable {
 
     /**
      * Returns the eviction candidate that has been silent longest among the peers that are neither directly connected
-     * nor indexed, or null.
+     * nor spared, or null.
      */
     @Nullable
-    public KnownPeer idlest() {
+    public KnownPeer idlest(Predicate<KnownPeer> spared) {
         if (direct.size() == byId.size()) {
             return null;
         }
         KnownPeer found = null;
         for (KnownPeer peer : byId.values()) {
-            if (!peer.indexed && !peer.direct() && (found == null || peer.lastReceivedNs < found.lastReceivedNs)) {
+            if (!peer.direct() && !spared.test(peer) && (found == null || peer.lastReceivedNs < found.lastReceivedNs)) {
                 found = peer;
             }
         }
@@ -271,40 +285,98 @@ public final class PeerTable {
         }
     }
 
-    /** Records that a peer was seen in a group or, if the subcluster id is unset, in a cluster. */
-    public void seenIn(KnownPeer peer, GroupId group, long nowNs) {
-        if (group.clusterId().isZero() || byId.get(peer.id) != peer) {
-            return;
+    /**
+     * Records that a peer without a list was seen in a group or, if the subcluster id is unset, in a cluster. Returns false if its oldest
+     * group had to be forgotten.
+     */
+    public boolean seenIn(KnownPeer peer, GroupId group, long nowNs) {
+        if (group.clusterId().isZero() || byId.get(peer.id) != peer || peer.groupList != null) {
+            return true;
         }
-        Members known = members.computeIfAbsent(group, id -> new Members(id, new ArrayList<>(1)));
-        if (peer.seenIn(known.group(), nowNs)) {
-            known.peers().add(peer);
-            if (peer.groups().size() > GROUPS_MAX) {
-                removeFromGroup(peer, peer.groups().getFirst());
-            }
+        Members known = members.computeIfAbsent(group.tag(), tag -> new Members());
+        GroupId shared = known.group != null && known.group.equals(group) ? known.group : group;
+        known.group = shared;
+        if (peer.seenIn(shared, nowNs)) {
+            known.peers.add(peer);
         }
+        boolean fits = peer.groups().size() <= GROUPS_MAX;
+        if (!fits) {
+            removeFromGroup(peer, peer.groups().getFirst());
+        }
+        return fits;
     }
 
-    /** Records that a peer has left a group. */
+    /** Records that a peer without a list has left a group. */
     public void removeFromGroup(KnownPeer peer, GroupId group) {
-        Members known = members.get(group);
-        if (peer.removeGroup(group) && known != null) {
-            removeFrom(known.peers(), peer);
-            if (known.peers().isEmpty()) {
-                members.remove(group);
+        if (peer.removeGroup(group)) {
+            removeMember(peer, group.tag());
+        }
+    }
+
+    private void removeMember(KnownPeer peer, long tag) {
+        Members known = members.get(tag);
+        if (known != null) {
+            removeFrom(known.peers, peer);
+            if (known.peers.isEmpty()) {
+                members.remove(tag);
             }
         }
     }
 
-    /** Returns the number of peers that have been seen in a group. */
+    /** Returns the maximum number of entries in all lists of groups. */
+    public int listedMax() {
+        return Math.clamp((long) GROUPS_MAX * max, LISTED_MIN, Integer.MAX_VALUE);
+    }
+
+    /** Replaces all that is known about a peer's groups with a list. Returns false if the longest lists had to be shortened for it. */
+    public boolean setGroupList(KnownPeer peer, GroupList list) {
+        if (byId.get(peer.id) != peer) {
+            return true;
+        }
+        peer.groups().forEach(group -> removeFromGroup(peer, group));
+        replaceList(peer, list);
+        boolean fits = listed <= listedMax();
+        while (listed > listedMax()) {
+            KnownPeer longest = Collections.max(
+                    byId.values(), Comparator.comparingInt(each -> listOf(each).size()));
+            replaceList(longest, listOf(longest).first(listOf(longest).size() / 2));
+        }
+        return fits;
+    }
+
+    /** Forgets a peer's list of groups, if it has one. */
+    public void removeGroupList(KnownPeer peer) {
+        replaceList(peer, GroupList.EMPTY);
+        peer.groupList = null;
+        peer.groupListDigest = GroupList.NO_DIGEST;
+    }
+
+    private static GroupList listOf(KnownPeer peer) {
+        return peer.groupList == null ? GroupList.EMPTY : peer.groupList;
+    }
+
+    private void replaceList(KnownPeer peer, GroupList list) {
+        GroupList before = listOf(peer);
+        before.tags().filter(tag -> !list.contains(tag)).forEach(tag -> removeMember(peer, tag));
+        list.tags()
+                .filter(tag -> !before.contains(tag))
+                .forEach(tag -> members.computeIfAbsent(tag, unused -> new Members())
+                        .peers
+                        .add(peer));
+        listed += list.size() - before.size();
+        peer.groupList = list;
+    }
+
+    /** Returns the number of peers that have been seen in a group or list it. */
     public int countIn(GroupId group) {
-        Members known = members.get(group);
-        return known == null ? 0 : known.peers().size();
+        Members known = members.get(group.tag());
+        return known == null ? 0 : known.peers.size();
     }
 
     public void remove(KnownPeer peer) {
         state(peer, KnownPeer.State.KNOWN);
         peer.groups().forEach(group -> removeFromGroup(peer, group));
+        removeGroupList(peer);
         removeFrom(byId, peer.id, peer);
         removeFrom(byEndpoint, peer.endpoint, peer);
     }
@@ -395,8 +467,8 @@ public final class PeerTable {
 
     /** Returns random peers that match and have been seen in a group. */
     public List<KnownPeer> drawFrom(GroupId group, int count, RandomGenerator random, Predicate<KnownPeer> wanted) {
-        Members known = members.get(group);
-        return known == null ? new ArrayList<>() : draw(known.peers(), count, random, wanted);
+        Members known = members.get(group.tag());
+        return known == null ? new ArrayList<>() : draw(known.peers, count, random, wanted);
     }
 
     private static List<KnownPeer> draw(

@@ -5,6 +5,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.identity.Ed25519;
 import dev.starling.identity.Hashes;
 import dev.starling.identity.Identity;
+import dev.starling.srp.group.GroupList;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -13,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * The extension field that Starling peers exchange in usr1 of PING and PONG, which other peers ignore.
  * See docs/protocol/srp.md §17.
  *
- * @param flags a combination of {@link #CHOOSES_FEEDERS}, {@link #FEED_ME}, {@link #PROVE}, {@link #COUNT} and
- *     {@link #FULL}
+ * @param flags a combination of {@link #CHOOSES_FEEDERS}, {@link #FEED_ME}, {@link #PROVE}, {@link #COUNT},
+ *     {@link #FULL} and {@link #GROUP_LIST}
  * @param token in a PONG, the token with which notes to its sender must begin; otherwise 0
  * @param seen in a PONG, the IPv4 address from which the PING came; otherwise 0
  * @param own in a PONG, the sender's public address if it is known; otherwise 0
@@ -38,6 +39,9 @@ public record PingExtension(int flags, long token, int seen, int own) {
     /** In a PONG: the sender has had to evict packets and would drop many of those that it lacks. */
     public static final int FULL = 16;
 
+    /** The sender has a list of its groups, which replaces its Bloom filter (§22). */
+    public static final int GROUP_LIST = 32;
+
     private static final byte VERSION = 2;
     private static final int PING_BYTES = 2;
     private static final int PONG_BYTES = PING_BYTES + Long.BYTES + 2 * Integer.BYTES;
@@ -46,6 +50,20 @@ public record PingExtension(int flags, long token, int seen, int own) {
     /** Encodes the field for a PING. */
     public static Bytes ofPing(int flags) {
         return Bytes.of(VERSION, (byte) flags);
+    }
+
+    /** Encodes the field for a PING, with the digest of the sender's group list. */
+    public static Bytes ofPing(int flags, long digest) {
+        return Bytes.concat(
+                ofPing(flags),
+                Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(digest).array()));
+    }
+
+    /** Returns the digest of the group list in a PING's field, or {@link GroupList#NO_DIGEST}. */
+    public static long digestOf(Bytes field) {
+        return field.length() < PING_BYTES + Long.BYTES || field.length() >= PONG_BYTES
+                ? GroupList.NO_DIGEST
+                : ByteBuffer.wrap(field.backingArray()).getLong(PING_BYTES);
     }
 
     /**

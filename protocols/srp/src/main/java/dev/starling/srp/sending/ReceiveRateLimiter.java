@@ -22,6 +22,8 @@ public final class ReceiveRateLimiter {
     private final RateTable<Endpoint> controlOfUnconnected;
     private final RateTable<Endpoint> spreading;
     private final RateTable<Endpoint> control;
+    private final Rate ofSpreading;
+    private final Rate ofControl;
 
     /**
      * Creates a limiter.
@@ -29,6 +31,8 @@ public final class ReceiveRateLimiter {
      * @param peers the maximum number of known peers
      */
     public ReceiveRateLimiter(Rate ofSpreading, Rate ofControl, int peers) {
+        this.ofSpreading = ofSpreading;
+        this.ofControl = ofControl;
         int endpoints = Math.min(4 * peers, Math.max(ENDPOINTS_MAX, peers));
         spreadingOfUnconnected = ofSpreading.table(1, endpoints);
         controlOfUnconnected = ofControl.table(1, endpoints);
@@ -41,6 +45,11 @@ public final class ReceiveRateLimiter {
         RateTable<Endpoint> ofUnconnected = spreads ? spreadingOfUnconnected : controlOfUnconnected;
         RateTable<Endpoint> ofConnected = spreads ? spreading : control;
         return (connected ? ofConnected : ofUnconnected).take(from, 1, nowNs);
+    }
+
+    /** Returns the rate that {@link #take} applies. */
+    public long perSecond(boolean connected, boolean spreads) {
+        return (connected ? CONNECTED_FACTOR : 1) * (spreads ? ofSpreading : ofControl).perSecond();
     }
 
     /** Removes the entries of endpoints whose allowance has fully recovered. */

@@ -13,6 +13,9 @@ public final class ReferencePeerQuota {
 
     private static final int BURST = 300;
 
+    /** The most packets that can be sent in one minute. */
+    public static final int PER_MINUTE = BURST + 60 * PER_SECOND;
+
     private final RateTable<Bytes> budgets;
 
     /**

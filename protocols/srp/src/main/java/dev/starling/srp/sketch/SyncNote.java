@@ -24,6 +24,12 @@ public sealed interface SyncNote {
     /** The maximum number of short ids in one note. */
     int SHORT_IDS_MAX = 200;
 
+    /** The maximum number of group tags in one note. */
+    int TAGS_MAX = 120;
+
+    /** The length of a peer id in bytes. */
+    int PEER_ID_BYTES = 32;
+
     /**
      * A description of the sender's cache.
      *
@@ -54,6 +60,27 @@ public sealed interface SyncNote {
     /** Confirms that the sender forwards every new packet to the receiver. */
     record FeedConfirmation() implements SyncNote {}
 
+    /**
+     * A request for a page of the group list of the receiver, or of a peer that is connected to it (§22).
+     *
+     * @param digest the digest of the list that the sender holds, or 0
+     * @param from the lowest tag that is wanted
+     */
+    record GroupsRequest(Bytes peerId, long digest, long from) implements SyncNote {}
+
+    /**
+     * A page of a peer's group list, with the digest of the whole list.
+     *
+     * @param tags the tags from {@code from} on, in ascending order
+     * @param last whether the list has no higher tags
+     */
+    record Groups(Bytes peerId, long digest, long from, boolean last, List<Long> tags) implements SyncNote {
+        /** Returns whether this page only confirms the digest in the request. */
+        public boolean isUnchanged() {
+            return !last && tags.isEmpty();
+        }
+    }
+
     /** Encodes this note for the peer that issued the token. */
     default Bytes encode(long token) {
         ByteBuffer out = ByteBuffer.allocate(size());
@@ -78,6 +105,13 @@ public sealed interface SyncNote {
             }
             case FeedRequest feed -> out.put((byte) (feed.on() ? 6 : 7));
             case FeedConfirmation() -> out.put((byte) 8);
+            case GroupsRequest(Bytes peerId, long digest, long from) ->
+                out.put((byte) 9).put(peerId.backingArray()).putLong(digest).putLong(from);
+            case Groups page -> {
+                out.put((byte) (page.last() ? 11 : 10)).put(page.peerId().backingArray());
+                out.putLong(page.digest()).putLong(page.from());
+                page.tags().forEach(out::putLong);
+            }
         }
         return Bytes.wrap(out.array());
     }
@@ -90,6 +124,8 @@ public sealed interface SyncNote {
             case Want want -> 8 + IbltSketch.SHORT_ID_BYTES * want.shortIds().size();
             case FeedRequest unused -> 0;
             case FeedConfirmation unused -> 0;
+            case GroupsRequest unused -> PEER_ID_BYTES + 16;
+            case Groups page -> PEER_ID_BYTES + 16 + Long.BYTES * page.tags().size();
         };
         return TOKEN_BYTES + 1 + body;
     }
@@ -112,6 +148,8 @@ public sealed interface SyncNote {
                 case 5 -> new Want(in.getLong(), rest(in, IbltSketch.SHORT_ID_BYTES));
                 case 6, 7 -> new FeedRequest(kind == 6);
                 case 8 -> new FeedConfirmation();
+                case 9 -> new GroupsRequest(peerId(in), in.getLong(), in.getLong());
+                case 10, 11 -> groups(kind == 11, in);
                 default -> null;
             };
             return in.hasRemaining() ? null : note;
@@ -126,6 +164,24 @@ public sealed interface SyncNote {
         byte[] tally = new byte[DifferenceEstimator.BYTES];
         in.get(tally);
         return packets < 0 ? null : new Probe(answer, hash, packets, Bytes.wrap(tally));
+    }
+
+    private static @Nullable Groups groups(boolean last, ByteBuffer in) {
+        Groups page = new Groups(peerId(in), in.getLong(), in.getLong(), last, rest(in, Long.BYTES));
+        long lowest = page.from();
+        for (long tag : page.tags()) {
+            if (tag < lowest) {
+                return null;
+            }
+            lowest = tag;
+        }
+        return page;
+    }
+
+    private static Bytes peerId(ByteBuffer in) {
+        byte[] id = new byte[PEER_ID_BYTES];
+        in.get(id);
+        return Bytes.wrap(id);
     }
 
     private static List<Long> rest(ByteBuffer in, int bytesEach) {

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The progress of the cache comparison with one peer (docs/protocol/srp.md §8). */
 public final class ComparisonState {
-    private static final int DIFFERING_MAX = 4096;
+    public static final int DIFFERING_MAX = 4096;
 
     /**
      * The prefixes under which the caches differ and that must be compared one digit deeper. It is null if there are

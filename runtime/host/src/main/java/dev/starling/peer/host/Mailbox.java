@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
  * the handler continues with the next message. This class is thread-safe.
  */
 public final class Mailbox<T> implements Inbox<T> {
-    private static final int QUEUED_MAX = 4096;
+    /** The limit for the number of queued messages. */
+    public static final int QUEUED_MAX = 4096;
+
     /** The limit for the total size of the queued messages. A single message may exceed it. */
     private static final long QUEUED_BYTES_MAX = 16 << 20;
 
@@ -70,6 +72,11 @@ public final class Mailbox<T> implements Inbox<T> {
 
     @Override
     public void put(T message) {
+        putOrElse(message, () -> {});
+    }
+
+    /** Queues a message like {@link #put}, and runs {@code onFull} if it is dropped because the queue is full. That must not block. */
+    public void putOrElse(T message, Runnable onFull) {
         synchronized (queue) {
             if (refuses()) {
                 return;
@@ -78,6 +85,7 @@ public final class Mailbox<T> implements Inbox<T> {
             if (queue.size() >= QUEUED_MAX + extraCapacity
                     || (!queue.isEmpty() && queuedBytes + bytes > QUEUED_BYTES_MAX)) {
                 dropped++;
+                onFull.run();
                 return;
             }
             queuedBytes += bytes;

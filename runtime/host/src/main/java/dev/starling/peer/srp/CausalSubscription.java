@@ -107,8 +107,8 @@ final class CausalSubscription implements Subscription {
         }
     }
 
-    void put(Message message) {
-        tasks.put(new Task(message.payload().length(), () -> take(message)));
+    void put(Message message, Runnable onFull) {
+        tasks.putOrElse(new Task(message.payload().length(), () -> take(message)), onFull);
     }
 
     /** Queues an unread message from the backlog. It is never dropped, because it is already in memory. */

@@ -330,8 +330,8 @@ final class JoinedCluster implements Cluster {
                 } else {
                     lateSubscriberBuffer.add(message);
                 }
-                messages.forEach(mailbox -> mailbox.put(message));
-                ordered.forEach(subscription -> subscription.put(message));
+                messages.forEach(mailbox -> mailbox.putOrElse(message, peer::handlerIsSlow));
+                ordered.forEach(subscription -> subscription.put(message, peer::handlerIsSlow));
             }
         }
         fetched(message);
@@ -352,14 +352,14 @@ final class JoinedCluster implements Cluster {
                 SrpPacket.isSet(event.signer()) ? event.signer() : Bytes.EMPTY,
                 event.verified(),
                 event.message());
-        streams.forEach(mailbox -> mailbox.put(message));
+        streams.forEach(mailbox -> mailbox.putOrElse(message, peer::handlerIsSlow));
     }
 
     void queryReceived(SrpEvent.Asked event) {
         // A query without a cluster or subcluster id, as the reference implementation sends it, addresses all groups.
         if (isFor(event.clusterId(), keys.clusterId()) && isFor(event.subclusterId(), keys.subclusterId())) {
             Question question = new Question(event.queryId(), event.json());
-            questions.forEach(mailbox -> mailbox.put(question));
+            questions.forEach(mailbox -> mailbox.putOrElse(question, peer::handlerIsSlow));
         }
     }
 

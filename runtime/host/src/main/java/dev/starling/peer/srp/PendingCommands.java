@@ -31,6 +31,7 @@ final class PendingCommands {
         private final Pending<Bytes> stored;
         private final WaitPoint waitPoint;
         private boolean confirming;
+        private volatile boolean accepted;
         private volatile int holders;
         private volatile @Nullable PeerException failure;
 
@@ -138,6 +139,14 @@ final class PendingCommands {
         return publications.get(token);
     }
 
+    /** Called when the protocol has accepted a publication, so that a later failure is a loss and not a rejection. */
+    void accepted(long token) {
+        TrackedPublication publishing = find(token);
+        if (publishing != null) {
+            publishing.accepted = true;
+        }
+    }
+
     void published(SrpEvent.Published event, boolean durable) {
         TrackedPublication publishing = find(event.token());
         if (publishing == null) {
@@ -177,7 +186,9 @@ final class PendingCommands {
             sent = streams.remove(event.token());
         }
         if (publishing != null) {
-            publishing.fail(new PeerException(PeerException.Code.TOO_LARGE, event.reason()));
+            publishing.fail(new PeerException(
+                    publishing.accepted ? PeerException.Code.UNREACHABLE : PeerException.Code.TOO_LARGE,
+                    event.reason()));
         }
         if (sent != null) {
             sent.complete(false);

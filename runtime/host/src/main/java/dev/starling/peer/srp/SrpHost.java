@@ -79,6 +79,7 @@ public final class SrpHost {
 
     private final WaitPoint linksChanged;
     private final AtomicLong tokens = new AtomicLong();
+    private final AtomicLong overflows = new AtomicLong();
     /** The joined groups by cluster and subcluster id, because the same secret with two names makes two groups. */
     private final Map<Bytes, JoinedCluster> clusters = new LinkedHashMap<>();
 
@@ -242,7 +243,8 @@ public final class SrpHost {
                 machine,
                 problems,
                 usesLibp2p,
-                backlog::onHandled);
+                backlog::onHandled,
+                overflows);
     }
 
     /** Queues the initial commands, which restore the stored state and add the bootstrap peers. May read from disk. */
@@ -546,8 +548,12 @@ public final class SrpHost {
             cluster.delivered(message);
         }
         for (Mailbox<Message> handler : packetHandlers) {
-            handler.put(message);
+            handler.putOrElse(message, this::handlerIsSlow);
         }
+    }
+
+    void handlerIsSlow() {
+        overflows.incrementAndGet();
     }
 
     /**
@@ -555,6 +561,7 @@ public final class SrpHost {
      * crash.
      */
     private void published(SrpEvent.Published event) {
+        requests.accepted(event.token());
         joined().forEach(cluster -> cluster.published(event.packetIds().getFirst()));
         if (store == null) {
             requests.published(event, true);

@@ -13,16 +13,18 @@ import dev.starling.peer.problems.ProblemLog;
 import dev.starling.srp.ClusterKeys;
 import dev.starling.srp.SrpCommand;
 import dev.starling.srp.SrpEvent;
+import dev.starling.srp.SrpLimit;
 import dev.starling.srp.SrpMachine;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * A machine decorator that logs silent bootstrap peers and groups without members. The protocol has no event for a member that leaves, so
+ * A machine decorator that logs reached limits, silent bootstrap peers and groups without members. The protocol has no event for a member that leaves, so
  * this class inspects the machine after an input, at most once a second. It has a deadline of its own only while a line is pending.
  */
 final class SrpProblems implements Machine<DatagramInput<SrpCommand>, DatagramOutput<SrpEvent>>, Triage {
@@ -31,28 +33,40 @@ final class SrpProblems implements Machine<DatagramInput<SrpCommand>, DatagramOu
     private static final int NAMED_PEERS_MAX = 4;
     private static final int GROUP_DIGITS = 8;
 
+    /** The number of groups that may be inspected per second. */
+    private static final int GROUPS_PER_SECOND = 100;
+
+    /** The time for which a full peer table counts as the reason why a group has no members. */
+    private static final long TABLE_FULL_NS = 600 * SECOND;
+
     private final Machine<DatagramInput<SrpCommand>, DatagramOutput<SrpEvent>> inner;
     private final SrpMachine srp;
     private final ProblemLog log;
     private final BooleanSupplier usesLibp2p;
     private final Consumer<DatagramInput<SrpCommand>> handled;
+    private final AtomicLong overflows;
     private final Set<Endpoint> bootstrap = new LinkedHashSet<>();
     private final Problem bootstrapProblem;
     private final Map<ClusterKeys, Problem> groups = new LinkedHashMap<>();
     private long nextInspectionNs;
     private long lineDueNs = Env.NEVER;
+    private long tableFullUntilNs = Long.MIN_VALUE;
+    private boolean tableFull;
 
     /**
      * @param inner the machine to drive, which is or wraps {@code srp}
      * @param usesLibp2p tests whether the application uses libp2p; if it also has no group, it does not need this protocol
      * @param handled called after each input of the machine
+     * @param overflows counts the messages that full subscriptions have dropped, until they are logged
      */
     SrpProblems(
             Machine<DatagramInput<SrpCommand>, DatagramOutput<SrpEvent>> inner,
             SrpMachine srp,
             ProblemLog log,
             BooleanSupplier usesLibp2p,
-            Consumer<DatagramInput<SrpCommand>> handled) {
+            Consumer<DatagramInput<SrpCommand>> handled,
+            AtomicLong overflows) {
+        this.overflows = overflows;
         this.handled = handled;
         this.inner = inner;
         this.srp = srp;
@@ -73,10 +87,18 @@ final class SrpProblems implements Machine<DatagramInput<SrpCommand>, DatagramOu
         if (!ownTick) {
             inner.handle(input, env);
             handled.accept(input);
+            srp.takeLimitsReached().forEach(reached -> report(reached, nowNs));
         }
         boolean changed = input instanceof DatagramInput.Command<SrpCommand>(SrpCommand command) && follow(command);
         if (changed || nowNs >= nextInspectionNs || nowNs >= lineDueNs) {
             inspect(nowNs);
+        }
+    }
+
+    private void report(SrpLimit.Reached reached, long nowNs) {
+        log.limits().reached(SrpLimits.describe(reached), reached.events(), nowNs);
+        if (reached.limit() == SrpLimit.PEERS) {
+            tableFullUntilNs = nowNs + TABLE_FULL_NS;
         }
     }
 
@@ -86,7 +108,8 @@ final class SrpProblems implements Machine<DatagramInput<SrpCommand>, DatagramOu
             return bootstrap.size() < NAMED_PEERS_MAX && bootstrap.add(at);
         }
         if (command instanceof SrpCommand.Join(ClusterKeys keys)) {
-            return groups.putIfAbsent(keys, groupProblem(keys)) == null;
+            // Inspecting all groups after each of a thousand joins would take quadratic time.
+            return groups.putIfAbsent(keys, groupProblem(keys)) == null && groups.size() <= GROUPS_PER_SECOND;
         }
         return command instanceof SrpCommand.Leave leave
                 && groups.keySet()
@@ -101,6 +124,9 @@ final class SrpProblems implements Machine<DatagramInput<SrpCommand>, DatagramOu
     }
 
     private String cause() {
+        if (tableFull) {
+            return "the table of known peers is full; join fewer groups, or raise its limit (SrpConfig.Limits.peers)";
+        }
         if (srp.linkCount() > 0) {
             return "no other member was found; check that the others are running, and use the same name, secret and"
                     + " bootstrap peer";
@@ -111,7 +137,9 @@ final class SrpProblems implements Machine<DatagramInput<SrpCommand>, DatagramOu
     }
 
     private void inspect(long nowNs) {
-        nextInspectionNs = nowNs + SECOND;
+        nextInspectionNs = nowNs + SECOND * (1 + groups.size() / GROUPS_PER_SECOND);
+        log.limits().reached(SrpLimits.SUBSCRIPTION, overflows.getAndSet(0), nowNs);
+        tableFull = nowNs < tableFullUntilNs;
         boolean needed = !bootstrap.isEmpty() && (!groups.isEmpty() || !usesLibp2p.getAsBoolean());
         lineDueNs = Env.NEVER;
         // A warning that is no longer relevant must not be followed by a false recovery.

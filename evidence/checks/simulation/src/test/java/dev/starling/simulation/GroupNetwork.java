@@ -1,0 +1,102 @@
+package dev.starling.simulation;
+
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerGroup;
+import dev.starling.peer.PeerOptions;
+import dev.starling.sim.Absent;
+import dev.starling.sim.NatKind;
+import dev.starling.sim.SimulatedWorld;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+
+/** A strict simulation with one seed, whose peers use groups with default options. */
+final class GroupNetwork implements AutoCloseable {
+    private static final List<NatKind> MIXED = List.of(
+            NatKind.PRC,
+            NatKind.SYM,
+            NatKind.OPEN,
+            NatKind.FULL,
+            NatKind.PRCR,
+            NatKind.CGNEIM,
+            NatKind.SYM,
+            NatKind.ARC,
+            NatKind.PRC_PRC);
+
+    final SimulatedWorld world;
+    private final String address;
+    private Peer seed;
+    private int mixed;
+
+    GroupNetwork(long number) {
+        world = SimulatedWorld.seeded(number).strict();
+        seed = world.peer(options -> options.srpBootstrapNode(true).listen("0.0.0.0:9001"));
+        address = seed.localEndpoint().toString();
+    }
+
+    Peer seed() {
+        return seed;
+    }
+
+    Peer peer(NatKind nat) {
+        return world.nextNat(nat).peer(this::configure);
+    }
+
+    /** Opens a peer behind the next of several kinds of NAT. */
+    Peer peer() {
+        return peer(MIXED.get(mixed++ % MIXED.size()));
+    }
+
+    Peer peerInOfficeOf(Peer colleague) {
+        return world.nextInSameLan(colleague).peer(this::configure);
+    }
+
+    private void configure(PeerOptions options) {
+        options.bootstrap(address);
+    }
+
+    static PeerGroup join(Peer peer, int group) {
+        return peer.joinGroup("group " + group, "secret " + group);
+    }
+
+    /** Joins the groups with the numbers below {@code count}. */
+    static List<PeerGroup> joinAll(Peer peer, int count) {
+        return IntStream.range(0, count).mapToObj(group -> join(peer, group)).toList();
+    }
+
+    /** Crashes the seed, and restarts it without its state. */
+    void restartSeed(Duration downtime) {
+        Absent absent = world.crash(seed);
+        world.run(downtime);
+        seed = world.restartWithoutState(absent);
+    }
+
+    /** Checks a condition once per virtual second, and returns whether it held in time. */
+    boolean within(Duration timeout, BooleanSupplier condition) {
+        Duration end = world.elapsed().plus(timeout);
+        while (!condition.getAsBoolean()) {
+            if (world.elapsed().compareTo(end) >= 0) {
+                return false;
+            }
+            world.run(ofSeconds(1));
+        }
+        return true;
+    }
+
+    /** Lets the network settle, and returns the bytes that all peers then send in eight minutes, the longest period of a JOIN. */
+    long idleBytes() {
+        world.run(ofMinutes(5));
+        long before = world.simulator().sentBytes();
+        world.run(ofMinutes(8));
+        return world.simulator().sentBytes() - before;
+    }
+
+    @Override
+    public void close() {
+        world.close();
+    }
+}
