@@ -185,12 +185,20 @@ class PublicNetworkTest {
         while (cids.size() < 20) {
             cids.add(network.provide(Source.file(content())));
         }
-        Ipfs ipfs = Ipfs.on(home());
+        Peer client = home();
+        Ipfs ipfs = Ipfs.on(client);
         List<Double> times = new ArrayList<>();
         cids.forEach(cid -> world.spawn("fetch", () -> times.add(seconds(() -> ipfs.block(IpfsPath.of(cid))))));
         await("all fetches end", ofSeconds(30), () -> times.size() == cids.size());
         System.out.printf(
                 "simultaneous fetches: median %.1f s, slowest %.1f s%n", percentile(times, 50), percentile(times, 100));
+
+        world.run(ofSeconds(60));
+        assertThat(counter(client, "swarm.kept.out")).isGreaterThan(256);
+        assertThat(client.connections())
+                .as("the connections that the lookups leave behind")
+                .hasSizeLessThanOrEqualTo(128);
+        assertThat(client.status().counters().keySet()).noneMatch(name -> name.startsWith("limits."));
     }
 
     @Test
