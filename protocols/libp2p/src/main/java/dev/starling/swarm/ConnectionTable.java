@@ -3,6 +3,7 @@ package dev.starling.swarm;
 import dev.starling.core.Env;
 import dev.starling.encoding.PeerId;
 import dev.starling.peerstore.PeerBook;
+import dev.starling.util.CloseCode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -132,7 +133,7 @@ final class ConnectionTable {
             for (ConnectionEntry entry : victims) {
                 drop(
                         entry,
-                        "trimmed",
+                        CloseCode.TRIMMED.code,
                         "the number of connections exceeded the high watermark, and this one had a low priority",
                         env);
             }
@@ -201,12 +202,12 @@ final class ConnectionTable {
         if (byPeer.getOrDefault(newcomer.peer, List.of()).size() >= config.perPeerMax()) {
             replaced = victimOfPeer(newcomer, env.nowNs());
             if (replaced.isEmpty()) {
-                return Optional.of("too-many-of-peer");
+                return Optional.of(CloseCode.TOO_MANY_OF_PEER.code);
             }
         }
         boolean swapped = replaced.isPresent() && replaced.get().outbound == newcomer.outbound;
         if (!swapped && !makeRoom(newcomer, env)) {
-            return Optional.of("too-many");
+            return Optional.of(CloseCode.TOO_MANY.code);
         }
         boolean first = !connected(newcomer.peer);
         // The eviction may already have removed the connection that was to be replaced.
@@ -285,7 +286,8 @@ final class ConnectionTable {
     }
 
     private boolean evict(Optional<ConnectionEntry> victim, Env<? super SwarmOutput> env) {
-        victim.ifPresent(entry -> drop(entry, "evicted", "evicted to make room for another connection", env));
+        victim.ifPresent(
+                entry -> drop(entry, CloseCode.EVICTED.code, "evicted to make room for another connection", env));
         return victim.isPresent();
     }
 

@@ -5,6 +5,7 @@ import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
+import dev.starling.util.CloseCode;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -102,7 +103,7 @@ final class InboundGate {
         }
         return pending.size() < config.pendingMax() || evictPending(newcomer, env)
                 ? Optional.empty()
-                : Optional.of("too-many-pending");
+                : Optional.of(CloseCode.TOO_MANY_PENDING.code);
     }
 
     /**
@@ -123,7 +124,7 @@ final class InboundGate {
         if (!lessCrowded && newcomer.sinceNs - oldest.sinceNs < config.youngNs()) {
             return false;
         }
-        drop(oldest, "pushed-out", "evicted because too many inbound connections are pending", env);
+        drop(oldest, CloseCode.PUSHED_OUT.code, "evicted because too many inbound connections are pending", env);
         return true;
     }
 

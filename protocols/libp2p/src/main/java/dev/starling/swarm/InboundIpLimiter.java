@@ -2,6 +2,7 @@ package dev.starling.swarm;
 
 import dev.starling.core.IpAddress;
 import dev.starling.tables.RateTable;
+import dev.starling.util.CloseCode;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -31,13 +32,13 @@ final class InboundIpLimiter {
         IpPrefix subscriber = IpPrefix.subscriber(ip);
         if (count(subscriber) >= config.perAddressMax()
                 || (!ip.v4() && count(IpPrefix.of(ip, SITE_BITS)) >= config.perSiteMax())) {
-            return Optional.of("too-many-of-address");
+            return Optional.of(CloseCode.TOO_MANY_OF_ADDRESS.code);
         }
         if (!ip.v4() && sites.nextNs(IpPrefix.of(ip, SITE_BITS), 1) > nowNs) {
-            return Optional.of("too-fast");
+            return Optional.of(CloseCode.TOO_FAST.code);
         }
         if (!subscribers.take(subscriber, 1, nowNs)) {
-            return Optional.of("too-fast");
+            return Optional.of(CloseCode.TOO_FAST.code);
         }
         if (!ip.v4()) {
             sites.take(IpPrefix.of(ip, SITE_BITS), 1, nowNs);

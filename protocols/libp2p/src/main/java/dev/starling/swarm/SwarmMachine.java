@@ -122,7 +122,8 @@ public final class SwarmMachine implements Machine<SwarmInput, SwarmOutput> {
             }
         }
         if (dialer.isFull()) {
-            dialer.unreachable(token, "too-many-connects", "too many connect requests are pending", List.of(), env);
+            dialer.unreachable(
+                    token, CloseCode.TOO_MANY_CONNECTS.code, "too many connect requests are pending", List.of(), env);
         } else if (!connections.hasRoomOutbound(env)) {
             dialer.unreachable(
                     token, CloseCode.TOO_MANY.code, "there is no room for another connection", List.of(), env);

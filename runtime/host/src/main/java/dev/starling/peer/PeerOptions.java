@@ -227,10 +227,7 @@ public final class PeerOptions {
         return this;
     }
 
-    /**
-     * Modifies the libp2p dialing rules and connection limits. The function receives the current settings. By default, those are
-     * {@link SwarmConfig#ofMany} for 2,048 peers, or for fewer if the heap is smaller than 768 MiB.
-     */
+    /** Modifies the libp2p dialing rules and connection limits. The function receives the current ones, which follow the heap. */
     public PeerOptions swarm(UnaryOperator<SwarmConfig> change) {
         swarm = change.apply(swarm);
         return this;

@@ -11,9 +11,12 @@ import dev.starling.peer.ConnectionGate;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.bootstrap.RememberedPeers;
+import dev.starling.peer.libp2p.buffer.SerialTasks;
 import dev.starling.peer.libp2p.cache.HandshakeTimeouts;
 import dev.starling.peer.libp2p.cache.SecurityProposal;
 import dev.starling.peer.libp2p.cache.SecurityProtocolCache;
+import dev.starling.peer.libp2p.identify.IdentifyRecorder;
+import dev.starling.peer.libp2p.resources.ConnectionPriorities;
 import dev.starling.peer.libp2p.resources.ConnectionResources;
 import dev.starling.peer.libp2p.resources.UsageReporter;
 import dev.starling.peer.libp2p.stream.CarrierHost;
@@ -123,7 +126,8 @@ final class SwarmDriver implements ConnectionLifecycleListener {
                         peer -> established.open(peer) != null,
                         request -> requests.submit(tokens.incrementAndGet(), request),
                         this::dialed));
-        priorities = new ConnectionPriorities(host, machine, live::get, bootstrap::includes, this::feed);
+        priorities = new ConnectionPriorities(
+                options.peerOptions().swarm(), host::reached, machine, live::get, bootstrap::includes, this::feed);
         searches = new PeerSearches(home, requests, tokens::incrementAndGet, this::search, bootstrap);
         retries = new ConnectRetries(home, searches);
         outboundOnly = options.peerOptions().outboundOnly()
@@ -414,7 +418,13 @@ final class SwarmDriver implements ConnectionLifecycleListener {
     /** Adds a remote peer's identify information to the peer store and notifies the protocols. */
     void identified(HostedConnection connection, Identified identified) {
         home.execute(() -> {
-            IdentifyRecorder.record(connection, identified, book, host.records(), home.nowNs());
+            IdentifyRecorder.record(
+                    connection.remote(),
+                    ConnectRequests.addressSource(connection),
+                    identified,
+                    book,
+                    host.records(),
+                    home.nowNs());
             bookPersister.changed();
             priorities.onIdentified(connection);
             host.protocols().identified(connection, identified);

@@ -2,11 +2,11 @@ package dev.starling.peer.quic;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
-import dev.starling.peer.flow.MemoryLimits;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
 import dev.starling.peer.problems.Limit;
+import dev.starling.peer.problems.MemoryLimits;
 import dev.starling.quic.HandshakeLimits;
 import dev.starling.quic.QuicConnection;
 import dev.starling.quic.QuicCounter;

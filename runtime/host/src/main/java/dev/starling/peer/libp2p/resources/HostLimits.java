@@ -4,6 +4,7 @@ import dev.starling.display.SettingHint;
 import dev.starling.peer.problems.Limit;
 import dev.starling.resources.Refusal;
 import dev.starling.swarm.SwarmConfig;
+import dev.starling.util.CloseCode;
 import java.util.Optional;
 
 /** Describes the limits of the swarm, the multiplexer and the resource manager for the log. */
@@ -13,7 +14,7 @@ public final class HostLimits {
     private HostLimits() {}
 
     /** Returns the limit behind the code with which the swarm has dropped a link, if a limit is the cause. */
-    public static Optional<Limit> ofDrop(String code, boolean outbound, SwarmConfig config) {
+    public static Optional<Limit> ofDrop(CloseCode code, boolean outbound, SwarmConfig config) {
         SwarmConfig.Inbound in = config.inbound();
         SwarmConfig.Connections all = config.connections();
         String direction = outbound ? "outbound" : "inbound";
@@ -23,30 +24,30 @@ public final class HostLimits {
                 outbound ? all.trimming().outbound() : all.trimming().inbound();
         return Optional.ofNullable(
                 switch (code) {
-                    case "too-many" ->
+                    case TOO_MANY ->
                         new Limit(direction + "-connections", "refused an " + direction + " connection", total, RAISE);
-                    case "evicted" ->
+                    case EVICTED ->
                         new Limit(direction + "-connections", "closed a connection for a new one", total, RAISE);
-                    case "trimmed" ->
+                    case TRIMMED ->
                         new Limit(
                                 direction + "-watermark",
                                 "closed an idle connection",
                                 marks.high() + " " + direction + " connections at the high watermark",
                                 RAISE);
-                    case "too-many-pending", "pushed-out" ->
+                    case TOO_MANY_PENDING, PUSHED_OUT ->
                         new Limit(
                                 "handshakes",
                                 "dropped an inbound connection before its handshake had ended",
                                 in.pendingMax() + " concurrent handshakes",
                                 RAISE);
-                    case "too-many-of-address" ->
+                    case TOO_MANY_OF_ADDRESS ->
                         new Limit(
                                 "connections-of-address",
                                 "refused an inbound connection",
                                 in.perAddressMax() + " connections from one IP address, and " + in.perSiteMax()
                                         + " from one IPv6 site",
                                 RAISE);
-                    case "too-fast" ->
+                    case TOO_FAST ->
                         new Limit(
                                 "connection-rate",
                                 "refused an inbound connection",
@@ -54,13 +55,13 @@ public final class HostLimits {
                                         + " new connections from one IP address, and then one in "
                                         + in.addressPeriodNs() / 1_000_000 + " ms",
                                 RAISE);
-                    case "too-many-of-peer" ->
+                    case TOO_MANY_OF_PEER ->
                         new Limit(
                                 "connections-of-peer",
                                 "refused a connection",
                                 all.perPeerMax() + " connections with one peer",
                                 "let that peer reuse its connections (SwarmConfig.Connections.perPeerMax raises the limit)");
-                    case "too-many-connects" ->
+                    case TOO_MANY_CONNECTS ->
                         new Limit(
                                 "connection-requests",
                                 "refused a connection request",

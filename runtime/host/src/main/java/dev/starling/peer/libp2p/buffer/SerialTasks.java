@@ -1,15 +1,15 @@
-package dev.starling.peer.libp2p;
+package dev.starling.peer.libp2p.buffer;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
 
 /** Runs tasks on the caller's thread, and defers one that is submitted during another until that has returned. Not thread-safe. */
-final class SerialTasks {
+public final class SerialTasks {
     private final Deque<Runnable> later = new ArrayDeque<>();
     private boolean running;
 
     /** Returns true after the task and all that it caused have run, or false if it was deferred. */
-    boolean run(Runnable task) {
+    public boolean run(Runnable task) {
         later.add(task);
         if (running) {
             return false;

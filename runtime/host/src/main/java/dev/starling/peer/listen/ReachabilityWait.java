@@ -1,4 +1,4 @@
-package dev.starling.peer.libp2p;
+package dev.starling.peer.listen;
 
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
@@ -7,10 +7,11 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
 /** One call of {@link dev.starling.peer.Peer#awaitReachable}, which polls on the host's event loop. */
-record ReachabilityWait(LinkLoop loop, Pending<Boolean> result, BooleanSupplier closed, BooleanSupplier reachable) {
+public record ReachabilityWait(
+        LinkLoop loop, Pending<Boolean> result, BooleanSupplier closed, BooleanSupplier reachable) {
     private static final long POLL_NS = 50_000_000L;
 
-    boolean await(Duration timeout) {
+    public boolean await(Duration timeout) {
         loop.execute(this::poll);
         try {
             return result.await(timeout).orElse(false);

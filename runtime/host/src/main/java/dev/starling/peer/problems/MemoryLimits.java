@@ -1,8 +1,8 @@
-package dev.starling.peer.flow;
+package dev.starling.peer.problems;
 
-import dev.starling.peer.problems.Limit;
+import dev.starling.peer.flow.ByteBudget;
 
-/** Describes the {@link HeapBudgets} for the log. */
+/** Describes the shares of the heap for the log. */
 public final class MemoryLimits {
     private MemoryLimits() {}
 
