@@ -4,6 +4,7 @@ import dev.starling.kad.KadNews;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.retry.Timeouts;
+import dev.starling.util.Callbacks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,7 +71,7 @@ public class DhtQuery<T> {
         synchronized (past) {
             past.add(event);
             try {
-                listeners.forEach(listener -> listener.accept(event));
+                Callbacks.forEach(listeners, listener -> listener.accept(event));
             } catch (RuntimeException e) {
                 listeners.clear();
                 if (result.fail(new PeerException(

@@ -2,6 +2,7 @@ package dev.starling.peer;
 
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.host.WaitPoint;
+import dev.starling.util.Callbacks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -111,8 +112,11 @@ public final class Pending<T> {
             cancelActions = List.of();
         }
         waitPoint.signal();
-        toCancel.forEach(Runnable::run);
-        toCall.forEach(listener -> listener.accept(result));
+        try {
+            Callbacks.forEach(toCancel, Runnable::run);
+        } finally {
+            Callbacks.forEach(toCall, listener -> listener.accept(result));
+        }
         return true;
     }
 
@@ -183,7 +187,7 @@ public final class Pending<T> {
             switch (result) {
                 case Outcome.Value<T>(T value) -> {
                     if (!future.complete(value)) {
-                        actions.forEach(Runnable::run);
+                        Callbacks.forEach(actions, Runnable::run);
                     }
                 }
                 case Outcome.Failure<T>(RuntimeException cause) -> future.completeExceptionally(cause);

@@ -11,6 +11,7 @@ import dev.starling.peer.host.PeerHost;
 import dev.starling.peer.serving.Linger;
 import dev.starling.reach.Connectivity;
 import dev.starling.sim.handler.HandlerScheduler;
+import dev.starling.util.Callbacks;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,7 +51,7 @@ final class OpenPeers {
         // Create the peer's node now, even if it has no sockets yet.
         driver.node();
         peers.put(host.peer(), new OpenPeer(driver, identity, options));
-        List.copyOf(peerListeners).forEach(listener -> listener.accept(host.peer()));
+        Callbacks.forEach(List.copyOf(peerListeners), listener -> listener.accept(host.peer()));
         return host.peer();
     }
 

@@ -3,6 +3,7 @@ package dev.starling.trace;
 import dev.starling.core.SpanRecord;
 import dev.starling.core.TraceContext;
 import dev.starling.core.Tracing;
+import dev.starling.util.Callbacks;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -71,13 +72,11 @@ public final class Tracer implements Tracing, AutoCloseable {
 
     @Override
     public void record(SpanRecord span) {
-        for (SpanSink sink : sinks) {
-            sink.accept(span);
-        }
+        Callbacks.forEach(sinks, sink -> sink.accept(span));
     }
 
     @Override
     public void close() {
-        sinks.forEach(SpanSink::close);
+        Callbacks.forEach(sinks, SpanSink::close);
     }
 }

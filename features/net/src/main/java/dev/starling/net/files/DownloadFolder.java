@@ -198,7 +198,7 @@ public final class DownloadFolder implements Store {
     }
 
     static PeerException cannotWrite(Path path, IOException e) {
-        return new PeerException(PeerException.Code.STORAGE, "cannot write " + path + ": " + FileProblems.text(e), e);
+        return new PeerException(FileProblems.code(e), "cannot write " + path + ": " + FileProblems.text(e), e);
     }
 
     /** @deprecated Use {@link #hasPartialDownload}. */

@@ -50,7 +50,8 @@ final class FileChannelCache implements AutoCloseable {
                 throw new IOException("closed");
             }
             one = open.get(file);
-            if (one == null) {
+            // An interrupt of any user closes the channel.
+            if (one == null || !one.channel.isOpen()) {
                 evictIdle();
                 one = new CachedChannel(FileChannel.open(file, options, attributes));
                 open.put(file, one);

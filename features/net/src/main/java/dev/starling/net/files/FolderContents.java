@@ -139,7 +139,7 @@ public final class FolderContents implements Contents {
     }
 
     private static PeerException cannotRead(Path path, IOException e) {
-        return new PeerException(PeerException.Code.STORAGE, "cannot read " + path + ": " + FileProblems.text(e), e);
+        return new PeerException(FileProblems.code(e), "cannot read " + path + ": " + FileProblems.text(e), e);
     }
 
     private static void checkReadable(Path file) {

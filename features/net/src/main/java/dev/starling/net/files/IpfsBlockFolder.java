@@ -102,7 +102,7 @@ final class IpfsBlockFolder implements BlockStorage {
 
     private static PeerException failure(Path path, IOException e) {
         return new PeerException(
-                PeerException.Code.STORAGE, "cannot use the block store at " + path + ": " + FileProblems.text(e), e);
+                FileProblems.code(e), "cannot use the block store at " + path + ": " + FileProblems.text(e), e);
     }
 
     private Path blockFile(Multihash hash) {

@@ -81,7 +81,7 @@ final class IpfsSources {
             return new PeerException(
                     PeerException.Code.INTERRUPTED, "reading " + path + " was interrupted", new InterruptedException());
         }
-        return new PeerException(PeerException.Code.STORAGE, "cannot read " + path + ": " + FileProblems.text(e), e);
+        return new PeerException(FileProblems.code(e), "cannot read " + path + ": " + FileProblems.text(e), e);
     }
 
     /** Each read opens the file again, which costs little beside hashing a block, and holds no descriptors for a large tree. */

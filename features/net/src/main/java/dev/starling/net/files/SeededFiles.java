@@ -72,7 +72,7 @@ public class SeededFiles implements Store.Part {
     }
 
     private static PeerException cannotRead(Path file, IOException e) {
-        return new PeerException(PeerException.Code.STORAGE, "cannot read " + file + ": " + FileProblems.text(e), e);
+        return new PeerException(FileProblems.code(e), "cannot read " + file + ": " + FileProblems.text(e), e);
     }
 
     /**

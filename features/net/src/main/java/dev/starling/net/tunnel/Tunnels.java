@@ -13,6 +13,7 @@ import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.reach.Ticket;
 import dev.starling.resumable.ResumableStreams;
 import dev.starling.resumableprotocol.ResumeCodec;
+import dev.starling.util.Callbacks;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -252,6 +253,6 @@ public final class Tunnels {
 
     private void report(TunnelEvent event) {
         host.incrementCounter("tunnel-" + event.kind().name().toLowerCase(Locale.ROOT));
-        listeners.forEach(listener -> listener.accept(event));
+        Callbacks.forEach(listeners, listener -> listener.accept(event));
     }
 }

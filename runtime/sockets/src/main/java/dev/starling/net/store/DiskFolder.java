@@ -7,6 +7,7 @@ import dev.starling.platform.Platform;
 import dev.starling.platform.Renames;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.DirectoryStream;
@@ -108,8 +109,27 @@ final class DiskFolder implements LogFolder {
         return names;
     }
 
+    /** An interrupt closes a channel, which callers would take for an unreadable file. It is therefore deferred until the file is read. */
     @Override
     public byte[] read(String name, int bytesMax) throws IOException {
+        boolean interrupted = false;
+        try {
+            while (true) {
+                interrupted |= Thread.interrupted();
+                try {
+                    return readOnce(name, bytesMax);
+                } catch (ClosedByInterruptException again) {
+                    interrupted = true;
+                }
+            }
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private byte[] readOnce(String name, int bytesMax) throws IOException {
         try (SeekableByteChannel channel = Files.newByteChannel(root.resolve(name))) {
             ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(bytesMax, channel.size()));
             while (bytes.hasRemaining()) {

@@ -2,6 +2,7 @@ package dev.starling.net.store;
 
 import dev.starling.net.errno.Errno;
 import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -21,6 +22,7 @@ public final class FileErrors {
             case FileAlreadyExistsException there ->
                 "a file with that name already exists; move it, or choose another name";
             case NotDirectoryException file -> "a part of its path is a file, not a folder";
+            case ClosedByInterruptException interrupted -> "the thread was interrupted";
             default -> describe(e);
         };
     }

@@ -142,8 +142,7 @@ public final class PartialDownloadStore implements Store.Part {
     }
 
     private static PeerException failure(String verb, Path file, IOException e) {
-        return new PeerException(
-                PeerException.Code.STORAGE, "cannot " + verb + " " + file + ": " + FileProblems.text(e), e);
+        return new PeerException(FileProblems.code(e), "cannot " + verb + " " + file + ": " + FileProblems.text(e), e);
     }
 
     /** Returns -1 for a missing file. */

@@ -44,7 +44,7 @@ final class ScratchFile implements AutoCloseable {
     }
 
     private static PeerException failure(IOException e) {
-        return new PeerException(PeerException.Code.STORAGE, "cannot use a temporary file: " + FileProblems.text(e), e);
+        return new PeerException(FileProblems.code(e), "cannot use a temporary file: " + FileProblems.text(e), e);
     }
 
     @Override
