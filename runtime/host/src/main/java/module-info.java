@@ -31,6 +31,7 @@ module dev.starling.host {
     exports dev.starling.peer.flow to
             dev.starling.apps,
             dev.starling.chat,
+            dev.starling.documents,
             dev.starling.ipfs,
             dev.starling.node,
             dev.starling.net,

@@ -20,6 +20,9 @@ abstract sealed class ArrayContent extends ItemContent permits ItemContent.Value
     /** Returns a run of the same kind that shares this array. */
     abstract ArrayContent part(int begin, int count);
 
+    /** Returns how many units from {@code offset} onwards weigh about {@code weightMax}. The result is at least one. */
+    abstract int unitsWithin(int offset, long weightMax);
+
     /** Returns an empty array of the current element type. */
     abstract Object array(int capacity);
 

@@ -3,6 +3,7 @@ package dev.starling.document;
 import dev.starling.document.wire.ByteReader;
 import dev.starling.document.wire.ByteWriter;
 import dev.starling.document.wire.Json;
+import dev.starling.util.Callbacks;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -227,7 +228,7 @@ public final class Awareness {
     private void notifyListeners(News different, News all) {
         for (News event : List.of(different, all)) {
             if (!event.added.isEmpty() || !event.updated.isEmpty() || !event.removed.isEmpty()) {
-                List.copyOf(listeners).forEach(listener -> listener.changed(event));
+                Callbacks.forEach(List.copyOf(listeners), listener -> listener.changed(event));
             }
         }
     }

@@ -1,7 +1,9 @@
 package dev.starling.document;
 
 import dev.starling.document.wire.StructWriter;
+import java.util.ArrayList;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -162,6 +164,34 @@ final class Item extends Struct {
             return rightClient;
         }
         return parent instanceof StructId(ClientStructs holder, long at) && lacks(holder, at) ? holder : null;
+    }
+
+    /** Returns the ids of the origins and the parent that an update names for this item. The item must be integrated. */
+    List<StructId> dependencies() {
+        List<StructId> ids = new ArrayList<>(2);
+        if (originClient != null) {
+            ids.add(new StructId(originClient, originClock));
+        }
+        if (rightClient != null) {
+            ids.add(new StructId(rightClient, rightClock));
+        }
+        if (ids.isEmpty() && parentType().identity() instanceof StructId holder) {
+            ids.add(holder);
+        }
+        return ids;
+    }
+
+    /** Returns an item that is only for encoding, with content that starts {@code offset} units into this item. */
+    Item slice(long offset, ItemContent part) {
+        StructId origin = originClient == null ? null : new StructId(originClient, originClock);
+        return new Item(
+                client,
+                clock + offset,
+                offset > 0 ? new StructId(client, clock + offset - 1) : origin,
+                rightOrigin(),
+                parent,
+                key,
+                part);
     }
 
     private boolean lacks(@Nullable ClientStructs of, long at) {

@@ -174,6 +174,16 @@ abstract sealed class ItemContent
         }
 
         @Override
+        int unitsWithin(int offset, long weightMax) {
+            int end = offset;
+            long weight = 0;
+            do {
+                weight += Values.weight(value(end++));
+            } while (end < size && weight < weightMax);
+            return end - offset;
+        }
+
+        @Override
         Object array(int capacity) {
             return units instanceof int[] ? new int[capacity] : new Object[capacity];
         }
@@ -339,6 +349,14 @@ abstract sealed class ItemContent
         @Override
         ArrayContent part(int begin, int count) {
             return new Text(units, begin, count);
+        }
+
+        @Override
+        int unitsWithin(int offset, long weightMax) {
+            int end = offset + Math.clamp(weightMax / 2, 1, size - offset);
+            boolean splitsPair =
+                    end < size && units instanceof char[] chars && Character.isHighSurrogate(chars[from + end - 1]);
+            return end - offset + (splitsPair ? 1 : 0);
         }
 
         @Override

@@ -25,6 +25,8 @@ final class StructStore {
     /** The id of the item that replaced each restored item. */
     private final IdentityHashMap<Item, StructId> redone = new IdentityHashMap<>(0);
 
+    final DigestSums sums = new DigestSums();
+
     private long weight;
     long weightMax = ByteReader.WEIGHT_MAX;
 

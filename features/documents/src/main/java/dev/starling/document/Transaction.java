@@ -80,10 +80,15 @@ final class Transaction {
             grown.add(first);
         }
         document.store().addWeight(struct.weight());
+        document.store().sums.addWritten(struct);
+        if (struct instanceof GcStruct) {
+            document.store().sums.addDeleted(struct);
+        }
     }
 
     void deleted(Item item) {
         deleted.add(item.client, item.clock, item.length);
+        document.store().sums.addDeleted(item);
         deletedContent |= !(item.content instanceof ItemContent.Deleted);
     }
 

@@ -5,6 +5,7 @@ import dev.starling.core.Env;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.problems.Limit;
 import dev.starling.peer.protocol.Inbox;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.rooms.RoomInput;
@@ -187,15 +188,19 @@ public final class BrowserRooms implements AutoCloseable {
      * sends them its password and document, so only rooms with the same password count.
      */
     private void announceFallbackUrls(Key key, OpenRoom room) {
-        List<String> spare = rooms.entrySet().stream()
-                .filter(other -> !room.pinned
-                        && other.getValue().pinned
-                        && other.getKey().password.equals(key.password))
+        room.document
+                .presence(options.limits())
+                .handle(new RoomInput.SpareDoors(room.pinned ? List.of() : fallbackUrls(key.password)));
+    }
+
+    private List<String> fallbackUrls(String password) {
+        return rooms.entrySet().stream()
+                .filter(other ->
+                        other.getValue().pinned && other.getKey().password.equals(password))
                 .flatMap(other -> other.getValue().document.presence(options.limits()).urls().stream())
                 .distinct()
                 .limit(FALLBACK_URLS_MAX)
                 .toList();
-        room.document.presence(options.limits()).handle(new RoomInput.SpareDoors(spare));
     }
 
     /**
@@ -233,6 +238,16 @@ public final class BrowserRooms implements AutoCloseable {
                     .mapToInt(openRoom -> openRoom.browsers)
                     .sum();
         }
+    }
+
+    /** Records in the peer's log and counters that a server has refused a browser at its limit of connections. */
+    public void onConnectionRefused(int connectionsMax) {
+        ProblemReporter.reached(host, RoomLimits.connections(connectionsMax));
+    }
+
+    /** Records in the peer's log and counters that a server has disconnected a browser whose message was too long. */
+    public void onMessageTooLong(int bytesMax) {
+        ProblemReporter.reached(host, RoomLimits.message(bytesMax));
     }
 
     private void refuse(@Nullable Browser browser, int code, String why, RoomRefusal counted) {
@@ -274,7 +289,11 @@ public final class BrowserRooms implements AutoCloseable {
             if (closed) {
                 return null;
             }
-            if (rooms.size() >= options.roomsMax() && !evictIdleRoom()) {
+            // A room that the application opens takes precedence over the limit, which is meant for browsers.
+            if (rooms.size() >= options.roomsMax()
+                    && !evictIdleRoom(RoomLimits.evictedForCount(options))
+                    && browser != null) {
+                ProblemReporter.reached(host, RoomLimits.refusedForCount(options));
                 refuse(browser, TRY_LATER, "this peer has reached its limit of open rooms", RoomRefusal.TOO_MANY);
                 return null;
             }
@@ -302,6 +321,7 @@ public final class BrowserRooms implements AutoCloseable {
             }
             if (browser != null && !hasMemory(present)) {
                 closeRoom(present);
+                ProblemReporter.reached(host, RoomLimits.refusedForMemory(options));
                 refuse(browser, TRY_LATER, "this peer has reached its memory limit for rooms", RoomRefusal.TOO_MANY);
                 return null;
             }
@@ -322,19 +342,22 @@ public final class BrowserRooms implements AutoCloseable {
         room.written = room.document.loadedForBrowsers();
         written.addAndGet(room.written);
         while (room.written > 0 && written.get() > options.weightMax()) {
-            if (!evictIdleRoom()) {
+            if (!evictIdleRoom(RoomLimits.evictedForMemory(options))) {
                 return false;
             }
         }
         return true;
     }
 
-    private boolean evictIdleRoom() {
+    private boolean evictIdleRoom(Limit cause) {
         Optional<Key> longest = rooms.entrySet().stream()
                 .filter(room -> room.getValue().browsers == 0)
                 .min(Comparator.comparingLong(room -> room.getValue().idleFromNs))
                 .map(Map.Entry::getKey);
-        longest.ifPresent(key -> closeRoom(rooms.remove(key)));
+        longest.ifPresent(key -> {
+            ProblemReporter.reached(host, cause);
+            closeRoom(rooms.remove(key));
+        });
         return longest.isPresent();
     }
 
@@ -370,7 +393,12 @@ public final class BrowserRooms implements AutoCloseable {
                 }
             });
             idle.forEach(key -> closeRoom(rooms.remove(key)));
-            rooms.forEach(this::announceFallbackUrls);
+            // A room without browsers gets the current URLs when one joins.
+            rooms.forEach((key, openRoom) -> {
+                if (openRoom.browsers > 0) {
+                    announceFallbackUrls(key, openRoom);
+                }
+            });
         }
     }
 
@@ -445,6 +473,7 @@ public final class BrowserRooms implements AutoCloseable {
         @Override
         public void tooSlow() {
             host.incrementCounter("rooms-" + RoomRefusal.TOO_SLOW.code());
+            ProblemReporter.reached(host, RoomLimits.SLOW_BROWSER);
         }
 
         @Deprecated

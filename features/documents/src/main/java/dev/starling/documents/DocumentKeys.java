@@ -1,11 +1,15 @@
 package dev.starling.documents;
 
 import dev.starling.core.Bytes;
+import dev.starling.document.wire.MalformedUpdate;
 import dev.starling.identity.Hashes;
 import dev.starling.identity.PasswordSeal;
 import dev.starling.identity.simulation.ResultCache;
 import dev.starling.identity.simulation.SimulationScope;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Stream;
 import dev.starling.peer.link.LinkLoop;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -16,9 +20,11 @@ import java.util.random.RandomGenerator;
  */
 record DocumentKeys(String name, Bytes id, PasswordSeal seal) {
     static final int ID_BYTES = 32;
+    /** The length of the nonce and the authentication tag. */
+    static final int OVERHEAD_BYTES = PasswordSeal.IV_BYTES + 16;
 
     /** Key derivation is slow, and all peers and seeds of a simulated test open the same documents. */
-    private static final ResultCache<DocumentKeys> SIMULATED = new ResultCache<>(256);
+    private static final ResultCache<DocumentKeys> SIMULATED = new ResultCache<>(4096);
 
     /** Derives the keys for the peer with the given event loop. The keys of a real peer are never cached. */
     static DocumentKeys of(LinkLoop loop, String name, String secret) {
@@ -53,5 +59,30 @@ record DocumentKeys(String name, Bytes id, PasswordSeal seal) {
                 : seal.open(
                         Arrays.copyOf(sealed, PasswordSeal.IV_BYTES),
                         Arrays.copyOfRange(sealed, PasswordSeal.IV_BYTES, sealed.length));
+    }
+
+    /** Writes an encrypted frame with a 4-byte length. */
+    void writeFrame(Stream stream, byte[] content, RandomGenerator random) {
+        byte[] sealed = encrypt(content, random);
+        stream.write(ByteBuffer.allocate(Integer.BYTES + sealed.length)
+                .putInt(sealed.length)
+                .put(sealed)
+                .array());
+    }
+
+    /**
+     * Reads and decrypts a frame.
+     *
+     * @throws PeerException with {@code TOO_LARGE} if the frame is too long
+     * @throws MalformedUpdate if it was encrypted with another secret
+     */
+    byte[] readFrame(Stream stream, int bytesMax) {
+        int length = ByteBuffer.wrap(stream.readExactly(Integer.BYTES)).getInt();
+        if (length < 0 || length > bytesMax) {
+            throw new PeerException(
+                    PeerException.Code.TOO_LARGE, "a frame of " + length + " bytes exceeds the limit of " + bytesMax);
+        }
+        return decrypt(stream.readExactly(length))
+                .orElseThrow(() -> new MalformedUpdate("the message is encrypted with another secret"));
     }
 }

@@ -2,6 +2,7 @@ package dev.starling.documents;
 
 import dev.starling.core.Bytes;
 import dev.starling.document.Document;
+import dev.starling.document.UpdateParts;
 import dev.starling.document.wire.MalformedUpdate;
 import dev.starling.peer.journal.Journal;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -25,6 +26,9 @@ final class DocumentStore {
     private static final int COMPACTION_GAIN_AT_CLOSE = 2;
     /** A snapshot up to this size is always written at close, which also removes deleted content from the disk. */
     private static final int SMALL_SNAPSHOT_BYTES = 1 << 20;
+
+    private static final long MEASURED_FROM_BYTES = 4 << 20;
+    private static final byte[] EMPTY_VECTOR = {0};
 
     private final DocumentJournals journals;
     private final String name;
@@ -157,9 +161,13 @@ final class DocumentStore {
     }
 
     private void compact(int gain, int alwaysUpToBytes) {
-        byte[] snapshot = document.encodeState();
-        if (snapshot.length <= alwaysUpToBytes || (long) snapshot.length * gain <= storedBytes) {
-            write(snapshot);
+        long bytesMax = Math.max(alwaysUpToBytes, storedBytes / gain);
+        // A large document is measured first, so that it is not copied only to find that a snapshot gains nothing.
+        if (storedBytes < MEASURED_FROM_BYTES || !UpdateParts.exceed(document, EMPTY_VECTOR, bytesMax)) {
+            byte[] snapshot = document.encodeState();
+            if (snapshot.length <= bytesMax) {
+                write(snapshot);
+            }
         }
         scheduleCheck();
     }

@@ -8,6 +8,7 @@ import dev.starling.peer.PeerStore;
 import dev.starling.peer.Stream;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.serving.HandlerFailures;
 import dev.starling.peer.serving.InFlight;
 import dev.starling.rendezvous.RendezvousLimits;
 import dev.starling.topics.Gossip;
@@ -20,13 +21,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Opens shared documents on a peer. This class is thread-safe. */
 public final class Documents {
-    /** The protocol id by which peers synchronize documents. */
+    /** The id of the first synchronization protocol. A peer uses it only with neighbours that lack the current one. */
     public static final String PROTOCOL = "/starling/documents/1.0.0";
 
     /** The storage quota for browsers' rooms. It is set while such a room is being opened on this thread. */
@@ -36,14 +38,16 @@ public final class Documents {
     private static final class PeerState implements HostProtocol {
         final Map<Bytes, OpenDocument> documents = new ConcurrentHashMap<>();
         final List<Consumer<? super String>> listeners = new CopyOnWriteArrayList<>();
-        final HashRandom random;
+        final SharedResources shared;
         final Optional<DocumentJournals> shelves;
 
-        PeerState(ProtocolHost host, HashRandom random, Optional<PeerStore> peerStore) {
-            this.random = random;
+        PeerState(SharedResources shared, Optional<PeerStore> peerStore) {
+            this.shared = shared;
+            ProtocolHost host = shared.host();
             shelves = peerStore.map(store ->
                     new DocumentJournals(store, host.eventLoop()::epochMs, host.eventLoop()::execute, () -> {
                         host.incrementCounter("documents-forsaken");
+                        ProblemReporter.reached(host, RoomLimits.EXPIRED_FROM_STORE);
                         report("a room that no browser has opened for " + DocumentJournals.GUEST_EXPIRY.toDays()
                                 + " days was removed from the store to free space");
                     }));
@@ -53,12 +57,22 @@ public final class Documents {
             if (listeners.isEmpty()) {
                 System.getLogger(Documents.class.getName()).log(System.Logger.Level.WARNING, problem);
             }
-            listeners.forEach(listener -> listener.accept(problem));
+            for (Consumer<? super String> listener : listeners) {
+                try {
+                    listener.accept(problem);
+                } catch (RuntimeException thrown) {
+                    // The caller is in the middle of storing or applying an update, which must not be abandoned.
+                    if (shared.host() instanceof HandlerFailures failures) {
+                        failures.handlerFailed("a listener of Documents.onProblem", thrown);
+                    }
+                }
+            }
         }
 
         @Override
         public void end() {
             documents.values().forEach(OpenDocument::stop);
+            shared.exchanges().clear();
         }
     }
 
@@ -91,9 +105,10 @@ public final class Documents {
         if (present.isPresent()) {
             return new Documents(peer, host, present.get());
         }
-        PeerState made = new PeerState(host, random, peerStore);
+        PeerState made = new PeerState(SharedResources.of(peer, host, random), peerStore);
         Documents documents = new Documents(peer, host, made);
-        peer.handle(PROTOCOL, documents::answer);
+        peer.handle(Exchange.PROTOCOL, stream -> documents.answer(stream, NeighbourSync::answer));
+        peer.handle(PROTOCOL, stream -> documents.answer(stream, NeighbourSync::answerLegacy));
         InFlight.of(host).ignore(EphemeralStreams.PROTOCOL);
         peer.handle(EphemeralStreams.PROTOCOL, documents::answerEphemeral);
         host.add(made);
@@ -120,10 +135,17 @@ public final class Documents {
      * @param name the name of the document
      * @param secret the secret that grants read and write access; peers that only forward updates see neither the name
      *     nor the content
-     * @throws PeerException with {@code CLOSED} if the peer is closed
+     * @throws PeerException with {@code CLOSED} if the peer is closed, or {@code INTERRUPTED} if the thread is interrupted
+     *     before it loads the content
      */
     public OpenDocument open(String name, String secret) {
         DocumentKeys keys = DocumentKeys.of(host.eventLoop(), name, secret);
+        if (Thread.currentThread().isInterrupted()) {
+            throw new PeerException(
+                    PeerException.Code.INTERRUPTED,
+                    "the document was not opened, because the thread was interrupted",
+                    new InterruptedException());
+        }
         Gossip gossip = Gossip.on(peer);
         Long quota = GUEST_BYTES_MAX.get();
         OptionalLong guest = quota == null ? OptionalLong.empty() : OptionalLong.of(quota);
@@ -144,14 +166,13 @@ public final class Documents {
     }
 
     private OpenDocument create(DocumentKeys keys, Gossip gossip, OptionalLong guest) {
-        ProblemReporter problems = new ProblemReporter(keys.name(), host::incrementCounter, open::report);
+        ProblemReporter problems = new ProblemReporter(keys.name(), host, open::report);
         // Browsers open rooms at will, and need no other peer.
         Consumer<TopicOptions> logging =
                 options -> options.label("the document \"" + keys.name() + "\"").warnIfAlone(guest.isEmpty());
         return new OpenDocument(
-                peer,
+                open.shared,
                 () -> gossip.topic(keys.topic(), logging),
-                open.random,
                 keys,
                 problems,
                 document -> open.shelves
@@ -180,13 +201,13 @@ public final class Documents {
     }
 
     /** Handles an incoming synchronization stream. */
-    private void answer(Stream stream) {
+    private void answer(Stream stream, BiConsumer<NeighbourSync, Stream> protocol) {
         OpenDocument document = requestedDocument(stream);
         if (document == null) {
             return;
         }
         try {
-            document.answer(stream);
+            protocol.accept(document.sync(), stream);
         } catch (PeerException | MalformedUpdate gone) {
             // The initiator retries, or queries another peer.
             host.incrementCounter("documents-not-compared");

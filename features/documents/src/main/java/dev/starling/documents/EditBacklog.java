@@ -16,14 +16,23 @@ final class EditBacklog implements Linger.Backlog {
 
     private final Topic topic;
     private final Supplier<Pending<Boolean>> exchange;
+    private final Supplier<Pending<Boolean>> store;
     private long edits;
+    private long stored;
+    private boolean storing;
     private long sent;
     private long confirmed;
     private boolean exchanging;
     private int skippedFlushes;
 
-    /** @param exchange starts an exchange with any neighbour */
-    EditBacklog(Topic topic, Supplier<Pending<Boolean>> exchange) {
+    /**
+     * Creates an empty backlog.
+     *
+     * @param exchange starts an exchange with any neighbour
+     * @param store makes the edits durable; its result is true if they can then wait for a neighbour until the next start
+     */
+    EditBacklog(Topic topic, Supplier<Pending<Boolean>> exchange, Supplier<Pending<Boolean>> store) {
+        this.store = store;
         this.topic = topic;
         this.exchange = exchange;
     }
@@ -57,11 +66,26 @@ final class EditBacklog implements Linger.Backlog {
 
     @Override
     public synchronized boolean flush() {
-        if (!exchanging && !topic.peers().isEmpty() && --skippedFlushes < 0) {
-            exchanging = true;
-            exchange.get().onValue(this::onExchanged);
+        if (!topic.peers().isEmpty()) {
+            if (!exchanging && --skippedFlushes < 0) {
+                exchanging = true;
+                exchange.get().onValue(this::onExchanged);
+            }
+            return true;
         }
-        return true;
+        if (stored < edits && !storing) {
+            storing = true;
+            long edit = edits;
+            store.get().onValue(durable -> onStored(edit, durable));
+        }
+        return stored < edits;
+    }
+
+    private synchronized void onStored(long edit, boolean durable) {
+        storing = false;
+        if (durable) {
+            stored = edit;
+        }
     }
 
     private synchronized void onExchanged(boolean succeeded) {

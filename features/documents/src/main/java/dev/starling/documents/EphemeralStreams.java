@@ -6,23 +6,25 @@ import dev.starling.encoding.PeerId;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
+import dev.starling.peer.problems.Limit;
 import dev.starling.peer.protocol.Inbox;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.rooms.RoomInput;
 import dev.starling.rooms.RoomMachine;
-import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
  * Carries ephemeral updates, such as cursor movements, directly between neighbours, on one stream per direction. In the
  * topic, each update would be signed, verified by every peer, and forwarded to peers that already have it. The receiver
- * opens the stream and acknowledges every third message with one byte.
+ * opens the stream once it has seen such an update of the sender in the topic, and acknowledges every third message with one byte.
  */
 final class EphemeralStreams {
     static final String PROTOCOL = "/starling/glimpses/1.0.0";
@@ -33,6 +35,33 @@ final class EphemeralStreams {
 
     private static final byte[] ACK = {1};
 
+    /** Bounds the streams that all documents of a peer open to one neighbour, so that other protocols keep theirs. Thread-safe. */
+    static final class Slots {
+        /** A quarter of the streams that a connection admits by default. */
+        private static final int PER_NEIGHBOUR_MAX = 64;
+
+        private static final Limit LIMIT = new Limit(
+                "room-cursor-streams",
+                "received a room's cursors through its topic instead of a direct stream",
+                PER_NEIGHBOUR_MAX + " such streams to one peer",
+                "the cursors still arrive, but less often");
+
+        private final Map<PeerId, Integer> used = new HashMap<>();
+
+        private synchronized boolean acquire(PeerId neighbour) {
+            boolean free = used.getOrDefault(neighbour, 0) < PER_NEIGHBOUR_MAX;
+            if (free) {
+                used.merge(neighbour, 1, Integer::sum);
+            }
+            return free;
+        }
+
+        private synchronized void release(PeerId neighbour) {
+            used.computeIfPresent(neighbour, (any, count) -> count == 1 ? null : count - 1);
+        }
+    }
+
+    private final Slots slots;
     private final Peer peer;
     private final ProtocolHost host;
     private final DocumentKeys keys;
@@ -44,15 +73,16 @@ final class EphemeralStreams {
     /** The time of the last request to each neighbour. Accessed only on the host's event loop. */
     private final Map<PeerId, Long> askedNs = new HashMap<>();
 
+    private final Map<PeerId, Stream> inbound = new ConcurrentSkipListMap<>();
     private final Set<Stream> open = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
-    EphemeralStreams(
-            Peer peer, ProtocolHost host, DocumentKeys keys, RandomGenerator random, Consumer<RoomInput> machine) {
-        this.peer = peer;
-        this.host = host;
+    EphemeralStreams(SharedResources shared, DocumentKeys keys, Consumer<RoomInput> machine) {
+        slots = shared.ephemeralSlots();
+        peer = shared.peer();
+        host = shared.host();
+        random = shared.random();
         this.keys = keys;
-        this.random = random;
         this.machine = machine;
     }
 
@@ -94,12 +124,8 @@ final class EphemeralStreams {
     }
 
     private void write(Stream stream, Bytes updates) {
-        byte[] sealed = keys.encrypt(updates.backingArray(), random);
         try {
-            stream.write(ByteBuffer.allocate(Integer.BYTES + sealed.length)
-                    .putInt(sealed.length)
-                    .put(sealed)
-                    .array());
+            keys.writeFrame(stream, updates.backingArray(), random);
         } catch (PeerException gone) {
             // The thread that reads the acknowledgements handles this failure.
         }
@@ -107,52 +133,55 @@ final class EphemeralStreams {
 
     // ---- receiving
 
-    /** Opens a stream to each neighbour that has none. It runs every second on the host's event loop. */
-    void connectToNeighbours(List<PeerId> neighbours, long nowNs) {
-        askedNs.keySet().retainAll(neighbours);
-        for (PeerId neighbour : neighbours) {
+    /**
+     * Opens a stream to each neighbour that has ephemeral updates, and ends the other streams. It runs every second on the host's event
+     * loop.
+     */
+    void connect(Set<PeerId> sources, Supplier<List<PeerId>> neighbours, long nowNs) {
+        askedNs.keySet().retainAll(sources);
+        inbound.forEach((from, stream) -> {
+            if (!sources.contains(from)) {
+                stream.reset();
+            }
+        });
+        for (PeerId neighbour : sources.isEmpty() ? List.<PeerId>of() : neighbours.get()) {
             long asked = askedNs.getOrDefault(neighbour, nowNs - RETRY_NS);
-            if (nowNs - asked >= RETRY_NS && senders.add(neighbour)) {
+            if (sources.contains(neighbour) && nowNs - asked >= RETRY_NS && !senders.contains(neighbour)) {
                 askedNs.put(neighbour, nowNs);
-                host.spawn("glimpses of " + neighbour, () -> receiveFrom(neighbour));
+                if (slots.acquire(neighbour)) {
+                    senders.add(neighbour);
+                    host.spawn("glimpses of " + neighbour, () -> receiveFrom(neighbour));
+                } else {
+                    ProblemReporter.reached(host, Slots.LIMIT);
+                }
             }
         }
     }
 
     private void receiveFrom(PeerId from) {
         try (Stream stream = peer.open(from, PROTOCOL)) {
-            open.add(stream);
-            try {
-                stream.write(keys.id().toArray());
-                while (!closed) {
-                    for (int i = 0; i < RoomMachine.TAKEN_AT_ONCE; i++) {
-                        machine.accept(new RoomInput.Glimpsed(from, read(stream)));
-                    }
-                    stream.write(ACK);
+            inbound.put(from, stream);
+            stream.write(keys.id().toArray());
+            while (!closed) {
+                for (int i = 0; i < RoomMachine.TAKEN_AT_ONCE; i++) {
+                    machine.accept(new RoomInput.Glimpsed(from, Bytes.wrap(keys.readFrame(stream, MESSAGE_BYTES_MAX))));
                 }
-            } finally {
-                open.remove(stream);
+                stream.write(ACK);
             }
         } catch (PeerException | MalformedUpdate gone) {
             // The neighbour has closed the room, lacks this protocol, or has left. The topic also carries its updates.
         } finally {
+            inbound.remove(from);
+            slots.release(from);
             senders.remove(from);
             machine.accept(new RoomInput.Glimpsed(from, Bytes.EMPTY));
         }
     }
 
-    private Bytes read(Stream stream) {
-        int length = ByteBuffer.wrap(stream.readExactly(Integer.BYTES)).getInt();
-        if (length < 0 || length > MESSAGE_BYTES_MAX) {
-            throw new MalformedUpdate("an ephemeral update of " + length + " bytes is too long");
-        }
-        return Bytes.wrap(keys.decrypt(stream.readExactly(length))
-                .orElseThrow(() -> new MalformedUpdate("the message is encrypted with another secret")));
-    }
-
     void close() {
         closed = true;
         open.forEach(Stream::reset);
+        inbound.values().forEach(Stream::reset);
         receivers.values().forEach(Inbox::close);
     }
 }

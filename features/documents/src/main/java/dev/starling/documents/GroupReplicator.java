@@ -1,8 +1,11 @@
 package dev.starling.documents;
 
 import dev.starling.core.Bytes;
+import dev.starling.document.Digest;
 import dev.starling.document.Document;
+import dev.starling.document.IdRanges;
 import dev.starling.document.Snapshot;
+import dev.starling.document.UpdateParts;
 import dev.starling.document.Updates;
 import dev.starling.document.wire.ByteReader;
 import dev.starling.document.wire.ByteWriter;
@@ -15,11 +18,14 @@ import dev.starling.peer.StreamMessage;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.protocol.Inbox;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.retry.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +41,16 @@ final class GroupReplicator {
     private static final int COUNTER_REQUEST = 2;
 
     private static final int RESPONSE = 3;
+    /** A response without deletions. The requester finds those that it lacks with queries. */
+    private static final int INSERTIONS = 4;
+
+    private static final int QUERY = 5;
+    private static final int ANSWER = 6;
+    /** The final byte of a request whose sender understands the three kinds above. Earlier releases ignore it. */
+    private static final int SENDS_QUERIES = 1;
+
+    /** The limit of a group message. */
+    private static final int PUBLISHED_BYTES_MAX = 1 << 20;
 
     /** Longer responses are published, because a direct message is lost if any of its datagrams is. */
     private static final int DIRECT_BYTES_MAX = 4 << 10;
@@ -43,6 +59,10 @@ final class GroupReplicator {
 
     private static final Duration ANSWER_LIVES = Duration.ofMinutes(2);
     private static final long ASK_NS = 30_000_000_000L;
+    /** The interval between requests grows while neither the document changes nor a member appears. */
+    private static final Backoff ASK_INTERVALS = Backoff.exponential(ASK_NS, 120 * ASK_NS);
+    /** After this many such requests, one without a response is no longer repeated, because members may not have the document. */
+    private static final int REPEATED_ROUNDS_MAX = 4;
     /**
      * The minimum interval between published responses in the whole group, since every member receives them. A member
      * that was not served asks again.
@@ -59,6 +79,14 @@ final class GroupReplicator {
     private static final int EVENT_CHARS = 16;
 
     private record Queued(byte[] update, Runnable published) {}
+
+    /** A value that takes a pass over the document, and the state for which it is valid. */
+    private record Memo<T>(Digest digest, T value) {
+        static <T> Memo<T> refresh(@Nullable Memo<T> memo, Document document, Function<Document, T> compute) {
+            Digest digest = Digest.of(document);
+            return memo != null && memo.digest.equals(digest) ? memo : new Memo<>(digest, compute.apply(document));
+        }
+    }
 
     private final OpenDocument document;
     private final PeerGroup group;
@@ -77,6 +105,15 @@ final class GroupReplicator {
     private boolean answered;
     private long nowNs;
     private long askNs;
+    private int quietRounds;
+    private List<Bytes> knownMembers = List.of();
+    private @Nullable Digest lastDigest;
+    private @Nullable Memo<byte[]> snapshotHash;
+    private @Nullable Memo<IdRanges> deletedIds;
+    /** The running search for missing deletions. Only the answer with the next field's number continues it. */
+    private @Nullable RangeQuery query;
+
+    private long queryNumber;
     /** The time at which any member last published a response. */
     private long publishedNs = -ASK_NS;
     /** The state vector for which this peer has scheduled a published response. */
@@ -163,29 +200,86 @@ final class GroupReplicator {
             nowNs = now;
             publishBatch();
             List<Bytes> members = group.peers();
-            boolean again = unanswered.isDue(!answered && !members.isEmpty(), now);
+            Digest digest = document.locked(Digest::of);
+            if (!digest.equals(lastDigest)
+                    || (!members.equals(knownMembers)
+                            && !Set.copyOf(knownMembers).containsAll(members))) {
+                quietRounds = 0;
+                askNs = Math.min(askNs, now + ASK_NS);
+            }
+            lastDigest = digest;
+            knownMembers = members;
+            boolean again = unanswered.isDue(!answered && !members.isEmpty() && quietRounds < REPEATED_ROUNDS_MAX, now);
             boolean due = gap.isDue(document.locked(Document::hasPendingUpdates), now) || again;
-            if (!members.isEmpty() && (due || now >= askNs)) {
-                askNs = now + ASK_NS;
+            if (!members.isEmpty() && now >= askNs) {
+                askNs = now + ASK_INTERVALS.delayNs(++quietRounds);
+                deletedIds = null;
+                due = true;
+            }
+            if (!members.isEmpty() && due) {
                 ask(members.get(random.nextInt(members.size())), REQUEST);
             }
         });
     }
 
-    /** Returns a digest that is equal for replicas with the same content, including deletions. */
-    private static byte[] digest(Document of) {
-        return Hashes.sha256(Snapshot.of(of).format1());
+    /** Returns the hash by which all releases recognize equal replicas. */
+    private byte[] snapshotHash(Document open) {
+        Memo<byte[]> memo = Memo.refresh(
+                snapshotHash, open, any -> Hashes.sha256(Snapshot.of(open).format1()));
+        snapshotHash = memo;
+        return memo.value;
+    }
+
+    private IdRanges deletedIds(Document open) {
+        Memo<IdRanges> memo = Memo.refresh(deletedIds, open, IdRanges::deletedIn);
+        deletedIds = memo;
+        return memo.value;
     }
 
     private void ask(Bytes member, int kind) {
         ByteWriter question = new ByteWriter();
         document.locked(open -> {
-            question.block(digest(open));
+            question.block(snapshotHash(open));
             question.block(open.stateVector());
             return true;
         });
+        question.u8(SENDS_QUERIES);
         answered = false;
         group.sendUnicast(member, event, sealed(kind, question.toBytes()));
+    }
+
+    private void sendQuery(Bytes member, RangeQuery running) {
+        ByteWriter out = new ByteWriter();
+        out.varUint(++queryNumber);
+        running.write(out);
+        answered = false;
+        group.sendUnicast(member, event, sealed(QUERY, out.toBytes()));
+    }
+
+    private void onQuery(Bytes member, ByteReader in) {
+        ByteWriter out = new ByteWriter();
+        out.varUint(in.varUint());
+        RangeQuery.answer(document.locked(this::deletedIds), in, out, DIRECT_BYTES_MAX / 4);
+        group.sendUnicast(member, event, sealed(ANSWER, out.toBytes()));
+    }
+
+    private void onAnswer(Bytes member, ByteReader in) {
+        RangeQuery running = query;
+        if (running == null || in.varUint() != queryNumber) {
+            return;
+        }
+        query = null;
+        IdRanges missing = running.onAnswer(in);
+        if (missing.size() > 0) {
+            document.applyDifference(missing.toDeletions());
+        }
+        answered = running.isDone();
+        if (!answered) {
+            query = running;
+            // Progress postpones the repetition of the request, which would start the search again.
+            unanswered.isDue(false, nowNs);
+            sendQuery(member, running);
+        }
     }
 
     private void received(Bytes sealed, Optional<Bytes> from) {
@@ -208,18 +302,31 @@ final class GroupReplicator {
                 document.applyDifference(content);
             }
         } else if (from.isPresent() && (kind == REQUEST || kind == COUNTER_REQUEST)) {
-            answer(from.get(), in.block(), in.block(), kind == REQUEST);
+            answer(from.get(), in.block(), in.block(), in.hasMore() && in.u8() == SENDS_QUERIES, kind == REQUEST);
+        } else if (from.isPresent() && kind == INSERTIONS) {
+            document.applyDifference(content);
+            RangeQuery started = new RangeQuery(document.locked(this::deletedIds));
+            query = started;
+            sendQuery(from.get(), started);
+        } else if (from.isPresent() && kind == QUERY) {
+            onQuery(from.get(), in);
+        } else if (from.isPresent() && kind == ANSWER) {
+            onAnswer(from.get(), in);
         } else {
             host.incrementCounter("documents-unreadable");
         }
     }
 
-    private void answer(Bytes member, byte[] mark, byte[] vector, boolean asksBack) {
-        byte[] lacking =
-                document.locked(open -> Arrays.equals(digest(open), mark) ? new byte[0] : open.encodeDiff(vector));
-        if (lacking.length > 0 && asksBack) {
+    private void answer(Bytes member, byte[] hash, byte[] vector, boolean sendsQueries, boolean asksBack) {
+        boolean equal = document.locked(open -> Arrays.equals(snapshotHash(open), hash));
+        if (!equal && asksBack) {
             ask(member, COUNTER_REQUEST);
         }
+        if (!equal && document.locked(open -> UpdateParts.exceed(open, vector, PUBLISHED_BYTES_MAX))) {
+            problems.report(ProblemReporter.Kind.TOO_LONG_FOR_GROUP);
+            return;
+        }
+        byte[] lacking = equal ? new byte[0] : document.locked(open -> open.encodeDiff(vector));
         if (lacking.length <= DIRECT_BYTES_MAX) {
             group.sendUnicast(member, event, sealed(RESPONSE, lacking));
             return;
@@ -227,27 +334,33 @@ final class GroupReplicator {
         // The deletions are the same for all requesters and mostly known to them, so try a response without them.
         byte[] written = Updates.withoutDeletions(lacking);
         boolean brief = written.length <= DIRECT_BYTES_MAX;
+        if (brief && sendsQueries) {
+            group.sendUnicast(member, event, sealed(INSERTIONS, written));
+            return;
+        }
         if (brief) {
             group.sendUnicast(member, event, sealed(RESPONSE, written));
         }
         if (scheduledVector == null && nowNs - publishedNs >= (brief ? ASK_NS : PUBLISHED_ANSWER_NS)) {
             scheduledVector = vector;
+            boolean withDeletions = !sendsQueries || lacking.length - written.length <= DIRECT_BYTES_MAX;
             double share = StrictMath.log1p(random.nextDouble() * StrictMath.expm1(DELAY_EXPONENT)) / DELAY_EXPONENT;
             long before = publishedNs;
             after((long) (share * RESPONSE_DELAY_MAX_NS), () -> {
                 if (publishedNs == before) {
-                    publishScheduledResponse();
+                    publishScheduledResponse(withDeletions);
                 }
             });
         }
     }
 
-    private void publishScheduledResponse() {
+    private void publishScheduledResponse(boolean withDeletions) {
         byte[] vector = scheduledVector;
         scheduledVector = null;
         if (vector != null) {
             publishedNs = nowNs;
-            byte[] lacking = document.locked(open -> open.encodeDiff(vector));
+            byte[] all = document.locked(open -> open.encodeDiff(vector));
+            byte[] lacking = withDeletions ? all : Updates.withoutDeletions(all);
             group.publish(PublishOptions.DEFAULT.event(event).ttl(ANSWER_LIVES), sealed(RESPONSE, lacking));
             host.incrementCounter("documents-answers-published");
         }

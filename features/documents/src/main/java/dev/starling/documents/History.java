@@ -11,7 +11,6 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +40,7 @@ public final class History {
     private final OpenDocument document;
     private final SharedArray list;
     private final RandomGenerator random;
-    private final Consumer<String> counts;
+    private final ProblemReporter problems;
 
     // The document's lock guards the following fields.
     private final CausalOrder<Entry> order = new CausalOrder<>(PREDECESSOR_TIMEOUT_NS);
@@ -50,11 +49,11 @@ public final class History {
     private long early;
 
     /** The caller holds the document's lock. */
-    History(OpenDocument document, SharedArray list, RandomGenerator random, Consumer<String> counts, long nowNs) {
+    History(OpenDocument document, SharedArray list, RandomGenerator random, ProblemReporter problems, long nowNs) {
         this.document = document;
         this.list = list;
         this.random = random;
-        this.counts = counts;
+        this.problems = problems;
         this.nowNs = nowNs;
         take(list.toList(), false);
         list.observe(change -> change.delta().forEach(step -> {
@@ -108,7 +107,7 @@ public final class History {
     private void take(List<?> values, boolean own) {
         for (Object value : values) {
             if (!((value instanceof SharedType type ? type.toPlain() : value) instanceof Map<?, ?> map)) {
-                counts.accept("documents-no-message");
+                problems.count("no-message");
                 continue;
             }
             Map<String, @Nullable Object> fields = new LinkedHashMap<>();
@@ -128,12 +127,12 @@ public final class History {
 
     private void queue(List<Entry> entries) {
         for (; early < order.early(); early++) {
-            counts.accept("documents-messages-early");
+            problems.report(ProblemReporter.Kind.MESSAGES_EARLY);
         }
         unread.addAll(entries);
         while (unread.size() > UNREAD_MAX) {
             unread.removeFirst();
-            counts.accept("documents-messages-unread");
+            problems.report(ProblemReporter.Kind.MESSAGES_UNREAD);
         }
     }
 

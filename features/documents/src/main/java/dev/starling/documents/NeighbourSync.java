@@ -1,229 +1,245 @@
 package dev.starling.documents;
 
-import dev.starling.document.Document;
+import dev.starling.document.Digest;
 import dev.starling.document.wire.MalformedUpdate;
 import dev.starling.encoding.PeerId;
-import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
-import dev.starling.peer.protocol.Inbox;
-import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.topics.Topic;
-import java.nio.ByteBuffer;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Synchronizes a document with neighbours: both sides exchange state vectors and send what the other lacks. Neighbours
- * are queried one after another, so that no update is downloaded twice. This class is thread-safe.
+ * Runs a document's exchanges with its neighbours when {@link SyncSchedule} or a caller asks for them. This class is thread-safe. It never
+ * takes the document's lock or completes a result while it holds its own monitor.
  */
 final class NeighbourSync {
-    /** A neighbour that has not begun to respond within this time may be dead, so the next one is queried. */
-    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
-
-    /** The maximum size of a difference in one frame. */
-    private static final int FRAME_BYTES_MAX = 64 << 20;
-    /**
-     * The limit for a state vector, which is read before the peer has proved that it knows the secret. It suffices for
-     * 100,000 clients.
-     */
-    private static final int VECTOR_BYTES_MAX = 1 << 20;
-    /** The final byte of an exchange whose difference was not applied. */
-    private static final byte REFUSED = 1;
+    /** @param shared a state of this replica that the neighbour has, if the exchange is complete */
+    private record Outcome(SyncResult result, @Nullable Digest shared) {}
 
     private final OpenDocument document;
-    private final Peer peer;
-    private final ProtocolHost host;
+    private final SharedResources peer;
     private final DocumentKeys keys;
-    private final HashRandom random;
     private final ProblemReporter problems;
-    private final Inbox<Runnable> queue;
-    private final Set<PeerId> waiting = ConcurrentHashMap.newKeySet();
-    private final Set<PeerId> inProgress = ConcurrentHashMap.newKeySet();
-    private final Set<PeerId> synchronizedPeers = ConcurrentHashMap.newKeySet();
+    private final Supplier<List<PeerId>> connected;
+    private final Transfers transfers;
 
-    NeighbourSync(OpenDocument document, Peer peer, DocumentKeys keys, HashRandom random, ProblemReporter problems) {
+    // The monitor guards the following fields.
+    private final SyncSchedule schedule = new SyncSchedule();
+    private final List<SyncWaiter> waiters = new ArrayList<>();
+    private long exchanges;
+    private long nowNs;
+    private boolean closed;
+
+    NeighbourSync(
+            OpenDocument document,
+            SharedResources peer,
+            DocumentKeys keys,
+            ProblemReporter problems,
+            Supplier<List<PeerId>> connected) {
         this.document = document;
         this.peer = peer;
-        host = ProtocolHost.of(peer);
         this.keys = keys;
-        this.random = random;
         this.problems = problems;
-        queue = host.inbox("comparing " + keys.name(), Runnable::run, task -> 0, ended -> {});
+        this.connected = connected;
+        transfers = new Transfers(peer.partMemory(), peer.random());
     }
 
-    /** Schedules an exchange with each neighbour that is new, has sent an invitation, or did not respond last time. */
-    void syncWithNew(List<PeerId> neighbours) {
-        synchronizedPeers.retainAll(neighbours);
-        for (PeerId neighbour : neighbours) {
-            if (synchronizedPeers.add(neighbour)) {
-                schedule(neighbour);
-            }
-        }
-    }
+    // ---- starting exchanges
 
-    void schedule(PeerId neighbour) {
-        if (waiting.add(neighbour)) {
-            queue.put(() -> {
-                waiting.remove(neighbour);
-                if (inProgress.contains(neighbour)) {
-                    // An exchange with this neighbour is still running. The next check repeats it.
-                    synchronizedPeers.remove(neighbour);
-                } else {
-                    runExchange(neighbour, same -> {});
-                }
-            });
-        }
-    }
-
-    /** Synchronizes with the topic's peers until one exchange succeeds. The result is false if none does. */
-    Pending<Boolean> syncWithAny(Topic topic) {
-        Pending<Boolean> done = host.pending();
-        queue.put(() -> {
-            List<PeerId> neighbours = topic.peers();
-            AtomicInteger left = new AtomicInteger(neighbours.size());
-            if (neighbours.isEmpty()) {
-                done.complete(false);
+    /**
+     * Runs every second.
+     *
+     * @param spread whether this replica has fetched updates that its other neighbours may lack
+     */
+    void tick(long now, Digest digest, boolean hasGap, boolean spread) {
+        transfers.tick(now);
+        update(neighbours -> {
+            nowNs = now;
+            schedule.tick(now, digest, hasGap, peer.random());
+            if (spread) {
+                schedule.requestAllWithout(digest);
             }
-            for (int i = 0; i < neighbours.size() && !done.isDone(); i++) {
-                runExchange(neighbours.get(i), same -> {
-                    if (same || left.decrementAndGet() == 0) {
-                        done.complete(same);
-                    }
-                });
-            }
+            waiters.forEach(waiter -> waiter.next(neighbours).ifPresent(schedule::demand));
         });
-        return done;
     }
 
-    void inviteAll(List<PeerId> neighbours) {
-        neighbours.forEach(neighbour -> host.spawn("inviting", () -> invite(neighbour)));
-    }
-
-    private void runExchange(PeerId neighbour, Consumer<Boolean> outcome) {
-        inProgress.add(neighbour);
-        Pending<Boolean> answering = host.pending();
-        Pending<Boolean> over = host.pending();
-        host.spawn("asking", () -> {
-            try {
-                outcome.accept(exchange(neighbour, () -> answering.complete(true)));
-            } finally {
-                inProgress.remove(neighbour);
-                answering.complete(false);
-                over.complete(true);
-            }
-        });
-        try {
-            boolean busy = answering.await(RESPONSE_TIMEOUT).orElse(false);
-            while (busy) {
-                busy = over.await(OpenDocument.EXCHANGE_TIMEOUT).isEmpty();
-            }
-        } catch (PeerException ended) {
-            // The peer is closed, so no further exchange follows.
-        }
-    }
-
-    /** Runs an exchange as the initiator, and returns whether both sides applied the differences. */
-    private boolean exchange(PeerId neighbour, Runnable answering) {
-        try (Stream stream = peer.open(neighbour, Documents.PROTOCOL)) {
-            stream.timeout(OpenDocument.EXCHANGE_TIMEOUT);
-            stream.write(keys.id().toArray());
-            write(stream, document.locked(Document::stateVector));
-            int length = length(stream, FRAME_BYTES_MAX);
-            answering.run();
-            byte[] lacking = content(stream, length);
-            byte[] theirs = read(stream, VECTOR_BYTES_MAX);
-            long edit = document.backlog().latest();
-            write(stream, document.locked(mine -> mine.encodeDiff(theirs)));
-            stream.closeWrite();
-            boolean taken = document.applyDifference(lacking);
-            // The end of the stream without a further byte confirms that the responder has applied the difference.
-            boolean confirmed = stream.read().length == 0;
-            if (confirmed) {
-                document.backlog().onConfirmed(edit);
-            }
-            return confirmed && taken;
-        } catch (PeerException | MalformedUpdate notNow) {
-            host.incrementCounter("documents-not-compared");
-            synchronizedPeers.remove(neighbour);
-            return false;
-        }
+    void onAnnouncement(PeerId via) {
+        update(neighbours -> schedule.onAnnouncement(via, nowNs));
     }
 
     /**
-     * Invites a neighbour to start an exchange. It chooses the time, because other peers may offer it the same updates.
+     * Synchronizes with the neighbours until one exchange is complete. The result is false if all have refused it. The caller may complete
+     * the result itself to stop.
+     *
+     * @param retries see {@link SyncWaiter}
      */
-    private void invite(PeerId neighbour) {
-        try (Stream stream = peer.open(neighbour, Documents.PROTOCOL)) {
-            stream.timeout(OpenDocument.EXCHANGE_TIMEOUT);
-            stream.write(keys.id().toArray());
-            write(stream, new byte[0]);
-        } catch (PeerException gone) {
-            host.incrementCounter("documents-not-compared");
-        }
+    Pending<Boolean> syncWithAny(boolean retries) {
+        Pending<Boolean> result = peer.host().pending();
+        update(neighbours -> {
+            SyncWaiter waiter = new SyncWaiter(result, exchanges, retries);
+            waiters.add(waiter);
+            waiter.next(neighbours).ifPresent(schedule::demand);
+        });
+        return result;
     }
 
-    /** Handles an incoming exchange or invitation. */
-    void answer(Stream stream) {
-        byte[] theirs = read(stream, VECTOR_BYTES_MAX);
-        if (theirs.length == 0) {
-            synchronizedPeers.remove(stream.connection().remote());
-            return;
-        }
-        long edit = document.backlog().latest();
-        write(stream, document.locked(mine -> mine.encodeDiff(theirs)));
-        write(stream, document.locked(Document::stateVector));
-        byte[] difference = read(stream, FRAME_BYTES_MAX);
-        // The initiator sends its difference only after it has read this peer's.
-        document.backlog().onConfirmed(edit);
-        if (!document.applyDifference(difference)) {
-            // A reset would make the initiator send everything again at once.
-            stream.write(new byte[] {REFUSED});
-        }
-        stream.close();
+    private interface Change {
+        void apply(List<PeerId> neighbours);
     }
 
-    private void write(Stream stream, byte[] content) {
-        byte[] sealed = keys.encrypt(content, random);
-        if (sealed.length > FRAME_BYTES_MAX) {
-            problems.report(ProblemReporter.Kind.TOO_LONG_TO_SEND);
-        }
-        stream.write(ByteBuffer.allocate(Integer.BYTES + sealed.length)
-                .putInt(sealed.length)
-                .put(sealed)
-                .array());
-    }
-
-    private byte[] read(Stream stream, int bytesMax) {
-        return content(stream, length(stream, bytesMax));
-    }
-
-    private int length(Stream stream, int bytesMax) {
-        int length = ByteBuffer.wrap(stream.readExactly(Integer.BYTES)).getInt();
-        if (length < 0 || length > bytesMax) {
-            if (bytesMax == FRAME_BYTES_MAX) {
-                problems.report(ProblemReporter.Kind.TOO_LONG_TO_SEND);
+    /** Changes the state under the monitor, and then starts the exchanges and ends the waits that are due. */
+    private void update(Change change) {
+        List<PeerId> neighbours = neighbours();
+        List<PeerId> due;
+        List<SyncWaiter> hopeless = List.of();
+        synchronized (this) {
+            schedule.setNeighbours(neighbours);
+            waiters.removeIf(waiter -> waiter.result.isDone());
+            change.apply(neighbours);
+            due = closed ? List.of() : schedule.takeDue(nowNs);
+            if (!waiters.isEmpty()) {
+                hopeless = waiters.stream()
+                        .filter(waiter -> closed || waiter.isHopeless(neighbours))
+                        .toList();
             }
-            stream.reset();
-            throw new PeerException(
-                    PeerException.Code.TOO_LARGE,
-                    "a peer sent a document of " + length
-                            + " bytes, which exceeds the limit for synchronization; that peer's copy was not merged");
         }
-        return length;
+        due.forEach(neighbour -> peer.exchanges().submit(neighbour, () -> initiate(neighbour)));
+        hopeless.forEach(waiter -> waiter.result.complete(false));
     }
 
-    private byte[] content(Stream stream, int length) {
-        return keys.decrypt(stream.readExactly(length))
-                .orElseThrow(() -> new MalformedUpdate("the message is encrypted with another secret"));
+    /** An interrupted download dials its source again, because a limited relay ends one circuit after another. */
+    private List<PeerId> neighbours() {
+        List<PeerId> neighbours = connected.get();
+        List<PeerId> sources = transfers.sources();
+        return neighbours.containsAll(sources)
+                ? neighbours
+                : java.util.stream.Stream.concat(neighbours.stream(), sources.stream())
+                        .distinct()
+                        .toList();
+    }
+
+    private void initiate(PeerId neighbour) {
+        long number = begin();
+        Outcome outcome = new Outcome(SyncResult.FAILED, null);
+        try {
+            // A neighbour may have left while the exchange was queued.
+            if (!isClosed() && neighbours().contains(neighbour)) {
+                outcome = open(neighbour);
+            }
+        } finally {
+            end(number, neighbour, outcome, /* initiated= */ true);
+        }
+    }
+
+    private Outcome open(PeerId neighbour) {
+        try (Stream stream = peer.peer().open(neighbour, Exchange.PROTOCOL, Documents.PROTOCOL)) {
+            stream.timeout(OpenDocument.EXCHANGE_TIMEOUT);
+            if (stream.protocol().equals(Exchange.PROTOCOL)) {
+                return exchange(stream, /* initiator= */ true);
+            }
+            stream.write(keys.id().toArray());
+            Digest before = document.locked(Digest::of);
+            return new Outcome(legacy(stream).initiate(transfers), before);
+        } catch (PeerException | MalformedUpdate failure) {
+            peer.host().incrementCounter("documents-not-compared");
+            return new Outcome(SyncResult.FAILED, null);
+        }
+    }
+
+    // ---- incoming streams
+
+    /** Handles a stream of {@link Exchange#PROTOCOL}. */
+    void answer(Stream stream) {
+        long number = begin();
+        end(number, stream.connection().remote(), exchange(stream, /* initiator= */ false), /* initiated= */ false);
+    }
+
+    /** Handles a stream of {@link Documents#PROTOCOL}. */
+    void answerLegacy(Stream stream) {
+        PeerId neighbour = stream.connection().remote();
+        LegacyExchange exchange = legacy(stream);
+        byte[] vector = exchange.readRequest();
+        if (vector.length == 0) {
+            update(neighbours -> schedule.request(neighbour));
+        } else if (isRefusing(neighbour)) {
+            // An earlier release repeats a failed exchange every second.
+            stream.reset();
+        } else if (!exchange.respond(vector)) {
+            end(begin(), neighbour, new Outcome(SyncResult.REFUSED, null), /* initiated= */ false);
+        }
+    }
+
+    private LegacyExchange legacy(Stream stream) {
+        return new LegacyExchange(document, stream, keys, peer.random(), problems);
+    }
+
+    // ---- both directions
+
+    private Outcome exchange(Stream stream, boolean initiator) {
+        SyncChannel channel = new SyncChannel(stream, peer.peer().peerId(), keys, peer.random());
+        Exchange exchange = new Exchange(document, channel, transfers, problems);
+        try {
+            if (initiator) {
+                stream.write(keys.id().toArray());
+            }
+            return new Outcome(exchange.run(initiator), exchange.shared());
+        } catch (MalformedUpdate wrong) {
+            peer.host().incrementCounter("documents-not-compared");
+            stream.reset();
+            return new Outcome(SyncResult.REFUSED, null);
+        } catch (PeerException broken) {
+            peer.host().incrementCounter("documents-not-compared");
+            if (broken.code() == PeerException.Code.LIMITED) {
+                // The relay's allowance is used up. A graceful close delivers what was written, and the next exchange
+                // gets a new circuit.
+                stream.connection().close();
+            } else {
+                stream.reset();
+            }
+            return new Outcome(exchange.hasProgressed() ? SyncResult.INTERRUPTED : SyncResult.FAILED, null);
+        }
+    }
+
+    private synchronized long begin() {
+        return ++exchanges;
+    }
+
+    private void end(long number, PeerId neighbour, Outcome outcome, boolean initiated) {
+        List<SyncWaiter> satisfied = new ArrayList<>(0);
+        update(neighbours -> {
+            if (initiated) {
+                schedule.onEnded(neighbour);
+            }
+            if (outcome.result == SyncResult.COMPLETE && outcome.shared != null) {
+                schedule.onComplete(neighbour, outcome.shared);
+            } else if (initiated || outcome.result != SyncResult.BUSY) {
+                schedule.onIncomplete(neighbour, outcome.result, nowNs);
+            }
+            for (SyncWaiter waiter : waiters) {
+                if (waiter.onResult(number, neighbour, outcome.result)) {
+                    satisfied.add(waiter);
+                } else if (outcome.result == SyncResult.COMPLETE) {
+                    schedule.demand(neighbour);
+                }
+            }
+            waiters.removeAll(satisfied);
+        });
+        satisfied.forEach(waiter -> waiter.result.complete(true));
+    }
+
+    private synchronized boolean isRefusing(PeerId neighbour) {
+        return schedule.isRefusing(neighbour, nowNs);
+    }
+
+    private synchronized boolean isClosed() {
+        return closed;
     }
 
     void close() {
-        queue.close();
+        update(neighbours -> closed = true);
+        transfers.close();
     }
 }

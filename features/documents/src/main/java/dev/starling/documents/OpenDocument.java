@@ -1,28 +1,27 @@
 package dev.starling.documents;
 
 import dev.starling.core.Bytes;
-import dev.starling.core.Env;
+import dev.starling.document.Digest;
 import dev.starling.document.Document;
 import dev.starling.document.wire.MalformedUpdate;
 import dev.starling.document.wire.MalformedUpdate.DocumentFull;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.Cluster;
 import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
 import dev.starling.peer.Subscription;
-import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.Inbox;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.serving.Linger;
 import dev.starling.peer.serving.Succession;
 import dev.starling.rooms.RoomConfig;
 import dev.starling.rooms.RoomInput;
-import dev.starling.rooms.RoomMachine;
 import dev.starling.topics.Topic;
 import dev.starling.topics.TopicMessage;
-import dev.starling.util.Nanos;
+import dev.starling.util.Callbacks;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,8 +49,6 @@ public final class OpenDocument implements AutoCloseable {
     /** A longer update is only announced in the topic, and its receivers fetch it. */
     private static final int MESSAGE_BYTES_MAX = 48 << 10;
 
-    private static final long TICK_NS = Nanos.SECOND;
-
     private static final int CLIENT_BITS = 32;
     private static final byte UPDATE = 0;
     private static final byte ANNOUNCEMENT = 1;
@@ -70,7 +67,8 @@ public final class OpenDocument implements AutoCloseable {
     private final EditBacklog backlog;
     private final Inbox<Boolean> changes;
     private final List<Consumer<? super Boolean>> observers = new CopyOnWriteArrayList<>();
-    private final LinkLoop.Timer timer;
+    private final Ticker ticker;
+    private final Runnable tick = this::tick;
     private final @Nullable DocumentStore store;
     private final ProblemReporter problems;
     private final long loaded;
@@ -83,7 +81,6 @@ public final class OpenDocument implements AutoCloseable {
     private final Document document;
     private final HashRandom random;
     private final UnannouncedUpdates unannounced = new UnannouncedUpdates();
-    private final SyncSchedule schedule = new SyncSchedule();
     private final Map<String, History> histories = new LinkedHashMap<>();
     private final List<GroupReplicator> groups = new ArrayList<>();
 
@@ -104,40 +101,40 @@ public final class OpenDocument implements AutoCloseable {
      *     the last reference
      */
     OpenDocument(
-            Peer peer,
+            SharedResources shared,
             Supplier<Topic> joinTopic,
-            HashRandom random,
             DocumentKeys keys,
             ProblemReporter problems,
             Function<Document, @Nullable DocumentStore> storeFactory,
             Predicate<OpenDocument> closed) {
         this.problems = problems;
-        host = ProtocolHost.of(peer);
+        host = shared.host();
+        ticker = shared.ticker();
         this.keys = keys;
         this.closed = closed;
-        this.random = random;
+        random = shared.random();
         document = new Document(random.nextLong(1L << CLIENT_BITS));
+        document.memoryBytesMax(Math.max(document.memoryBytesMax(), shared.documentBytesMax()));
         lock = document;
         gate = new EditGate(lock);
         document.guardEdits(gate::edit);
-        ephemeral = new EphemeralStreams(peer, host, keys, random, this::toPresence);
+        ephemeral = new EphemeralStreams(shared, keys, this::toPresence);
         long empty = document.memoryBytes();
         store = storeFactory.apply(document);
         loaded = document.memoryBytes() - empty;
         document.onUpdate(this::changed);
         changes = host.inbox(
                 "changes of " + keys.name(),
-                (Boolean remote) -> observers.forEach(observer -> observer.accept(remote)),
+                (Boolean remote) -> Callbacks.forEach(observers, observer -> observer.accept(remote)),
                 change -> 0,
                 ended -> {});
-        sync = new NeighbourSync(this, peer, keys, random, problems);
+        sync = new NeighbourSync(this, shared, keys, problems, this::neighbours);
         topic = joinTopic.get();
-        backlog = new EditBacklog(topic, () -> sync.syncWithAny(topic));
+        backlog = new EditBacklog(topic, () -> sync.syncWithAny(/* retries= */ false), this::storeForLater);
         Linger.of(host).remove(topic);
         Linger.of(host).add(this, "document edit", " in \"" + keys.name() + "\"", backlog);
         messages = topic.subscribe(this::received);
-        timer = host.eventLoop().timer(this::tick);
-        host.eventLoop().execute(this::tick);
+        ticker.add(tick);
         if (store != null) {
             store.recover(host);
         }
@@ -213,7 +210,12 @@ public final class OpenDocument implements AutoCloseable {
         if (!topic.awaitPeers(1, timeout)) {
             return false;
         }
-        return sync.syncWithAny(topic).await(timeout).orElse(false);
+        Pending<Boolean> synced = sync.syncWithAny(/* retries= */ true);
+        try {
+            return synced.await(timeout).orElse(false);
+        } finally {
+            synced.complete(false);
+        }
     }
 
     /**
@@ -244,6 +246,23 @@ public final class OpenDocument implements AutoCloseable {
         return awaitStored(timeout);
     }
 
+    /** Makes the edits durable for a close without neighbours. A group still needs the wait, because its caches take the edits. */
+    private Pending<Boolean> storeForLater() {
+        Pending<Boolean> stored = host.pending();
+        if (store == null) {
+            stored.complete(false);
+        } else {
+            host.spawn("document flush", () -> {
+                try {
+                    stored.complete(locked(any -> groups.isEmpty()) && awaitStored(EXCHANGE_TIMEOUT));
+                } catch (PeerException closedMeanwhile) {
+                    stored.complete(false);
+                }
+            });
+        }
+        return stored;
+    }
+
     private boolean awaitDurable(Duration timeout) {
         Pending<Boolean> durable = host.pending();
         host.store().orElseThrow().whenDurable(durable::complete);
@@ -256,7 +275,7 @@ public final class OpenDocument implements AutoCloseable {
     public History messageLog(String name) {
         synchronized (lock) {
             return histories.computeIfAbsent(
-                    name, any -> new History(this, document.array(name), random, host::incrementCounter, nowNs));
+                    name, any -> new History(this, document.array(name), random, problems, nowNs));
         }
     }
 
@@ -286,7 +305,8 @@ public final class OpenDocument implements AutoCloseable {
             Presence present = presence;
             if (present == null) {
                 present = new Presence(
-                        new RoomMachine(document, config),
+                        document,
+                        config,
                         lock,
                         host,
                         keys.name(),
@@ -359,12 +379,7 @@ public final class OpenDocument implements AutoCloseable {
                     }
                 }
             }
-            case ANNOUNCEMENT -> {
-                synchronized (lock) {
-                    schedule.onAnnouncement(message.via(), nowNs);
-                }
-                sync.schedule(message.via());
-            }
+            case ANNOUNCEMENT -> sync.onAnnouncement(message.via());
             case PRESENCE -> toPresence(new RoomInput.Heard(message.from().orElse(message.via()), Bytes.wrap(content)));
             default -> host.incrementCounter("documents-unreadable");
         }
@@ -396,7 +411,7 @@ public final class OpenDocument implements AutoCloseable {
             return false;
         } finally {
             if (document.droppedUpdates() > dropped) {
-                host.incrementCounter("documents-waiting-dropped");
+                problems.report(ProblemReporter.Kind.WAITING_DROPPED);
             }
         }
     }
@@ -405,16 +420,14 @@ public final class OpenDocument implements AutoCloseable {
 
     /** Runs every second on the host's event loop, which serves other protocols too and must not wait for a long edit. */
     private void tick() {
-        if (!gate.runUnlessEditing(this::maintain)) {
-            timer.at(host.eventLoop().nowNs() + TICK_NS);
-        }
+        gate.runUnlessEditing(this::maintain);
     }
 
-    /** Synchronizes with new neighbours, and periodically with a random one. Schedules the next tick. */
     private void maintain() {
-        List<PeerId> neighbours = new ArrayList<>(topic.peers());
-        Succession.partnerIn(host, topic.name()).ifPresent(neighbours::add);
         long now = host.eventLoop().nowNs();
+        Digest digest;
+        boolean hasGap;
+        boolean spread;
         synchronized (lock) {
             if (stopped) {
                 return;
@@ -422,9 +435,6 @@ public final class OpenDocument implements AutoCloseable {
             nowNs = now;
             if (store != null) {
                 store.restoreIfLost();
-            }
-            if (unannounced.isDue(now)) {
-                sync.inviteAll(neighbours);
             }
             groups.forEach(group -> group.tick(now));
             for (History history : histories.values()) {
@@ -434,17 +444,23 @@ public final class OpenDocument implements AutoCloseable {
             }
             if (presence != null) {
                 presence.tick(now);
-                ephemeral.connectToNeighbours(neighbours, now);
+                ephemeral.connect(presence.ephemeralSources(), this::neighbours, now);
             }
-            sync.syncWithNew(neighbours);
-            schedule.tick(now, document.hasPendingUpdates(), neighbours, random, sync::schedule);
+            digest = Digest.of(document);
+            hasGap = document.hasPendingUpdates();
+            spread = unannounced.isDue(now);
         }
-        timer.at(now + TICK_NS);
+        sync.tick(now, digest, hasGap, spread);
     }
 
-    /** Handles an incoming synchronization stream. */
-    void answer(Stream stream) {
-        sync.answer(stream);
+    private List<PeerId> neighbours() {
+        List<PeerId> neighbours = new ArrayList<>(topic.peers());
+        Succession.partnerIn(host, topic.name()).ifPresent(neighbours::add);
+        return neighbours;
+    }
+
+    NeighbourSync sync() {
+        return sync;
     }
 
     /** Handles a neighbour's request for ephemeral updates. */
@@ -513,7 +529,8 @@ public final class OpenDocument implements AutoCloseable {
 
     /**
      * Releases the document. Call it once for each time that it was opened. The last call waits like {@link Peer#close} until
-     * another peer has the local edits. Edits that remain are logged, and are lost unless this peer has a store.
+     * another peer has the local edits. Without a neighbour, it waits only until they are stored. Edits that remain are logged, and
+     * are lost unless this peer has a store.
      */
     @Override
     public void close() {
@@ -529,7 +546,6 @@ public final class OpenDocument implements AutoCloseable {
             Linger.of(host).abandon(List.of(this));
             messages.close();
             topic.close();
-            host.eventLoop().execute(() -> timer.at(Env.NEVER));
         }
     }
 
@@ -550,6 +566,7 @@ public final class OpenDocument implements AutoCloseable {
             carriers = List.copyOf(groups);
         }
         carriers.forEach(GroupReplicator::close);
+        ticker.remove(tick);
         changes.close();
         sync.close();
         ephemeral.close();

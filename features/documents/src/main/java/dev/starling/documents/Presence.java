@@ -2,20 +2,24 @@ package dev.starling.documents;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
+import dev.starling.document.Document;
 import dev.starling.document.wire.Json;
 import dev.starling.document.wire.Values;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.Inbox;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.rooms.RoomConfig;
 import dev.starling.rooms.RoomInput;
 import dev.starling.rooms.RoomMachine;
 import dev.starling.rooms.RoomOutput;
+import dev.starling.util.Callbacks;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -27,11 +31,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The ephemeral state of a document's users, such as their names, colours and cursors. It is the awareness of Yjs,
  * extended across peers, and it is never stored. A browser's state is removed when its connection ends, and a peer's
- * state within seconds after the peer has gone. This class is thread-safe, and its methods block only on the document's
+ * state within seconds after the peer has gone, or within 40 seconds if it vanishes while it is idle. This class is thread-safe, and its methods block only on the document's
  * lock.
  */
 public final class Presence {
     private final RoomMachine room;
+    private final RoomConfig config;
     /** The document's lock. */
     private final Object lock;
 
@@ -58,6 +63,10 @@ public final class Presence {
     /** The id of the browser whose message is being handled, or 0. */
     private long currentVisitor;
 
+    private boolean handlingPeer;
+    /** Whether a tick is queued. Further ones would fill the queue, which would then drop other inputs. */
+    private boolean tickQueued;
+
     private long last;
     /** The time of the last tick. This is precise enough, because the room's deadlines are seconds apart. */
     private long nowNs;
@@ -68,14 +77,16 @@ public final class Presence {
     private final Env<RoomOutput> env;
 
     Presence(
-            RoomMachine room,
+            Document document,
+            RoomConfig config,
             Object lock,
             ProtocolHost host,
             String name,
             RandomGenerator random,
             BiConsumer<Bytes, Runnable> publish,
             BiConsumer<PeerId, Bytes> sendEphemeral) {
-        this.room = room;
+        room = new RoomMachine(document, config);
+        this.config = config;
         this.lock = lock;
         this.host = host;
         this.publish = publish;
@@ -83,8 +94,8 @@ public final class Presence {
         env = new GuardedEnv<>(() -> nowNs, random, this::perform);
         soon = host.inbox("room " + name, this::handle, input -> 0, ended -> {});
         resting = host.eventLoop().timer(() -> soon.put(new RoomInput.Rested()));
-        changes =
-                host.inbox("presence in " + name, change -> observers.forEach(Runnable::run), change -> 0, ended -> {});
+        changes = host.inbox(
+                "presence in " + name, change -> Callbacks.forEach(observers, Runnable::run), change -> 0, ended -> {});
         scheduleTick();
     }
 
@@ -176,6 +187,8 @@ public final class Presence {
                 if (!closed) {
                     currentVisitor = input instanceof RoomInput.Said said ? said.visitor() : 0;
                     handlingBrowser = input instanceof RoomInput.Said;
+                    handlingPeer = input instanceof RoomInput.Heard;
+                    tickQueued &= !(input instanceof RoomInput.Tick);
                     room.handle(input, env);
                 }
                 handled = true;
@@ -196,13 +209,23 @@ public final class Presence {
 
     /** Schedules a tick, because the thread that holds the lock has changed the document. */
     void scheduleTick() {
-        soon.put(new RoomInput.Tick());
+        if (!tickQueued) {
+            tickQueued = true;
+            soon.put(new RoomInput.Tick());
+        }
     }
 
     /** Advances the clock. It runs on the host's event loop, under the lock. */
     void tick(long now) {
         nowNs = now;
-        scheduleTick();
+        if (room.deadlineNs() <= now) {
+            scheduleTick();
+        }
+    }
+
+    /** The caller holds the lock. */
+    Set<PeerId> ephemeralSources() {
+        return room.ephemeralSources();
     }
 
     private void perform(RoomOutput output) {
@@ -227,8 +250,11 @@ public final class Presence {
             case RoomOutput.Rest rest ->
                 host.eventLoop().execute(() -> resting.at(host.eventLoop().nowNs() + BATCH_NS));
             case RoomOutput.Changed changed -> changes.put(true);
-            case RoomOutput.Refused refused ->
+            case RoomOutput.Refused refused -> {
                 RejectionReporter.report(refused.why(), browsers.get(currentVisitor), host);
+                RoomLimits.ofRoom(refused.why(), handlingPeer, config)
+                        .ifPresent(limit -> ProblemReporter.reached(host, limit));
+            }
         }
     }
 

@@ -1,54 +1,121 @@
 package dev.starling.documents;
 
+import dev.starling.peer.problems.Limit;
+import dev.starling.peer.problems.ProblemLog;
+import dev.starling.peer.protocol.ProtocolHost;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reports why a document's changes cannot be stored or sent. Each occurrence is counted, and each kind is reported
- * once. This class is thread-safe.
+ * Reports why a document's changes cannot be stored, sent or read. Each occurrence is counted, and goes to the peer's limit log if a limit
+ * caused it. The application's listeners hear of each kind once. This class is thread-safe.
  */
 final class ProblemReporter {
     enum Kind {
         TOO_LONG_TO_KEEP(
                 "is larger than the 16 MiB that this peer's store holds, so its latest changes are not stored. What is not"
                         + " stored is lost when the last peer that has it ends. Delete content, or continue in another"
-                        + " document"),
+                        + " document",
+                new Limit(
+                        "document-store", "did not store a change of", "16 MiB for a snapshot", "use a state folder")),
         NO_ROOM_TO_KEEP(
                 "is no longer stored on disk, because the rooms that browsers have opened have used up their quota."
-                        + " Its latest changes are lost when the last peer that has it closes it"),
-        TOO_LONG_TO_SEND("cannot be synchronized, because two peers differ by more than 64 MiB."
-                + " Delete content, or continue in another document"),
+                        + " Its latest changes are lost when the last peer that has it closes it",
+                new Limit(
+                        "room-storage",
+                        "did not store a change of",
+                        "the storage quota of all browsers' rooms",
+                        "raise the quota (BrowserRoomsOptions.storedBytesMax)")),
+        TOO_LONG_TO_SEND(
+                "cannot be synchronized with a peer of an earlier release, because the two differ by more than 64 MiB."
+                        + " Update that peer",
+                new Limit(
+                        "document-legacy-difference",
+                        "did not synchronize",
+                        "a difference of 64 MiB with a peer of an earlier release",
+                        "update that peer")),
         TOO_LONG_FOR_GROUP(
-                "has a change that exceeds a group's limit of 1 MiB, so only peers with a libp2p connection receive it"),
-        FULL("has reached its memory limit (memoryBytesMax), so remote"
-                + " changes are refused. Delete content, or raise that limit"),
-        DAMAGED("was damaged in the store, so some changes are missing until a peer that has them connects");
+                "has a change that exceeds a group's limit of 1 MiB, so only peers with a libp2p connection receive it",
+                new Limit(
+                        "document-group-message",
+                        "did not send to a group a change of",
+                        "1 MiB for a group message",
+                        "connect the members through libp2p")),
+        FULL(
+                "has reached its memory limit (memoryBytesMax), so remote changes are refused. Delete content, or raise that limit",
+                new Limit(
+                        "document-memory",
+                        "refused a remote change of",
+                        "the document's memory",
+                        "delete content, or raise the limit (Document.memoryBytesMax)")),
+        WAITING_DROPPED(
+                null,
+                new Limit(
+                        "document-pending-updates",
+                        "discarded pending updates of",
+                        "the document's memory",
+                        "they are fetched again; raise the limit (Document.memoryBytesMax)")),
+        MESSAGES_EARLY(
+                null,
+                new Limit(
+                        "document-message-order",
+                        "delivered a message before its predecessor in",
+                        "5 s for each of 10,000 waiting messages",
+                        "the predecessor follows when it arrives")),
+        MESSAGES_UNREAD(
+                "has more than 1,000,000 unread messages, so the oldest are skipped. Call History.readNew more often",
+                new Limit(
+                        "document-unread-messages",
+                        "skipped a message of",
+                        "1,000,000 unread messages",
+                        "read them sooner (History.readNew)")),
+        DAMAGED("was damaged in the store, so some changes are missing until a peer that has them connects", null);
 
-        private final String text;
+        /** The report for the application, or null if nothing is lost. */
+        private final @Nullable String text;
 
-        Kind(String text) {
+        /** The document's name completes the effect. */
+        @SuppressWarnings("ImmutableEnumChecker") // A limit is a record of strings.
+        private final @Nullable Limit limit;
+
+        Kind(@Nullable String text, @Nullable Limit limit) {
             this.text = text;
+            this.limit = limit;
         }
     }
 
     private final String name;
-    private final Consumer<String> counts;
+    private final ProtocolHost host;
     private final Consumer<String> listener;
     private final Set<Kind> reported = EnumSet.noneOf(Kind.class);
 
-    ProblemReporter(String name, Consumer<String> counts, Consumer<String> listener) {
+    ProblemReporter(String name, ProtocolHost host, Consumer<String> listener) {
         // Untrusted clients choose room names, so control characters are replaced.
         this.name = name.replaceAll("[\\p{Cc}\\p{Cf}]", "?");
-        this.counts = counts;
+        this.host = host;
         this.listener = listener;
     }
 
+    static void reached(ProtocolHost host, Limit limit) {
+        ProblemLog.of(host).limits().reached(limit, host.eventLoop().nowNs());
+    }
+
+    void count(String event) {
+        host.incrementCounter("documents-" + event);
+    }
+
     void report(Kind kind) {
-        counts.accept("documents-" + kind.name().toLowerCase(Locale.ROOT).replace('_', '-'));
-        if (isNew(kind)) {
-            listener.accept("the document \"" + name + "\" " + kind.text);
+        count(kind.name().toLowerCase(Locale.ROOT).replace('_', '-'));
+        String subject = "the document \"" + name + "\"";
+        Limit limit = kind.limit;
+        if (limit != null) {
+            reached(host, new Limit(limit.name(), limit.effect() + " " + subject, limit.value(), limit.remedy()));
+        }
+        if (kind.text != null && isNew(kind)) {
+            listener.accept(subject + " " + kind.text);
         }
     }
 

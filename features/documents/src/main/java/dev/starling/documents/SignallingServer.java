@@ -42,6 +42,7 @@ final class SignallingServer implements AutoCloseable {
     private final ProtocolHost host;
     private final PeerId self;
     private final Gossip gossip;
+    private final int roomsMax;
     private final LinkLoop.Timer timer;
 
     /** Guards the following fields. */
@@ -64,6 +65,7 @@ final class SignallingServer implements AutoCloseable {
         this.host = host;
         this.self = self;
         this.gossip = gossip;
+        this.roomsMax = roomsMax;
         machine = new SignalMachine(roomsMax);
         // The machine uses neither time nor randomness.
         env = new GuardedEnv<>(() -> 0, new SplittableRandom(0), this::perform);
@@ -96,6 +98,7 @@ final class SignallingServer implements AutoCloseable {
             @Override
             public void tooSlow() {
                 host.incrementCounter("rooms-" + RoomRefusal.TOO_SLOW.code());
+                ProblemReporter.reached(host, RoomLimits.SLOW_BROWSER);
             }
 
             @Deprecated
@@ -142,8 +145,11 @@ final class SignallingServer implements AutoCloseable {
                 }
             }
             case SignalOutput.Wanted(String room, boolean wanted) -> wanted(room, wanted);
-            case SignalOutput.Refused refused ->
+            case SignalOutput.Refused refused -> {
                 RejectionReporter.report(refused.why(), browsers.get(currentVisitor), host);
+                RoomLimits.ofSignalling(refused.why(), roomsMax)
+                        .ifPresent(limit -> ProblemReporter.reached(host, limit));
+            }
         }
     }
 

@@ -9,7 +9,7 @@ import java.util.List;
 /**
  * Tracks updates that arrived by synchronization but were not seen in the topic. Usually they are still in flight
  * there. If they were written during a partition, other peers lack them too, so after a short delay the neighbours are
- * invited to fetch them, and those do the same. Publishing them instead would make each of a thousand peers send its
+ * compared with this replica, and those do the same. Publishing them instead would make each of a thousand peers send its
  * catch-up to all others. The document's lock guards this class.
  */
 final class UnannouncedUpdates {
@@ -18,14 +18,16 @@ final class UnannouncedUpdates {
 
     private final List<byte[]> fetched = new ArrayList<>();
     private final List<byte[]> seenInTopic = new ArrayList<>();
+    private long fetchedBytes;
     private int seenBytes;
     private long dueNs = Env.NEVER;
 
     void onFetched(byte[] update, long nowNs) {
-        if (fetched.isEmpty()) {
-            dueNs = nowNs + DELAY_NS;
+        dueNs = Math.min(dueNs, nowNs + DELAY_NS);
+        fetchedBytes += update.length;
+        if (fetchedBytes <= SEEN_BYTES_MAX) {
+            fetched.add(update);
         }
-        fetched.add(update);
     }
 
     /** Records an update that arrived in the topic. */
@@ -36,18 +38,20 @@ final class UnannouncedUpdates {
         }
     }
 
-    /** Returns whether the neighbours should be invited now. */
+    /** Returns whether the neighbours should be compared now. */
     boolean isDue(long nowNs) {
         if (nowNs < dueNs) {
             return false;
         }
         try {
-            return !Updates.isContainedIn(Updates.merge(List.copyOf(fetched)), seenInTopic);
+            return fetchedBytes > SEEN_BYTES_MAX
+                    || !Updates.isContainedIn(Updates.merge(List.copyOf(fetched)), seenInTopic);
         } catch (MalformedUpdate tooLong) {
             return true;
         } finally {
             fetched.clear();
             seenInTopic.clear();
+            fetchedBytes = 0;
             seenBytes = 0;
             dueNs = Env.NEVER;
         }

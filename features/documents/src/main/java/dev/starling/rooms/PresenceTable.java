@@ -1,8 +1,10 @@
 package dev.starling.rooms;
 
 import dev.starling.core.Bytes;
+import dev.starling.encoding.PeerId;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -62,7 +64,7 @@ final class PresenceTable {
             if (update.json() == null) {
                 return Result.KNOWN;
             }
-            if (all.size() >= clientsMax) {
+            if (all.size() >= clientsMax && by != PresenceSource.Own.APPLICATION && !forgetOneDeparted()) {
                 return Result.FULL;
             }
             known = new Presence(by);
@@ -87,6 +89,17 @@ final class PresenceTable {
         }
         changed.add(update.client());
         return Result.CHANGED;
+    }
+
+    /** Frees the slot of a client that has left, because a present client matters more. */
+    private boolean forgetOneDeparted() {
+        for (Map.Entry<Long, Presence> entry : all.entrySet()) {
+            if (entry.getValue().json == null && !changed.contains(entry.getKey())) {
+                all.remove(entry.getKey());
+                return true;
+            }
+        }
+        return false;
     }
 
     /**
@@ -205,6 +218,16 @@ final class PresenceTable {
             }
         }
         return glimpses;
+    }
+
+    Set<PeerId> ephemeralSources() {
+        Set<PeerId> peers = new HashSet<>();
+        for (Presence presence : all.values()) {
+            if (!presence.ephemeral.isEmpty() && presence.source instanceof PresenceSource.Member member) {
+                peers.add(member.peer);
+            }
+        }
+        return peers;
     }
 
     /** Returns the clients that are present. */

@@ -10,7 +10,7 @@ package dev.starling.rooms;
  * @param stateBytesMax the length of an awareness state, as JSON
  * @param glimpseBytesMax the length of an ephemeral update
  * @param wordNs the interval at which a peer reports its clients; after a silence of 2.5 intervals, the peer and its
- *     clients count as gone
+ *     clients count as gone. A peer without browsers whose state has not changed for 30 seconds reports only every 15 seconds
  */
 public record RoomConfig(
         int visitorsMax,

@@ -57,7 +57,6 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
 
     private static final int MEMBERS_MAX = 2_000;
     private static final int URLS_SEEN_MAX = 1_000;
-    private static final long RENEWAL_NS = 15_000_000_000L;
 
     private record Edit(byte[] update, @Nullable Object origin) {}
 
@@ -73,9 +72,10 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     private List<String> fallbackUrls = List.of();
     private final SequencedSet<String> urlsSeen = new LinkedHashSet<>();
     private boolean urlsChanged;
-    private boolean greeting = true;
-    private long reportNs;
-    private long renewalNs = Env.NEVER;
+    private final ReportSchedule reports;
+    /** The earliest time at which a member may have been silent for too long. */
+    private long silenceNs = Env.NEVER;
+
     private final Set<Long> unpublished = new LinkedHashSet<>();
     private int publishing;
     private boolean batching;
@@ -89,6 +89,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     public RoomMachine(Document document, RoomConfig config) {
         this.document = document;
         this.config = config;
+        reports = new ReportSchedule(config.wordNs());
         presences = new PresenceTable(config.clientsMax());
         limit = new DocumentSizeLimit(document, config.documentBytesMax());
         document.onUpdate((update, origin) -> {
@@ -105,6 +106,11 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
             shown.put(state.client(), Objects.requireNonNull(state.json()));
         }
         return shown;
+    }
+
+    /** Returns the peers that have a client with an ephemeral update, to which a direct stream is worthwhile. */
+    public Set<PeerId> ephemeralSources() {
+        return presences.ephemeralSources();
     }
 
     /** Returns the number of connected browsers. */
@@ -139,11 +145,14 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
                 }
             }
             case RoomInput.Left(long visitor) -> left(visitor, env);
-            case RoomInput.Shown shown -> show(shown.state().orElse(null), env);
+            case RoomInput.Shown shown -> {
+                reports.onActivity(env.nowNs());
+                show(shown.state().orElse(null), env);
+            }
             case RoomInput.Doors(List<String> own) -> {
                 urls = own.stream().filter(PeerUrl::isValid).toList();
                 urlsChanged = true;
-                reportNs = env.nowNs();
+                reports.reportAt(env.nowNs());
             }
             case RoomInput.SpareDoors(List<String> others) -> {
                 urlsChanged |= !others.equals(fallbackUrls);
@@ -189,7 +198,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
                 || presences.hasChanges()
                 || (presences.hasEphemeralChanges() && !batching)
                 || urlsChanged;
-        return due ? Long.MIN_VALUE : Math.min(reportNs, renewalNs);
+        return due ? Long.MIN_VALUE : Math.min(reports.deadlineNs(), silenceNs);
     }
 
     // ---- browsers
@@ -202,6 +211,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         }
         flush(env);
         visitors.put(visitor.number, visitor);
+        reports.onActivity(env.nowNs());
         send(visitor, RoomMessages.message(SYNC, SyncMessages.syncStep1(document)), env);
         List<Long> present = presences.present();
         if (!present.isEmpty()) {
@@ -338,7 +348,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     private void show(@Nullable String json, Env<? super RoomOutput> env) {
         long client = document.clientId();
         presences.apply(new ClientState(client, presences.clock(client) + 1, json), Own.APPLICATION, env.nowNs());
-        renewalNs = json == null ? Env.NEVER : env.nowNs() + RENEWAL_NS;
+        reports.onOwnState(json != null, env.nowNs());
     }
 
     // ---- other peers
@@ -355,8 +365,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         if (member == null) {
             if (members.size() < ANSWERING_MEMBERS_MAX) {
                 // A new peer learns of the local clients at once.
-                greeting = true;
-                reportNs = env.nowNs();
+                reports.reportAt(env.nowNs());
             }
             if (presence.silenceMs() == 0) {
                 return;
@@ -380,8 +389,9 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
             gone(member, env.nowNs());
             return;
         }
-        long silenceNs = Math.min(presence.silenceMs(), 600_000) * 1_000_000;
-        member.silentFromNs = env.nowNs() + silenceNs;
+        long allowedNs = Math.min(presence.silenceMs(), 600_000) * 1_000_000;
+        member.silentFromNs = env.nowNs() + allowedNs;
+        silenceNs = Math.min(silenceNs, member.silentFromNs);
         for (ClientState state : presence.states()) {
             if (state.json() == null
                     && presences.isLocal(state.client())
@@ -389,7 +399,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
                 contradicted(state, env);
             } else {
                 PresenceTable.Result taken = presences.apply(state, member, env.nowNs());
-                presences.refresh(state.client(), member, env.nowNs() + 2 * silenceNs);
+                presences.refresh(state.client(), member, env.nowNs() + 2 * allowedNs);
                 answer(taken, state.client(), env, gone -> publish(List.of(gone), Map.of(), env));
             }
         }
@@ -447,30 +457,37 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
 
     private void tick(Env<? super RoomOutput> env) {
         long now = env.nowNs();
-        List.copyOf(members.values()).forEach(member -> {
+        silenceNs = Env.NEVER;
+        for (Member member : List.copyOf(members.values())) {
             if (now >= member.silentFromNs) {
                 gone(member, now);
+            } else {
+                silenceNs = Math.min(silenceNs, member.silentFromNs);
             }
-        });
-        if (now >= renewalNs) {
-            // Browsers remove a client that is silent for 30 seconds.
+        }
+        if (!visitors.isEmpty()) {
+            reports.onActivity(now);
+        }
+        boolean renews = reports.isRenewalDue(now);
+        if (renews) {
             show(presences.state(document.clientId()).json(), env);
         }
         flush(env);
-        if (now >= reportNs) {
+        // The renewal of an idle peer has just published its only client, and so stands for the report.
+        boolean reported = renews && reports.isIdle(now);
+        if (reported || reports.isReportDue(now)) {
             publishing = 0;
             presences.expire(now);
             presences.forget(now);
             List<Long> ours = presences.localClients();
             boolean active = !ours.isEmpty() || !urls.isEmpty();
-            if (active || greeting) {
+            if (!reported && (active || reports.isFirstReport())) {
                 publish(presences.states(ours), allDirect() ? Map.of() : presences.ephemeralOf(ours), env);
             }
             // This repeats ephemeral updates that were ignored because they overtook their client's first state.
             sendToNeighbours(ours, env);
             BrowserSender.sendKeepAlive(visitors.values(), env);
-            greeting = false;
-            reportNs = now + config.wordNs();
+            reports.onReport(now);
         }
     }
 
@@ -558,7 +575,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     /** Publishes states in as many messages as the topic's size limit requires. */
     private void publish(List<ClientState> states, Map<Long, Bytes> glimpses, Env<? super RoomOutput> env) {
         boolean active = !urls.isEmpty() || !presences.localClients().isEmpty() || !states.isEmpty();
-        long silenceMs = active ? config.wordNs() * 5 / 2 / 1_000_000 : 0;
+        long silenceMs = active ? reports.intervalNs(env.nowNs()) * 5 / 2 / 1_000_000 : 0;
         List<ClientState> part = new ArrayList<>();
         int bytes = 0;
         for (ClientState state : states) {

@@ -321,7 +321,7 @@ class DocumentsTest {
                 .sum();
     }
 
-    /** Each answer has all deletions, which here are too many for a direct one. */
+    /** The deletions are too many for a direct answer, so members find the missing ones with queries. */
     @Test
     @Tag("slow")
     void what_all_members_of_a_group_get_as_answers_does_not_grow_with_their_number() {
@@ -339,7 +339,7 @@ class DocumentsTest {
             all.get(i).over(peers.get(i).cluster("birds", "nest"));
         }
         world.run(Duration.ofSeconds(25));
-        assertThat(publishedAnswers(peers)).isBetween(1L, 4L);
+        assertThat(publishedAnswers(peers)).isZero();
         assertThat(world.runUntil(
                         () -> all.stream()
                                 .allMatch(one -> one.with(open -> open.text("t").length()) == 2_015),

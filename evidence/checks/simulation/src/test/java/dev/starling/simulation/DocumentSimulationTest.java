@@ -4,6 +4,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.document.Digest;
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
 import dev.starling.junit.FaultKind;
@@ -11,18 +12,25 @@ import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
 import dev.starling.junit.SimulationTest;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 
 @Tag("large")
 class DocumentSimulationTest {
+    /** Some runs have more members than a topic's mesh has on average, and some more than it has at most. */
+    private static final List<Integer> FURTHER_MEMBERS = List.of(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 6, 12);
+
     private final Map<String, OpenDocument> replicas = new TreeMap<>();
     private final Set<String> stored = new TreeSet<>();
     private int edits;
+    private boolean showsPresence;
+    private boolean hasBulk;
 
     @SimulationTest(
             seeds = 2,
@@ -44,7 +52,11 @@ class DocumentSimulationTest {
     }
 
     private void converge(Simulation simulation, Variety variety, Duration period) {
-        List<String> names = List.of("ann", "ben", "cat").subList(0, variety.between("replicas", 2, 3));
+        List<String> names =
+                new ArrayList<>(List.of("ann", "ben", "cat").subList(0, variety.between("replicas", 2, 3)));
+        IntStream.range(0, variety.oneOf("further replicas", FURTHER_MEMBERS))
+                .forEach(number -> names.add("member" + number));
+        showsPresence = variety.chooses("presence");
         for (String name : names) {
             simulation.node(name, node -> edit(simulation, variety, node));
         }
@@ -56,6 +68,17 @@ class DocumentSimulationTest {
                     .skip(1)
                     .forEach(name ->
                             assertThat(words(name)).as("the words of %s", name).isEqualTo(first));
+            assertThat(replicas.values().stream()
+                            .map(replica -> replica.withLock(Digest::of))
+                            .distinct())
+                    .hasSize(1);
+            if (showsPresence) {
+                replicas.forEach((name, replica) -> assertThat(
+                                replica.presence().states().values())
+                        .as("the users at %s", name)
+                        .extracting(state -> state.get("name"))
+                        .containsExactlyInAnyOrderElementsOf(names));
+            }
         });
         Baseline.check(simulation);
     }
@@ -89,13 +112,40 @@ class DocumentSimulationTest {
                 .withLock(document -> document.text("text").toString().lines().toList());
     }
 
+    private OpenDocument open(Documents documents, Node node) {
+        OpenDocument replica = documents.open("notes", "secret");
+        replicas.put(node.name(), replica);
+        if (showsPresence) {
+            replica.presence().setLocalState(Map.of("name", node.name()));
+        }
+        return replica;
+    }
+
+    /** Exceeds the size of a topic message or of a part, and the number of deleted ranges that one answer lists. */
+    private static void addBulk(Variety variety, OpenDocument replica) {
+        int bytes = variety.oneOf("bytes of the attachment", List.of(0, 0, 60_000, 1_200_000));
+        int deletions = variety.oneOf("deleted ranges", List.of(0, 600));
+        if (bytes > 0) {
+            replica.edit(document ->
+                    document.array("attachment").push(new byte[bytes / 2], "x".repeat(bytes / 2), new byte[bytes / 2]));
+        }
+        if (deletions > 0) {
+            replica.edit(document -> document.text("draft").insert(0, "xy".repeat(deletions)));
+            replica.edit(document -> IntStream.range(0, deletions)
+                    .forEach(at -> document.text("draft").delete(at, 1)));
+        }
+    }
+
     private void edit(Simulation simulation, Variety variety, Node node) {
         replicas.remove(node.name());
         boolean closes = variety.chooses(node + " closes");
         Documents documents =
                 Documents.on(variety.openPeer(node, Operations.withState(node))).onProblem(node::log);
-        OpenDocument replica = documents.open("notes", "secret");
-        replicas.put(node.name(), replica);
+        OpenDocument replica = open(documents, node);
+        if (!hasBulk) {
+            hasBulk = true;
+            addBulk(variety, replica);
+        }
         while (!simulation.isHealed()) {
             String word = node.name() + edits++;
             replica.edit(document -> document.text("text").insert(0, word + "\n"));
@@ -110,8 +160,7 @@ class DocumentSimulationTest {
                 node.log("closes the document and opens it again");
                 replicas.remove(node.name());
                 replica.close();
-                replica = documents.open("notes", "secret");
-                replicas.put(node.name(), replica);
+                replica = open(documents, node);
             }
         }
     }

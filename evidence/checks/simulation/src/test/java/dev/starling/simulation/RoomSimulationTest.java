@@ -35,13 +35,19 @@ class RoomSimulationTest {
     private final Map<Node, BrowserRooms> servers = new LinkedHashMap<>();
     private final List<String> typed = new ArrayList<>();
     private long clients;
+    private int firstLinePadding;
     private boolean stopped;
 
     @SimulationTest(seeds = 2)
     void all_pages_get_each_edit_once_and_show_exactly_the_visitors_that_are_present(Simulation simulation) {
         Variety variety = new Variety(simulation);
-        List<Node> nodes =
-                variety.nodes("peer", 2, 3, node -> serve(simulation, node, BrowserRooms.on(variety.openPeer(node))));
+        Node.Program program = node -> serve(simulation, node, BrowserRooms.on(variety.openPeer(node)));
+        List<Node> nodes = new ArrayList<>(variety.nodes("peer", 2, 3, program));
+        // One run in ten has more peers than the degree of a topic's mesh.
+        int further = variety.between("crowding", 1, 10) == 1 ? 6 : 0;
+        nodes.addAll(variety.nodes("member", further, further, program));
+        // The longer line is only announced in the topic.
+        firstLinePadding = variety.oneOf("padding of the first line", List.of(0, 60_000));
         simulation.runWithFaults(ofSeconds(30));
         simulation.eventually("the pages agree", ofMinutes(3), () -> {
             assertThat(pages).containsOnlyKeys(nodes);
@@ -71,7 +77,7 @@ class RoomSimulationTest {
         while (!stopped) {
             session.exchange();
             if (!simulation.isHealed() && node.random().nextInt(12) == 0) {
-                typed.add(node + " " + typed.size());
+                typed.add(node + " " + typed.size() + ".".repeat(typed.isEmpty() ? firstLinePadding : 0));
                 page.type(typed.getLast() + "\n");
             }
             if (!simulation.isHealed() && node.random().nextInt(100) == 0) {

@@ -61,6 +61,7 @@ public final class WebRtcRoom implements AutoCloseable {
      */
     PeerConnection answer(WebRtc rtc, String offer, boolean ownPage) {
         if (!places.tryAcquire()) {
+            rooms.onConnectionRefused(CONNECTIONS_MAX);
             throw new PeerException(
                     PeerException.Code.BUSY,
                     CONNECTIONS_MAX

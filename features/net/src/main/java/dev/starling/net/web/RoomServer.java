@@ -48,7 +48,7 @@ public final class RoomServer implements AutoCloseable {
     /** The WebSocket close code for an oversized message. */
     private static final int TOO_BIG = 1009;
     /**
-     * The close code that makes {@code y-websocket} give up. After a code below 4400 it reconnects and resends the
+     * The close code that makes {@code y-websocket} give up. After a code outside 4400 to 4499 it reconnects and resends the
      * message.
      */
     private static final int TOO_BIG_FINAL = 4413;
@@ -228,6 +228,7 @@ public final class RoomServer implements AutoCloseable {
 
         @Override
         public void overloaded() {
+            rooms.onConnectionRefused(CONNECTIONS_MAX);
             refused("more than " + CONNECTIONS_MAX + " connections");
         }
     }
@@ -342,6 +343,9 @@ public final class RoomServer implements AutoCloseable {
 
                         @Override
                         public void refused(int code, String why) {
+                            if (code == TOO_BIG) {
+                                rooms.onMessageTooLong(MESSAGE_BYTES_MAX);
+                            }
                             browser.dismiss(code == TOO_BIG ? TOO_BIG_FINAL : code, why);
                         }
                     },

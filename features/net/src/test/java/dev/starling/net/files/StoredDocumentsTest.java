@@ -1,12 +1,15 @@
 package dev.starling.net.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.starling.core.Bytes;
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
 import dev.starling.net.RealWorld;
 import dev.starling.net.StateFolder;
 import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -88,6 +91,38 @@ class StoredDocumentsTest {
         withDocument(plan -> assertThat(
                         plan.<Object>with(document -> document.map("map").get("key")))
                 .isEqualTo(499 + "x".repeat(10_000)));
+    }
+
+    @Test
+    void an_interrupted_thread_gets_an_exception_instead_of_an_empty_document() {
+        withDocument(plan -> plan.edit(document -> document.text("text").insert(0, "stored")));
+        try (StateFolder folder = StateFolder.open(state);
+                World world = RealWorld.open()) {
+            Documents documents =
+                    Documents.on(world.peer(options -> options.srp(false).store(folder.store())));
+            Thread.currentThread().interrupt();
+            assertThatThrownBy(() -> documents.open("plan", "secret"))
+                    .isInstanceOfSatisfying(
+                            PeerException.class, e -> assertThat(e.code()).isEqualTo(PeerException.Code.INTERRUPTED));
+            assertThat(Thread.interrupted()).isTrue();
+            String text = documents
+                    .open("plan", "secret")
+                    .withLock(document -> document.text("text").toString());
+            assertThat(text).isEqualTo("stored");
+        }
+    }
+
+    @Test
+    void an_interrupt_does_not_make_a_store_look_empty() {
+        try (StateFolder folder = StateFolder.open(state)) {
+            folder.store().protocolStore("notes").writeBlob(Bytes.utf8("stored"));
+        }
+        try (StateFolder folder = StateFolder.open(state)) {
+            Thread.currentThread().interrupt();
+            Bytes blob = folder.store().protocolStore("notes").readBlob();
+            assertThat(Thread.interrupted()).isTrue();
+            assertThat(blob.text()).isEqualTo("stored");
+        }
     }
 
     @Test

@@ -1,0 +1,184 @@
+package dev.starling.documents;
+
+import static dev.starling.util.Nanos.SECOND;
+
+import dev.starling.core.Env;
+import dev.starling.encoding.PeerId;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of one document's transfers that outlives a stream, by neighbour. A download claims the clients whose updates it fetches, so
+ * that no other download fetches them too. Both sides keep the part that was in flight, so that it can be resumed. This class is thread-safe.
+ */
+final class Transfers {
+    static final int PART_BYTES_MAX = 1 << 20;
+
+    /** The time for which an interrupted download keeps its claims, before another neighbour may take over. */
+    private static final long CLAIM_NS = 10 * SECOND;
+
+    private static final long PART_NS = 300 * SECOND;
+
+    /** An encoded part. Its id is random. */
+    record Part(long id, byte[] update) {}
+
+    /** Divides memory among the parts that all documents of a peer are sending. Parts become smaller instead of being refused. */
+    static final class Memory {
+        private final long bytesMax;
+        private final AtomicInteger parts = new AtomicInteger();
+
+        Memory(long bytesMax) {
+            this.bytesMax = bytesMax;
+        }
+    }
+
+    private static final class Inbound {
+        final Set<Long> claims = new HashSet<>();
+        boolean running;
+        long endedNs;
+
+        @Nullable
+        PartialPart partial;
+    }
+
+    /** A part does not expire while it is being sent. */
+    private record Outbound(Part part, long expiresNs) {}
+
+    private final Memory memory;
+    private final RandomGenerator random;
+    private final Map<PeerId, Inbound> inbound = new TreeMap<>();
+    private final Map<PeerId, Outbound> outbound = new TreeMap<>();
+    private long nowNs;
+    private boolean closed;
+
+    Transfers(Memory memory, RandomGenerator random) {
+        this.memory = memory;
+        this.random = random;
+    }
+
+    // ---- receiving
+
+    /** Starts a download with its first claim, unless one from this neighbour is running or another one has that claim. */
+    synchronized boolean beginDownload(PeerId source, long claim) {
+        Inbound present = inbound.get(source);
+        if ((present != null && present.running) || isClaimedByOther(source, List.of(claim))) {
+            return false;
+        }
+        Inbound download = inbound.computeIfAbsent(source, any -> new Inbound());
+        download.running = true;
+        download.claims.add(claim);
+        return true;
+    }
+
+    /** Adds all claims to a running download, or none if another download has one of them. */
+    synchronized boolean claim(PeerId source, Collection<Long> clients) {
+        if (isClaimedByOther(source, clients)) {
+            return false;
+        }
+        running(source).claims.addAll(clients);
+        return true;
+    }
+
+    private boolean isClaimedByOther(PeerId source, Collection<Long> claims) {
+        return inbound.entrySet().stream()
+                .anyMatch(other ->
+                        !other.getKey().equals(source) && !Collections.disjoint(other.getValue().claims, claims));
+    }
+
+    private Inbound running(PeerId source) {
+        return Objects.requireNonNull(inbound.get(source));
+    }
+
+    /** Ends a download. It stays resumable if it was interrupted after some progress, or within a part. */
+    synchronized void endDownload(PeerId source, boolean interrupted) {
+        Inbound download = running(source);
+        download.running = false;
+        download.endedNs = nowNs;
+        if (!interrupted && download.partial == null) {
+            inbound.remove(source);
+        }
+    }
+
+    synchronized Optional<PartialPart> partial(PeerId source) {
+        return Optional.ofNullable(running(source).partial);
+    }
+
+    synchronized void keepPartial(PeerId source, PartialPart partial) {
+        running(source).partial = partial;
+    }
+
+    synchronized void forgetPartial(PeerId source) {
+        running(source).partial = null;
+    }
+
+    /** Returns the peers whose download is running or can be resumed. They may not be connected. */
+    synchronized List<PeerId> sources() {
+        return inbound.isEmpty() ? List.of() : List.copyOf(inbound.keySet());
+    }
+
+    // ---- sending
+
+    int partBytes() {
+        return Math.clamp(memory.bytesMax / (memory.parts.get() + 1), SyncChannel.DATA_BYTES, PART_BYTES_MAX);
+    }
+
+    /** Gives a part an id, and keeps it in place of the neighbour's previous one. */
+    synchronized Part keepSent(PeerId receiver, byte[] update) {
+        Part part = new Part(random.nextLong(), update);
+        if (!closed && outbound.put(receiver, new Outbound(part, Env.NEVER)) == null) {
+            memory.parts.incrementAndGet();
+        }
+        return part;
+    }
+
+    /** Returns the last part for a neighbour, to send its rest. */
+    synchronized Optional<Part> sent(PeerId receiver) {
+        return Optional.ofNullable(
+                        outbound.computeIfPresent(receiver, (any, kept) -> new Outbound(kept.part, Env.NEVER)))
+                .map(Outbound::part);
+    }
+
+    /** Keeps the last part for a neighbour for a limited time, because its stream has broken. */
+    synchronized void suspendSent(PeerId receiver) {
+        outbound.computeIfPresent(receiver, (any, kept) -> new Outbound(kept.part, nowNs + PART_NS));
+    }
+
+    synchronized void forgetSent(PeerId receiver) {
+        if (outbound.remove(receiver) != null) {
+            memory.parts.decrementAndGet();
+        }
+    }
+
+    // ---- time
+
+    /** Discards the state of transfers that were not resumed in time. */
+    synchronized void tick(long now) {
+        nowNs = now;
+        if (inbound.isEmpty() && outbound.isEmpty()) {
+            return;
+        }
+        inbound.values().removeIf(download -> !download.running && now - download.endedNs > PART_NS);
+        inbound.values().stream()
+                .filter(download -> !download.running && now - download.endedNs > CLAIM_NS)
+                .forEach(download -> download.claims.clear());
+        int before = outbound.size();
+        outbound.values().removeIf(kept -> now > kept.expiresNs);
+        memory.parts.addAndGet(outbound.size() - before);
+    }
+
+    synchronized void close() {
+        closed = true;
+        memory.parts.addAndGet(-outbound.size());
+        outbound.clear();
+    }
+}

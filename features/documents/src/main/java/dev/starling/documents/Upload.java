@@ -1,0 +1,109 @@
+package dev.starling.documents;
+
+import dev.starling.document.IdRanges;
+import dev.starling.document.UpdateParts;
+import dev.starling.document.wire.ByteReader;
+import dev.starling.document.wire.MalformedUpdate;
+import dev.starling.documents.SyncChannel.Kind;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** Serves the requests of a neighbour's {@link Download}. */
+final class Upload {
+    private final OpenDocument document;
+    private final SyncChannel channel;
+    private final Transfers transfers;
+
+    // The answers to all queries of one download come from the same sets.
+    private @Nullable IdRanges written;
+    private @Nullable IdRanges deleted;
+    private @Nullable UpdateParts parts;
+    private boolean hasSent;
+
+    Upload(OpenDocument document, SyncChannel channel, Transfers transfers) {
+        this.document = document;
+        this.channel = channel;
+        this.transfers = transfers;
+    }
+
+    /** Serves requests until the neighbour sends {@link Kind#DONE}, and returns the content of that message. */
+    ByteReader run() {
+        try {
+            return serve();
+        } finally {
+            if (hasSent) {
+                transfers.suspendSent(channel.remote());
+            }
+        }
+    }
+
+    private ByteReader serve() {
+        while (true) {
+            SyncChannel.Message request = channel.receive();
+            ByteReader in = request.in();
+            switch (request.kind()) {
+                case QUERY_WRITTEN -> {
+                    written = written != null ? written : document.locked(IdRanges::writtenIn);
+                    answer(written, in);
+                }
+                case QUERY_DELETED -> {
+                    deleted = deleted != null ? deleted : document.locked(IdRanges::deletedIn);
+                    answer(deleted, in);
+                }
+                case WANT -> {
+                    IdRanges wanted = IdRanges.read(in);
+                    parts = document.locked(open -> new UpdateParts(open, wanted));
+                    sendNextPart();
+                }
+                case NEXT -> sendNextPart();
+                case RESUME -> resume(SyncChannel.readLong(in), in.varUint());
+                case DONE -> {
+                    // A second exchange with the same neighbour must not discard the part of the first.
+                    if (hasSent) {
+                        transfers.forgetSent(channel.remote());
+                    }
+                    return in;
+                }
+                default -> throw new MalformedUpdate("the peer sent " + request.kind() + " instead of a request");
+            }
+        }
+    }
+
+    private void answer(IdRanges set, ByteReader query) {
+        channel.send(Kind.ANSWER, out -> RangeQuery.answer(set, query, out, SyncChannel.DATA_BYTES));
+    }
+
+    private void sendNextPart() {
+        UpdateParts source = parts;
+        if (source == null) {
+            throw new MalformedUpdate("the peer requested a part before it named the updates");
+        }
+        int bytesMax = transfers.partBytes();
+        byte[] update = document.locked(open -> source.next(bytesMax));
+        send(transfers.keepSent(channel.remote(), update), 0, source.hasNext());
+    }
+
+    /** Sends the rest of an interrupted part, or an empty part if this peer no longer has it. */
+    private void resume(long id, long offset) {
+        Transfers.Part part = transfers
+                .sent(channel.remote())
+                .filter(kept -> kept.id() == id && offset <= kept.update().length)
+                .orElse(new Transfers.Part(0, new byte[0]));
+        send(part, (int) Math.min(offset, part.update().length), /* more= */ false);
+    }
+
+    private void send(Transfers.Part part, int offset, boolean more) {
+        hasSent = true;
+        byte[] update = part.update();
+        channel.send(Kind.PART, out -> {
+            SyncChannel.writeLong(out, part.id());
+            out.varUint(update.length);
+            out.u8(more ? 1 : 0);
+        });
+        for (int at = offset; at < update.length; ) {
+            byte[] data = Arrays.copyOfRange(update, at, at + Math.min(SyncChannel.DATA_BYTES, update.length - at));
+            channel.send(Kind.DATA, out -> out.block(data));
+            at += data.length;
+        }
+    }
+}
