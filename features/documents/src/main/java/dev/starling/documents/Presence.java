@@ -219,6 +219,8 @@ public final class Presence {
     void tick(long now) {
         nowNs = now;
         if (room.deadlineNs() <= now) {
+            // A full queue may have dropped the last tick.
+            tickQueued = false;
             scheduleTick();
         }
     }

@@ -87,12 +87,12 @@ final class RangeQuery {
 
     private static void divide(IdRanges set, Interval whole, int branches, ByteWriter out) {
         int first = whole.first(set);
-        long count = whole.end(set) - first;
+        int count = whole.end(set) - first;
         out.varUint(branches);
         long client = whole.lowClient;
         long clock = whole.lowClock;
         for (int branch = 1; branch < branches; branch++) {
-            int next = first + (int) (count * branch / branches);
+            int next = first + (int) ((long) count * branch / branches);
             new Interval(client, clock, set.client(next), set.from(next)).write(out, set);
             client = set.client(next);
             clock = set.from(next);
