@@ -4,6 +4,7 @@ module dev.starling.documents {
     requires transitive dev.starling.host;
 
     exports dev.starling.document;
+    exports dev.starling.document.sync;
     exports dev.starling.document.wire;
     exports dev.starling.rooms;
     exports dev.starling.documents;

@@ -1,5 +1,7 @@
 package dev.starling.document;
 
+import dev.starling.document.sync.Digest;
+import dev.starling.document.sync.IdRanges;
 import dev.starling.document.wire.ByteReader;
 import dev.starling.document.wire.MalformedUpdate;
 import dev.starling.document.wire.MalformedUpdate.DocumentFull;
@@ -25,7 +27,10 @@ final class StructStore {
     /** The id of the item that replaced each restored item. */
     private final IdentityHashMap<Item, StructId> redone = new IdentityHashMap<>(0);
 
-    final DigestSums sums = new DigestSums();
+    // The fields of the digest, which each change updates in constant time.
+    private long writtenSum;
+    private long deletedSum;
+    private long units;
 
     private long weight;
     long weightMax = ByteReader.WEIGHT_MAX;
@@ -41,6 +46,20 @@ final class StructStore {
 
     void addWeight(long more) {
         weight += more;
+    }
+
+    void addWritten(Struct struct) {
+        writtenSum += IdRanges.fingerprintOf(struct.client.id, struct.clock, struct.end());
+        units += struct.length;
+    }
+
+    void addDeleted(Struct struct) {
+        deletedSum += IdRanges.fingerprintOf(struct.client.id, struct.clock, struct.end());
+        units += struct.length;
+    }
+
+    Digest digest() {
+        return new Digest(writtenSum, deletedSum, units);
     }
 
     private int slot(long client) {

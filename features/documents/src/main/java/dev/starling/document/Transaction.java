@@ -80,15 +80,15 @@ final class Transaction {
             grown.add(first);
         }
         document.store().addWeight(struct.weight());
-        document.store().sums.addWritten(struct);
+        document.store().addWritten(struct);
         if (struct instanceof GcStruct) {
-            document.store().sums.addDeleted(struct);
+            document.store().addDeleted(struct);
         }
     }
 
     void deleted(Item item) {
         deleted.add(item.client, item.clock, item.length);
-        document.store().sums.addDeleted(item);
+        document.store().addDeleted(item);
         deletedContent |= !(item.content instanceof ItemContent.Deleted);
     }
 

@@ -1,5 +1,7 @@
 package dev.starling.document;
 
+import dev.starling.document.sync.IdRanges;
+import dev.starling.document.sync.PartSource;
 import dev.starling.document.wire.ByteReader;
 import dev.starling.document.wire.StructWriter;
 import java.util.ArrayDeque;
@@ -10,12 +12,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Encodes a document's insertions as a sequence of updates of bounded size, in format 1 and without delete sets. Each part depends only on
- * earlier ones, so a receiver integrates it at once, and its state vector tells where to resume. Deleted items are sent without their content.
- * The document may change between two calls, but not during one.
- */
-public final class UpdateParts {
+/** Encodes a document's insertions in parts, in the order of their dependencies. */
+final class UpdateParts implements PartSource {
     /** An estimate of the encoded size of a struct without its content. */
     private static final int HEADER_BYTES = 16;
 
@@ -45,12 +43,7 @@ public final class UpdateParts {
     /** A stack, on which each dependency lies above the goal that needs it. */
     private final Deque<Goal> goals = new ArrayDeque<>();
 
-    /**
-     * Prepares the parts for a receiver.
-     *
-     * @param wanted the ids that the receiver lacks, with one range for each client
-     */
-    public UpdateParts(Document document, IdRanges wanted) {
+    UpdateParts(Document document, IdRanges wanted) {
         for (int i = 0; i < wanted.size(); i++) {
             ClientStructs client = document.store().known(wanted.client(i));
             if (client != null) {
@@ -71,13 +64,7 @@ public final class UpdateParts {
         }
     }
 
-    /**
-     * Returns whether the insertions beyond a state vector need more than {@code bytesMax}. Unlike {@link Document#encodeDiff}, this stops
-     * at that size and holds only one part at a time.
-     *
-     * @throws dev.starling.document.wire.MalformedUpdate if the state vector is invalid
-     */
-    public static boolean exceed(Document document, byte[] stateVector, long bytesMax) {
+    static boolean exceed(Document document, byte[] stateVector, long bytesMax) {
         UpdateParts parts = new UpdateParts(document, Document.readVector(new ByteReader(stateVector)));
         long bytes = 0;
         while (bytes <= bytesMax && parts.hasNext()) {
@@ -86,7 +73,7 @@ public final class UpdateParts {
         return bytes > bytesMax;
     }
 
-    /** Returns whether a further part follows. */
+    @Override
     public boolean hasNext() {
         while (!goals.isEmpty() && goals.getFirst().isReached()) {
             goals.pop();
@@ -94,7 +81,7 @@ public final class UpdateParts {
         return !goals.isEmpty();
     }
 
-    /** Returns the next part, which has about {@code bytesMax} or fewer bytes. Texts and lists are split, but a single value is not. */
+    @Override
     public byte[] next(int bytesMax) {
         Map<ClientStructs, List<Struct>> part = new HashMap<>();
         long left = bytesMax;

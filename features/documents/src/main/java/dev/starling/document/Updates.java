@@ -1,5 +1,8 @@
 package dev.starling.document;
 
+import dev.starling.document.sync.Digest;
+import dev.starling.document.sync.IdRanges;
+import dev.starling.document.sync.PartSource;
 import dev.starling.document.wire.ByteReader;
 import dev.starling.document.wire.ByteWriter;
 import dev.starling.document.wire.StructReader;
@@ -11,8 +14,8 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Operations on encoded updates that need no document, for servers that only store and forward them. The methods are
- * thread-safe, and throw {@link dev.starling.document.wire.MalformedUpdate} for an invalid update.
+ * Operations on encoded updates, for servers that only store and forward them, and for providers that compare replicas. The methods
+ * without a document are thread-safe. All throw {@link dev.starling.document.wire.MalformedUpdate} for an invalid update.
  */
 public final class Updates {
     private Updates() {}
@@ -102,6 +105,48 @@ public final class Updates {
         }
         Parts parts = Parts.read(StructReader.format1(update), store);
         return written.containsAll(parts.written()) && deleted.containsAll(parts.deleted);
+    }
+
+    /** Returns the digest of a document, in constant time. */
+    public static Digest digest(Document document) {
+        return document.store().digest();
+    }
+
+    /** Returns the ids that a document has integrated, with one range for each client. */
+    public static IdRanges writtenIds(Document document) {
+        IdRanges.Builder ranges = new IdRanges.Builder();
+        document.store().writers().reversed().forEach(client -> ranges.add(client.id, 0, client.nextClock()));
+        return ranges.build();
+    }
+
+    /** Returns the ids that are deleted in a document. This visits all its items. */
+    public static IdRanges deletedIds(Document document) {
+        DeleteSet deleted = DeleteSet.deletedIn(document.store());
+        IdRanges.Builder ranges = new IdRanges.Builder();
+        for (ClientStructs client : deleted.clients().reversed()) {
+            DeleteSet.ClockRanges spans = deleted.of(client);
+            for (int i = 0; i < spans.size(); i++) {
+                ranges.add(client.id, spans.from(i), spans.until(i));
+            }
+        }
+        return ranges.build();
+    }
+
+    /**
+     * Encodes a document's insertions in parts.
+     *
+     * @param wanted the ids that the receiver lacks, with one range for each client
+     */
+    public static PartSource inParts(Document document, IdRanges wanted) {
+        return new UpdateParts(document, wanted);
+    }
+
+    /**
+     * Returns whether the insertions beyond a state vector need more than {@code bytesMax}. Unlike {@link Document#encodeDiff}, this stops
+     * at that size and holds only one part at a time.
+     */
+    public static boolean differenceExceeds(Document document, byte[] stateVector, long bytesMax) {
+        return UpdateParts.exceed(document, stateVector, bytesMax);
     }
 
     /** Converts an update from format 1 to format 2. */

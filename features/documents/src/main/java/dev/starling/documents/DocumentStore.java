@@ -2,7 +2,7 @@ package dev.starling.documents;
 
 import dev.starling.core.Bytes;
 import dev.starling.document.Document;
-import dev.starling.document.UpdateParts;
+import dev.starling.document.Updates;
 import dev.starling.document.wire.MalformedUpdate;
 import dev.starling.peer.journal.Journal;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -163,7 +163,7 @@ final class DocumentStore {
     private void compact(int gain, int alwaysUpToBytes) {
         long bytesMax = Math.max(alwaysUpToBytes, storedBytes / gain);
         // A large document is measured first, so that it is not copied only to find that a snapshot gains nothing.
-        if (storedBytes < MEASURED_FROM_BYTES || !UpdateParts.exceed(document, EMPTY_VECTOR, bytesMax)) {
+        if (storedBytes < MEASURED_FROM_BYTES || !Updates.differenceExceeds(document, EMPTY_VECTOR, bytesMax)) {
             byte[] snapshot = document.encodeState();
             if (snapshot.length <= bytesMax) {
                 write(snapshot);

@@ -1,9 +1,9 @@
 package dev.starling.documents;
 
-import dev.starling.document.Digest;
 import dev.starling.document.Document;
-import dev.starling.document.IdRanges;
 import dev.starling.document.Updates;
+import dev.starling.document.sync.Digest;
+import dev.starling.document.sync.IdRanges;
 import dev.starling.document.wire.ByteReader;
 import dev.starling.document.wire.MalformedUpdate;
 import dev.starling.documents.SyncChannel.Kind;
@@ -47,7 +47,7 @@ final class Download {
     }
 
     SyncResult run(Digest remote) {
-        if (document.locked(Digest::of).equals(remote)) {
+        if (document.locked(Updates::digest).equals(remote)) {
             return SyncResult.COMPLETE;
         }
         // Neighbours with equal digests offer the same updates, so the others need not even be queried.
@@ -57,7 +57,8 @@ final class Download {
         boolean finished = false;
         try {
             resume();
-            boolean claimed = refused || document.locked(Digest::of).written() == remote.written() || fetchInsertions();
+            boolean claimed =
+                    refused || document.locked(Updates::digest).written() == remote.written() || fetchInsertions();
             // A full document still takes deletions, because they let it shrink.
             if (claimed) {
                 fetchDeletions(remote.deleted());
@@ -93,7 +94,7 @@ final class Download {
 
     /** Returns false if another download is fetching updates of the same clients. */
     private boolean fetchInsertions() {
-        RangeQuery query = new RangeQuery(document.locked(IdRanges::writtenIn));
+        RangeQuery query = new RangeQuery(document.locked(Updates::writtenIds));
         List<IdRanges> found = new ArrayList<>();
         while (!query.isDone()) {
             found.add(ask(Kind.QUERY_WRITTEN, query));
@@ -105,7 +106,7 @@ final class Download {
             return false;
         }
         // Another download or the topic may have delivered some of them in the meantime.
-        IdRanges wanted = missing.minus(document.locked(IdRanges::writtenIn));
+        IdRanges wanted = missing.minus(document.locked(Updates::writtenIds));
         if (wanted.size() > 0) {
             channel.send(Kind.WANT, wanted::write);
             receiveParts();
@@ -147,13 +148,13 @@ final class Download {
 
     private void fetchDeletions(long remoteFingerprint) {
         // New items arrive marked as deleted, so a new replica needs no list of deletions once it has applied them.
-        if (applied || document.locked(Digest::of).units() == 0 || holdsMoreThan(2 * Transfers.PART_BYTES_MAX)) {
+        if (applied || document.locked(Updates::digest).units() == 0 || holdsMoreThan(2 * Transfers.PART_BYTES_MAX)) {
             applyHeld();
         }
-        if (document.locked(Digest::of).deleted() == remoteFingerprint) {
+        if (document.locked(Updates::digest).deleted() == remoteFingerprint) {
             return;
         }
-        RangeQuery query = new RangeQuery(document.locked(IdRanges::deletedIn));
+        RangeQuery query = new RangeQuery(document.locked(Updates::deletedIds));
         int ranges = 0;
         while (!query.isDone()) {
             IdRanges missing = ask(Kind.QUERY_DELETED, query);

@@ -1,6 +1,7 @@
 package dev.starling.documents;
 
-import dev.starling.document.Digest;
+import dev.starling.document.Updates;
+import dev.starling.document.sync.Digest;
 import dev.starling.document.wire.ByteReader;
 import dev.starling.document.wire.MalformedUpdate;
 import dev.starling.documents.SyncChannel.Kind;
@@ -36,7 +37,7 @@ final class Exchange {
     /** Runs the exchange, and throws if the stream breaks or the neighbour violates the protocol. */
     SyncResult run(boolean initiator) {
         long edit = document.backlog().latest();
-        Digest local = document.locked(Digest::of);
+        Digest local = document.locked(Updates::digest);
         Digest remote = greet(local, initiator);
         shared = local;
         if (local.equals(remote)) {
@@ -82,7 +83,7 @@ final class Exchange {
 
     private Done download(Digest remote) {
         channel.timeout(OpenDocument.EXCHANGE_TIMEOUT);
-        Done done = new Done(download.run(remote), document.locked(Digest::of));
+        Done done = new Done(download.run(remote), document.locked(Updates::digest));
         channel.send(Kind.DONE, out -> {
             out.u8(done.result.ordinal());
             SyncChannel.writeDigest(out, done.digest);

@@ -1,12 +1,11 @@
 package dev.starling.documents;
 
 import dev.starling.core.Bytes;
-import dev.starling.document.Digest;
 import dev.starling.document.Document;
-import dev.starling.document.IdRanges;
 import dev.starling.document.Snapshot;
-import dev.starling.document.UpdateParts;
 import dev.starling.document.Updates;
+import dev.starling.document.sync.Digest;
+import dev.starling.document.sync.IdRanges;
 import dev.starling.document.wire.ByteReader;
 import dev.starling.document.wire.ByteWriter;
 import dev.starling.document.wire.MalformedUpdate;
@@ -83,7 +82,7 @@ final class GroupReplicator {
     /** A value that takes a pass over the document, and the state for which it is valid. */
     private record Memo<T>(Digest digest, T value) {
         static <T> Memo<T> refresh(@Nullable Memo<T> memo, Document document, Function<Document, T> compute) {
-            Digest digest = Digest.of(document);
+            Digest digest = Updates.digest(document);
             return memo != null && memo.digest.equals(digest) ? memo : new Memo<>(digest, compute.apply(document));
         }
     }
@@ -200,7 +199,7 @@ final class GroupReplicator {
             nowNs = now;
             publishBatch();
             List<Bytes> members = group.peers();
-            Digest digest = document.locked(Digest::of);
+            Digest digest = document.locked(Updates::digest);
             if (!digest.equals(lastDigest)
                     || (!members.equals(knownMembers)
                             && !Set.copyOf(knownMembers).containsAll(members))) {
@@ -231,7 +230,7 @@ final class GroupReplicator {
     }
 
     private IdRanges deletedIds(Document open) {
-        Memo<IdRanges> memo = Memo.refresh(deletedIds, open, IdRanges::deletedIn);
+        Memo<IdRanges> memo = Memo.refresh(deletedIds, open, Updates::deletedIds);
         deletedIds = memo;
         return memo.value;
     }
@@ -322,7 +321,7 @@ final class GroupReplicator {
         if (!equal && asksBack) {
             ask(member, COUNTER_REQUEST);
         }
-        if (!equal && document.locked(open -> UpdateParts.exceed(open, vector, PUBLISHED_BYTES_MAX))) {
+        if (!equal && document.locked(open -> Updates.differenceExceeds(open, vector, PUBLISHED_BYTES_MAX))) {
             problems.report(ProblemReporter.Kind.TOO_LONG_FOR_GROUP);
             return;
         }

@@ -1,7 +1,7 @@
 package dev.starling.documents;
 
 import dev.starling.document.Document;
-import dev.starling.document.UpdateParts;
+import dev.starling.document.Updates;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
@@ -87,7 +87,7 @@ final class LegacyExchange {
 
     private boolean writeDifference(byte[] vector) {
         Optional<byte[]> difference = document.locked(open ->
-                open.memoryBytes() > FRAME_BYTES_MAX && UpdateParts.exceed(open, vector, FRAME_BYTES_MAX)
+                open.memoryBytes() > FRAME_BYTES_MAX && Updates.differenceExceeds(open, vector, FRAME_BYTES_MAX)
                         ? Optional.empty()
                         : Optional.of(open.encodeDiff(vector))
                                 .filter(update -> update.length <= FRAME_BYTES_MAX - DocumentKeys.OVERHEAD_BYTES));

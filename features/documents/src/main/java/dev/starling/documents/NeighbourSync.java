@@ -1,6 +1,7 @@
 package dev.starling.documents;
 
-import dev.starling.document.Digest;
+import dev.starling.document.Updates;
+import dev.starling.document.sync.Digest;
 import dev.starling.document.wire.MalformedUpdate;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.PeerException;
@@ -141,7 +142,7 @@ final class NeighbourSync {
                 return exchange(stream, /* initiator= */ true);
             }
             stream.write(keys.id().toArray());
-            Digest before = document.locked(Digest::of);
+            Digest before = document.locked(Updates::digest);
             return new Outcome(legacy(stream).initiate(transfers), before);
         } catch (PeerException | MalformedUpdate failure) {
             peer.host().incrementCounter("documents-not-compared");

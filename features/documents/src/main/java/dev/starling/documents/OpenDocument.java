@@ -1,8 +1,9 @@
 package dev.starling.documents;
 
 import dev.starling.core.Bytes;
-import dev.starling.document.Digest;
 import dev.starling.document.Document;
+import dev.starling.document.Updates;
+import dev.starling.document.sync.Digest;
 import dev.starling.document.wire.MalformedUpdate;
 import dev.starling.document.wire.MalformedUpdate.DocumentFull;
 import dev.starling.encoding.PeerId;
@@ -446,7 +447,7 @@ public final class OpenDocument implements AutoCloseable {
                 presence.tick(now);
                 ephemeral.connect(presence.ephemeralSources(), this::neighbours, now);
             }
-            digest = Digest.of(document);
+            digest = Updates.digest(document);
             hasGap = document.hasPendingUpdates();
             spread = unannounced.isDue(now);
         }

@@ -1,6 +1,6 @@
 package dev.starling.documents;
 
-import dev.starling.document.IdRanges;
+import dev.starling.document.sync.IdRanges;
 import dev.starling.document.wire.ByteReader;
 import dev.starling.document.wire.ByteWriter;
 import dev.starling.document.wire.MalformedUpdate;

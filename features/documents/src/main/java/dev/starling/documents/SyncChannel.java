@@ -1,7 +1,7 @@
 package dev.starling.documents;
 
 import dev.starling.core.Bytes;
-import dev.starling.document.Digest;
+import dev.starling.document.sync.Digest;
 import dev.starling.document.wire.ByteReader;
 import dev.starling.document.wire.ByteWriter;
 import dev.starling.document.wire.MalformedUpdate;

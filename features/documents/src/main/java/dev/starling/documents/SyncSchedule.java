@@ -3,7 +3,7 @@ package dev.starling.documents;
 import static dev.starling.util.Nanos.SECOND;
 
 import dev.starling.core.Env;
-import dev.starling.document.Digest;
+import dev.starling.document.sync.Digest;
 import dev.starling.encoding.PeerId;
 import dev.starling.retry.Backoff;
 import java.util.ArrayList;

@@ -1,7 +1,8 @@
 package dev.starling.documents;
 
-import dev.starling.document.IdRanges;
-import dev.starling.document.UpdateParts;
+import dev.starling.document.Updates;
+import dev.starling.document.sync.IdRanges;
+import dev.starling.document.sync.PartSource;
 import dev.starling.document.wire.ByteReader;
 import dev.starling.document.wire.MalformedUpdate;
 import dev.starling.documents.SyncChannel.Kind;
@@ -17,7 +18,7 @@ final class Upload {
     // The answers to all queries of one download come from the same sets.
     private @Nullable IdRanges written;
     private @Nullable IdRanges deleted;
-    private @Nullable UpdateParts parts;
+    private @Nullable PartSource parts;
     private boolean hasSent;
 
     Upload(OpenDocument document, SyncChannel channel, Transfers transfers) {
@@ -43,16 +44,16 @@ final class Upload {
             ByteReader in = request.in();
             switch (request.kind()) {
                 case QUERY_WRITTEN -> {
-                    written = written != null ? written : document.locked(IdRanges::writtenIn);
+                    written = written != null ? written : document.locked(Updates::writtenIds);
                     answer(written, in);
                 }
                 case QUERY_DELETED -> {
-                    deleted = deleted != null ? deleted : document.locked(IdRanges::deletedIn);
+                    deleted = deleted != null ? deleted : document.locked(Updates::deletedIds);
                     answer(deleted, in);
                 }
                 case WANT -> {
                     IdRanges wanted = IdRanges.read(in);
-                    parts = document.locked(open -> new UpdateParts(open, wanted));
+                    parts = document.locked(open -> Updates.inParts(open, wanted));
                     sendNextPart();
                 }
                 case NEXT -> sendNextPart();
@@ -74,7 +75,7 @@ final class Upload {
     }
 
     private void sendNextPart() {
-        UpdateParts source = parts;
+        PartSource source = parts;
         if (source == null) {
             throw new MalformedUpdate("the peer requested a part before it named the updates");
         }

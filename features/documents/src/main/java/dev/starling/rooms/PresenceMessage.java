@@ -17,8 +17,28 @@ import java.util.Map;
  * @param ephemeral the ephemeral updates, by client
  */
 record PresenceMessage(long silenceMs, List<String> urls, List<ClientState> states, Map<Long, Bytes> ephemeral) {
+    private static final int STATE_BYTES_MAX = 32 << 10;
     private static final int VERSION = 1;
     private static final int URLS_MAX = 8;
+
+    /** Divides the states among as many messages as the topic's size limit requires. The last one has the ephemeral updates. */
+    List<PresenceMessage> split() {
+        List<PresenceMessage> messages = new ArrayList<>();
+        List<ClientState> part = new ArrayList<>();
+        int bytes = 0;
+        for (ClientState state : states) {
+            int length = state.json() == null ? 0 : 3 * state.json().length();
+            if (bytes + length > STATE_BYTES_MAX) {
+                messages.add(new PresenceMessage(silenceMs, urls, part, Map.of()));
+                part = new ArrayList<>();
+                bytes = 0;
+            }
+            part.add(state);
+            bytes += length;
+        }
+        messages.add(new PresenceMessage(silenceMs, urls, part, ephemeral));
+        return messages;
+    }
 
     Bytes encoded() {
         ByteWriter out = new ByteWriter();

@@ -51,7 +51,6 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
 
     private static final int TRY_LATER = 1013;
     private static final int TOO_LONG = 4413;
-    private static final int MESSAGE_BYTES_MAX = 32 << 10;
     /** In larger rooms, a new peer learns of the others only from their periodic messages. */
     private static final int ANSWERING_MEMBERS_MAX = 50;
 
@@ -576,24 +575,10 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     private void publish(List<ClientState> states, Map<Long, Bytes> glimpses, Env<? super RoomOutput> env) {
         boolean active = !urls.isEmpty() || !presences.localClients().isEmpty() || !states.isEmpty();
         long silenceMs = active ? reports.intervalNs(env.nowNs()) * 5 / 2 / 1_000_000 : 0;
-        List<ClientState> part = new ArrayList<>();
-        int bytes = 0;
-        for (ClientState state : states) {
-            int length = state.json() == null ? 0 : 3 * state.json().length();
-            if (bytes + length > MESSAGE_BYTES_MAX) {
-                publish(new PresenceMessage(silenceMs, urls, part, Map.of()), env);
-                part = new ArrayList<>();
-                bytes = 0;
-            }
-            part.add(state);
-            bytes += length;
+        for (PresenceMessage part : new PresenceMessage(silenceMs, urls, states, glimpses).split()) {
+            publishing++;
+            env.out(new RoomOutput.Publish(part.encoded()));
         }
-        publish(new PresenceMessage(silenceMs, urls, part, glimpses), env);
-    }
-
-    private void publish(PresenceMessage presence, Env<? super RoomOutput> env) {
-        publishing++;
-        env.out(new RoomOutput.Publish(presence.encoded()));
     }
 
     private static void refuse(RoomRefusal why, Env<? super RoomOutput> env) {

@@ -2,12 +2,12 @@ package dev.starling.documents;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.document.Digest;
 import dev.starling.document.Document;
-import dev.starling.document.IdRanges;
 import dev.starling.document.SharedMap;
 import dev.starling.document.Snapshot;
-import dev.starling.document.UpdateParts;
+import dev.starling.document.Updates;
+import dev.starling.document.sync.IdRanges;
+import dev.starling.document.sync.PartSource;
 import dev.starling.document.wire.ByteReader;
 import dev.starling.document.wire.ByteWriter;
 import java.util.ArrayList;
@@ -38,14 +38,14 @@ class DifferenceTest {
     }
 
     private void download(Document from, Document to, int partBytes) {
-        UpdateParts parts = new UpdateParts(from, missing(IdRanges::writtenIn, from, to));
+        PartSource parts = Updates.inParts(from, missing(Updates::writtenIds, from, to));
         while (parts.hasNext()) {
             to.apply(parts.next(partBytes));
             assertThat(to.hasPendingUpdates())
                     .as("a part depends on a later one")
                     .isFalse();
         }
-        to.apply(missing(IdRanges::deletedIn, from, to).toDeletions());
+        to.apply(missing(Updates::deletedIds, from, to).toDeletions());
     }
 
     private static void edit(Document document, SplittableRandom random) {
@@ -87,7 +87,7 @@ class DifferenceTest {
                     case 1 -> one.apply(other.encodeDiff(one.stateVector()));
                     default -> edit(one, random);
                 }
-                assertThat(Digest.of(one).equals(Digest.of(other)))
+                assertThat(Updates.digest(one).equals(Updates.digest(other)))
                         .isEqualTo(Arrays.equals(
                                 Snapshot.of(one).format1(), Snapshot.of(other).format1()));
             }
@@ -95,7 +95,7 @@ class DifferenceTest {
             all.forEach(other -> download(other, first, 50));
             for (Document other : all) {
                 download(first, other, 50);
-                assertThat(Digest.of(other)).isEqualTo(Digest.of(first));
+                assertThat(Updates.digest(other)).isEqualTo(Updates.digest(first));
                 assertThat(content(other)).isEqualTo(content(first));
             }
         }
@@ -131,7 +131,7 @@ class DifferenceTest {
 
         download(from, to, 1 << 20);
 
-        assertThat(Digest.of(to)).isEqualTo(Digest.of(from));
+        assertThat(Updates.digest(to)).isEqualTo(Updates.digest(from));
         assertThat(queryBytes).isLessThan(2_000);
     }
 }

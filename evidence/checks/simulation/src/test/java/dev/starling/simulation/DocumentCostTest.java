@@ -5,8 +5,8 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.admission.ServicePolicy;
-import dev.starling.document.Digest;
 import dev.starling.document.Document;
+import dev.starling.document.Updates;
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
 import dev.starling.peer.Peer;
@@ -82,7 +82,7 @@ class DocumentCostTest {
     }
 
     private void awaitEqual(OpenDocument one, OpenDocument other, Duration timeout) {
-        await(() -> one.withLock(Digest::of).equals(other.withLock(Digest::of)), timeout);
+        await(() -> one.withLock(Updates::digest).equals(other.withLock(Updates::digest)), timeout);
     }
 
     /** Polls between runs of the simulation, so that the condition may block. */

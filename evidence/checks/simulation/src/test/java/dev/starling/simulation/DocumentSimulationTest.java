@@ -4,7 +4,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.document.Digest;
+import dev.starling.document.Updates;
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
 import dev.starling.junit.FaultKind;
@@ -69,7 +69,7 @@ class DocumentSimulationTest {
                     .forEach(name ->
                             assertThat(words(name)).as("the words of %s", name).isEqualTo(first));
             assertThat(replicas.values().stream()
-                            .map(replica -> replica.withLock(Digest::of))
+                            .map(replica -> replica.withLock(Updates::digest))
                             .distinct())
                     .hasSize(1);
             if (showsPresence) {

@@ -1,4 +1,4 @@
-package dev.starling.document;
+package dev.starling.document.sync;
 
 /**
  * A summary that is equal for replicas that have integrated the same insertions and deletions. Pending updates do not count. It is not
@@ -8,9 +8,4 @@ package dev.starling.document;
  * @param deleted the fingerprint of the deleted ids
  * @param units the number of inserted ids plus the number of deleted ids, which every change increases
  */
-public record Digest(long written, long deleted, long units) {
-    /** Returns the digest of a document in constant time. */
-    public static Digest of(Document document) {
-        return document.store().sums.digest();
-    }
-}
+public record Digest(long written, long deleted, long units) {}

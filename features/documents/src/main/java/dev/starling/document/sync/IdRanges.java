@@ -1,4 +1,4 @@
-package dev.starling.document;
+package dev.starling.document.sync;
 
 import dev.starling.document.wire.ByteReader;
 import dev.starling.document.wire.ByteWriter;
@@ -9,6 +9,7 @@ import java.util.List;
 /** An immutable set of ids, as clock ranges that are sorted by client and then by clock. Replicas compare such sets piece by piece. */
 public final class IdRanges {
     private static final int FIELDS = 3;
+    private static final long CLOCK_MAX = (1L << 53) - 1;
 
     /** The client, the first clock and the end of each range. */
     private final long[] fields;
@@ -19,28 +20,25 @@ public final class IdRanges {
         this.fields = fields;
         sums = new long[size() + 1];
         for (int i = 0; i < size(); i++) {
-            sums[i + 1] = sums[i] + DigestSums.hash(client(i), from(i), until(i));
+            sums[i + 1] = sums[i] + fingerprintOf(client(i), from(i), until(i));
         }
     }
 
-    /** Returns the ids that a document has integrated, with one range for each client. */
-    public static IdRanges writtenIn(Document document) {
-        Builder ranges = new Builder();
-        document.store().writers().reversed().forEach(client -> ranges.add(client.id, 0, client.nextClock()));
-        return ranges.build();
+    /**
+     * Returns the fingerprint of one range: the hash of its end minus the hash of its start. Adjacent ranges therefore add up to their
+     * union, however a replica has split them and in whichever order they arrived.
+     */
+    public static long fingerprintOf(long client, long from, long until) {
+        long seed = mix(client);
+        return mix(seed + until) - mix(seed + from);
     }
 
-    /** Returns the ids that are deleted in a document. This visits all its items. */
-    public static IdRanges deletedIn(Document document) {
-        DeleteSet deleted = DeleteSet.deletedIn(document.store());
-        Builder ranges = new Builder();
-        for (ClientStructs client : deleted.clients().reversed()) {
-            DeleteSet.ClockRanges spans = deleted.of(client);
-            for (int i = 0; i < spans.size(); i++) {
-                ranges.add(client.id, spans.from(i), spans.until(i));
-            }
-        }
-        return ranges.build();
+    /** One step of SplitMix64. */
+    private static long mix(long value) {
+        long z = value + 0x9e37_79b9_7f4a_7c15L;
+        z = (z ^ (z >>> 30)) * 0xbf58_476d_1ce4_e5b9L;
+        z = (z ^ (z >>> 27)) * 0x94d0_49bb_1331_11ebL;
+        return z ^ (z >>> 31);
     }
 
     /** Returns the number of ranges. */
@@ -162,7 +160,7 @@ public final class IdRanges {
             for (int left = in.count(); left > 0; left--) {
                 long from = in.varUint();
                 long until = from + in.varUint();
-                if (client <= previous || from < end || until > Struct.CLOCK_MAX) {
+                if (client <= previous || from < end || until > CLOCK_MAX) {
                     throw new MalformedUpdate("the ranges of ids are out of order");
                 }
                 ranges.add(client, from, until);
@@ -174,11 +172,15 @@ public final class IdRanges {
     }
 
     /** Collects ranges in ascending order. It skips empty ones, and merges those that touch. */
-    private static final class Builder {
+    public static final class Builder {
         private long[] fields = new long[4 * FIELDS];
         private int length;
 
-        void add(long client, long from, long until) {
+        /** Creates a builder without ranges. */
+        public Builder() {}
+
+        /** Adds a range, which must not start before the previous one. */
+        public void add(long client, long from, long until) {
             if (from >= until) {
                 return;
             }
@@ -194,7 +196,8 @@ public final class IdRanges {
             fields[length++] = until;
         }
 
-        IdRanges build() {
+        /** Returns the ranges so far. */
+        public IdRanges build() {
             return new IdRanges(Arrays.copyOf(fields, length));
         }
     }
