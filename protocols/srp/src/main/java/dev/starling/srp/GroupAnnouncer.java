@@ -165,7 +165,7 @@ final class GroupAnnouncer {
         boolean near = !context.seeksNone() && (isEarly ? first : settled && tick % FAR_TICKS != 0);
         List<GroupId> groups = new ArrayList<>(context.groups.nextRound(/* advance= */ !isEarly));
         if (context.groups.isListed()) {
-            Collections.shuffle(groups, context.random());
+            Collections.rotate(groups, context.random().nextInt(groups.size()));
         }
         boolean maySeek = true;
         for (GroupId group : groups) {
