@@ -16,9 +16,11 @@ module dev.starling.core {
             dev.starling.nat,
             dev.starling.net,
             dev.starling.node,
+            dev.starling.seed,
             dev.starling.services,
             dev.starling.sockets,
-            dev.starling.torrent;
+            dev.starling.torrent,
+            dev.starling.transfer;
     exports dev.starling.encoding;
     exports dev.starling.gnutella.head;
     exports dev.starling.hostname to
