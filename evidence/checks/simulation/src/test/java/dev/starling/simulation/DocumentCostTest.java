@@ -5,6 +5,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.admission.ServicePolicy;
+import dev.starling.core.Bytes;
 import dev.starling.document.Document;
 import dev.starling.document.Updates;
 import dev.starling.documents.Documents;
@@ -231,7 +232,10 @@ class DocumentCostTest {
     @Tag("slow")
     void a_document_of_256_mebibytes_gets_a_new_replica_through_a_default_seeds_relay() {
         OpenDocument original = open(peer(NatKind.SYM, options -> {}));
-        addFiles(original, 256);
+        // All entries of the original share one value, so that only the copy needs the memory.
+        Bytes value = Bytes.wrap(new byte[MIB / 8]);
+        IntStream.range(0, 256 * 8)
+                .forEach(i -> original.edit(open -> open.map("files").set("f" + i, value)));
         OpenDocument copy = open(peer(NatKind.SYM, options -> {}));
 
         awaitEqual(original, copy, ofMinutes(10));
@@ -241,25 +245,27 @@ class DocumentCostTest {
 
     @Test
     @Tag("slow")
-    void a_thousand_documents_with_presence_synchronize_over_one_connection() {
+    void a_thousand_documents_and_their_presence_share_one_connection_and_cost_little_while_idle() {
         Peer ann = peer();
         Peer ben = peer();
+        List<OpenDocument> originals = new ArrayList<>();
         List<OpenDocument> copies = new ArrayList<>();
         for (int i = 0; i < 1_000; i++) {
-            OpenDocument original = Documents.on(ann).open("notes " + i, "secret");
-            original.edit(open -> open.text("text").insert(0, "hello"));
-            original.presence().setLocalState(Map.of("name", "Ann"));
+            originals.add(Documents.on(ann).open("notes " + i, "secret"));
+            originals.getLast().edit(open -> open.text("text").insert(0, "hello"));
             copies.add(Documents.on(ben).open("notes " + i, "secret"));
-            copies.getLast().presence();
         }
-        ben.connect(ann.addresses(), ofSeconds(10));
-        world.run(ofSeconds(30));
+        await(
+                () -> copies.stream()
+                        .allMatch(
+                                copy -> copy.withLock(open -> open.text("text").length()) == 5),
+                ofSeconds(30));
+        world.run(ofMinutes(2));
+        assertThat(bytesPerDay(ann)).isLessThan(50_000_000);
 
-        assertThat(copies).allSatisfy(copy -> {
-            String text = copy.withLock(open -> open.text("text").toString());
-            assertThat(text).isEqualTo("hello");
-            assertThat(copy.presence().states()).hasSize(1);
-        });
+        copies.forEach(OpenDocument::presence);
+        originals.forEach(original -> original.presence().setLocalState(Map.of("name", "Ann")));
+        await(() -> copies.stream().allMatch(copy -> copy.presence().states().size() == 1), ofSeconds(10));
         assertThat(ann.status().counters()).doesNotContainKey("host.documents-not-compared");
     }
 }
