@@ -10,6 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Verifies ECDSA signatures over SHA-256, in DER, on the curves that libp2p uses. */
 final class Ecdsa {
+    static {
+        BouncyCastle.initialize();
+    }
+
     /** NIST P-256. Keys are a DER SubjectPublicKeyInfo with an uncompressed point. */
     static final Ecdsa P256 = new Ecdsa("secp256r1", "3059301306072a8648ce3d020106082a8648ce3d030107034200", 65, 4, 4);
 

@@ -4,6 +4,10 @@ import dev.starling.identity.simulation.SimulationScope;
 
 /** Ed25519 signatures (RFC 8032) with raw 32-byte seeds and public keys. All methods are thread-safe. */
 public final class Ed25519 {
+    static {
+        BouncyCastle.initialize();
+    }
+
     private Ed25519() {}
 
     /** Returns the 32-byte public key for a 32-byte seed. */

@@ -185,6 +185,7 @@ public final class Hashes {
      * @param length the length of the hash in bytes, from 1 to 64
      */
     public static byte[] blake2b(int length, byte[]... parts) {
+        BouncyCastle.initialize();
         Blake2bDigest digest = new Blake2bDigest(length * 8);
         for (byte[] part : parts) {
             digest.update(part, 0, part.length);

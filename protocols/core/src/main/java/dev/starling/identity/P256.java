@@ -19,6 +19,10 @@ import org.jspecify.annotations.Nullable;
  * immutable and thread-safe.
  */
 public final class P256 {
+    static {
+        BouncyCastle.initialize();
+    }
+
     /** The length of a public key, an uncompressed point, in bytes. */
     public static final int POINT_BYTES = 65;
 

@@ -19,6 +19,10 @@ import org.jspecify.annotations.Nullable;
  * Instances are thread-safe.
  */
 public final class PasswordSeal {
+    static {
+        BouncyCastle.initialize();
+    }
+
     /** The length of a nonce in bytes. The caller must choose a random nonce for each message. */
     public static final int IV_BYTES = 12;
 

@@ -12,6 +12,10 @@ import org.jspecify.annotations.Nullable;
  * with the nonce prepended to each box. This class is not thread-safe.
  */
 public final class SecretBox {
+    static {
+        BouncyCastle.initialize();
+    }
+
     /** The length of a key, in bytes. */
     public static final int KEY_BYTES = 32;
     /** The length of a nonce, in bytes. */

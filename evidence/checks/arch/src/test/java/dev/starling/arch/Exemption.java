@@ -88,6 +88,10 @@ record Exemption(String name, Forbidden forbidden, String reason) {
             new Exemption("junit.SimulationExtension", Forbidden.EXECUTORS, "runs separate worlds on all processors"),
             new Exemption("junit.Campaign", Forbidden.EXECUTORS, "distributes seeds among those threads"),
             new Exemption("junit.agent", Forbidden.EXECUTORS, "recognizes the JDK's pools, but starts none"),
+            new Exemption(
+                    "identity.BouncyCastle",
+                    Forbidden.OWN_RANDOMNESS,
+                    "only clears thread-local parameters in the class that also supplies random numbers"),
             new Exemption("sim.SimulatedHost", Forbidden.FILES, "returns a path on the simulated disk"),
             new Exemption("sim.disk", Forbidden.FILES, "implements a file system in memory"),
             new Exemption(

@@ -36,9 +36,11 @@ public final class PeerHost {
     /**
      * Creates a host without starting anything.
      *
-     * @throws PeerException with {@code UNSUPPORTED} if the options have an SRP bootstrap peer but disable SRP
+     * @throws PeerException with {@code UNSUPPORTED} if the options have an SRP bootstrap peer but disable SRP, or
+     *     if BouncyCastle is too old
      */
     public PeerHost(Identity identity, PeerOptions options, WorldDriver driver) {
+        BouncyCastleCheck.run();
         if (!options.isSrpEnabled() && !options.bootstrapEndpoints().isEmpty()) {
             throw new PeerException(
                     PeerException.Code.UNSUPPORTED,

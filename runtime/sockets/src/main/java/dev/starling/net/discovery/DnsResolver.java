@@ -141,5 +141,10 @@ public final class DnsResolver implements AutoCloseable {
             Uninterruptibly.await(ended::await);
         }
         owned.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        if (!loop.inEventLoop()) {
+            // The thread still loads classes while it shuts down, which fails once a container has closed the class
+            // loader.
+            loop.terminationFuture().awaitUninterruptibly();
+        }
     }
 }

@@ -1,5 +1,6 @@
 package dev.starling.net.http;
 
+import dev.starling.net.loop.CallerThread;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -46,7 +47,7 @@ public record HttpHead(String line, Map<String, List<String>> headers) {
                 throw new EOFException("the server closed the connection without a complete response");
             }
         } while (!collector.take(Unpooled.wrappedBuffer(one)));
-        return collector.head();
+        return CallerThread.call(collector::head);
     }
 
     /** Returns all values of a header, split at commas and stripped. */

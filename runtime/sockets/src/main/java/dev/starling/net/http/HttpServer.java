@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -67,6 +68,8 @@ public final class HttpServer implements AutoCloseable {
     private final AtomicBoolean watchesScheduled = new AtomicBoolean();
 
     private volatile boolean listening = true;
+    private volatile @Nullable Thread watchdog;
+    private volatile @Nullable ExecutorService pool;
     private volatile @Nullable SelfSignedTls tls;
 
     /** Takes over bound sockets. No connection is accepted before {@link #start}. */
@@ -95,16 +98,17 @@ public final class HttpServer implements AutoCloseable {
      */
     public void startOnPlatformThreads(String name, Handler handler) {
         // The connection limit bounds the pool, and its idle threads end after a minute.
-        Executor pool = Executors.newCachedThreadPool(
+        ExecutorService threads = Executors.newCachedThreadPool(
                 Thread.ofPlatform().daemon().name(name).factory());
-        start(name, handler, Thread.ofPlatform().daemon(), pool);
+        pool = threads;
+        start(name, handler, Thread.ofPlatform().daemon(), threads);
     }
 
     private void start(String name, Handler handler, Thread.Builder acceptor, Executor threads) {
         for (ServerSocket listener : listeners) {
             acceptors.add(acceptor.name(name + " acceptor").start(() -> accept(listener, name, handler, threads)));
         }
-        Thread.ofVirtual().name(name + " watchdog").start(this::closeStalledConnections);
+        watchdog = Thread.ofVirtual().name(name + " watchdog").start(this::closeStalledConnections);
     }
 
     /** Returns the port of the first socket. */
@@ -201,6 +205,9 @@ public final class HttpServer implements AutoCloseable {
             serving.remove(Thread.currentThread());
             release(connection);
             connections.remove(connection);
+            if (!listening) {
+                LockSupport.unpark(watchdog);
+            }
         }
     }
 
@@ -218,11 +225,16 @@ public final class HttpServer implements AutoCloseable {
     private void closeStalledConnections() {
         while (listening || !connections.isEmpty()) {
             LockSupport.parkNanos(WATCHDOG_INTERVAL.toNanos());
-            connections.stream().filter(ServerConnection::isStalled).forEach(ServerConnection::close);
+            // Unlike a lambda, this loop loads no class, which fails once a container has closed the class loader.
+            for (ServerConnection connection : connections) {
+                if (connection.isStalled()) {
+                    connection.close();
+                }
+            }
         }
     }
 
-    /** Frees the ports. Open connections continue. */
+    /** Frees the ports. Open connections continue, and the server's threads end with the last of them. */
     public void stopListening() {
         listening = false;
         for (ServerSocket listener : listeners) {
@@ -232,11 +244,22 @@ public final class HttpServer implements AutoCloseable {
                 // The socket accepts nothing more in any case.
             }
         }
+        // The JDK releases a port only when the thread that is blocked in accept() has returned.
+        acceptors.forEach(HttpServer::join);
+        ExecutorService threads = pool;
+        if (threads != null) {
+            threads.shutdown();
+        }
+        Thread watching = watchdog;
+        LockSupport.unpark(watching);
+        if (watching != null && connections.isEmpty()) {
+            join(watching);
+        }
+    }
+
+    private static void join(Thread thread) {
         try {
-            // The JDK releases a port only when the thread that is blocked in accept() has returned.
-            for (Thread acceptor : acceptors) {
-                acceptor.join(STOP_TIMEOUT);
-            }
+            thread.join(STOP_TIMEOUT);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -9,6 +9,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.net.discovery.MdnsService;
 import dev.starling.net.http.HttpFetcher;
 import dev.starling.net.http.ProxySettings;
+import dev.starling.net.loop.CallerThread;
 import dev.starling.net.loop.DriverLoop;
 import dev.starling.net.loop.EventLoops;
 import dev.starling.net.loop.NettyTransport;
@@ -346,6 +347,10 @@ public final class SocketLinkDriver
 
     @Override
     public Listening listen(Multiaddr address, LinkAcceptor acceptor) {
+        return CallerThread.call(() -> bind(address, acceptor));
+    }
+
+    private Listening bind(Multiaddr address, LinkAcceptor acceptor) {
         if (closing) {
             throw closed();
         }
@@ -392,17 +397,17 @@ public final class SocketLinkDriver
 
     @Override
     public byte[] fetch(WebQuestion question) {
-        return http().fetch(question);
+        return CallerThread.call(() -> http().fetch(question));
     }
 
     @Override
     public byte[] fetch(WebQuestion question, Duration timeout) {
-        return http().fetch(question, timeout);
+        return CallerThread.call(() -> http().fetch(question, timeout));
     }
 
     @Override
     public void stream(WebQuestion question, String accept, Duration timeout, BodyReader reader) {
-        http().stream(question, accept, timeout, reader);
+        CallerThread.run(() -> http().stream(question, accept, timeout, reader));
     }
 
     /** The client is created on first use, so that other commands do not load the HTTP codec. */
@@ -418,7 +423,7 @@ public final class SocketLinkDriver
 
     private synchronized void closeHttp() {
         if (http != null) {
-            http.close();
+            CallerThread.run(http::close);
         }
     }
 
