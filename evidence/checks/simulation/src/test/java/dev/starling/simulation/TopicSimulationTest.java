@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Tag;
 
 @Tag("large")
 class TopicSimulationTest {
-    private static final List<String> NAMES = List.of("ann", "ben", "cat");
+    private static final List<String> NAMES =
+            List.of("ann", "ben", "cat", "dan", "eve", "fay", "gus", "hal", "ida", "jon", "kim", "leo", "max", "ned");
 
     private final Map<String, PeerId> authors = new HashMap<>();
     private final Set<String> workingPaths = new TreeSet<>();
@@ -33,7 +34,8 @@ class TopicSimulationTest {
     void messages_arrive_at_most_once_and_all_members_hear_each_other_within_two_minutes_after_the_faults(
             Simulation simulation) {
         Variety variety = new Variety(simulation);
-        int members = variety.between("members", 2, NAMES.size());
+        // Eight members have more neighbours than a mesh needs, and fourteen more than it holds.
+        int members = variety.oneOf("members", List.of(2, 2, 2, 3, 3, 3, 8, NAMES.size()));
         int paths = members * (members - 1);
         NAMES.subList(0, members)
                 .forEach(name -> simulation.node(name, node -> join(simulation, variety, node, paths)));

@@ -1,0 +1,79 @@
+package dev.starling.simulation;
+
+import static java.time.Duration.ofHours;
+import static java.time.Duration.ofMinutes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.sim.SimulatedWorld;
+import dev.starling.simulation.Community.Member;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.ToLongFunction;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * A virtual day of 60 members with default options, and 100 each of topics, documents and groups. Its name keeps it out of the runs of all
+ * tests. The properties {@code community.seed}, {@code community.hours} and {@code community.round-minutes} change the run.
+ */
+class CommunityDay {
+    /** The measurements at the end of one round. */
+    private record Level(long heapBytes, long stateBytes, long idleBytesPerMinute) {}
+
+    private final SimulatedWorld world =
+            SimulatedWorld.seeded(Long.getLong("community.seed", 1)).strict();
+
+    @AfterEach
+    void close() {
+        world.close();
+    }
+
+    @Test
+    void the_community_stays_converged_and_its_heap_state_and_idle_traffic_stay_level() {
+        CommunityRounds rounds = new CommunityRounds(world, 60, 100);
+        List<Level> levels = new ArrayList<>();
+        Duration roundTime = ofMinutes(Integer.getInteger("community.round-minutes", 120));
+        Duration end = ofHours(Integer.getInteger("community.hours", 24));
+        while (world.elapsed().compareTo(end) < 0) {
+            Duration roundEnd = world.elapsed().plus(roundTime);
+            rounds.run(levels.size(), ofMinutes(2L << (levels.size() % 3)));
+            world.run(roundEnd.minus(world.elapsed()).minusMinutes(5));
+            levels.add(measure(rounds.community));
+            System.out.println(world.elapsed().toMinutes() + " min: " + levels.getLast());
+        }
+        assertLevel("the heap", levels, Level::heapBytes, 1.25, 0);
+        assertLevel("the idle traffic", levels, Level::idleBytesPerMinute, 1.25, 0);
+        // A member caches the messages of all groups for a day, and keeps the history of its documents.
+        assertLevel("a state folder", levels, Level::stateBytes, 1.25, levels.size() * 100 * 1024L);
+    }
+
+    private Level measure(Community community) {
+        long sentBytes = world.simulator().sentBytes();
+        world.run(ofMinutes(5));
+        System.gc();
+        Runtime runtime = Runtime.getRuntime();
+        return new Level(
+                runtime.totalMemory() - runtime.freeMemory(),
+                community.members.stream().mapToLong(Member::stateBytes).max().orElseThrow(),
+                (world.simulator().sentBytes() - sentBytes) / 5 / community.members.size());
+    }
+
+    /** Compares the last quarter of the run with the second. The first one fills caches and tables. */
+    private static void assertLevel(
+            String what, List<Level> levels, ToLongFunction<Level> value, double factor, long allowance) {
+        int quarter = Math.max(1, levels.size() / 4);
+        double early = levels.stream()
+                .skip(quarter)
+                .limit(quarter)
+                .mapToLong(value)
+                .average()
+                .orElseThrow();
+        double late = levels.reversed().stream()
+                .limit(quarter)
+                .mapToLong(value)
+                .average()
+                .orElseThrow();
+        assertThat(late).as(what).isLessThanOrEqualTo(factor * early + allowance);
+    }
+}
