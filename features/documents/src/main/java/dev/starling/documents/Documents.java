@@ -10,7 +10,6 @@ import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.serving.HandlerFailures;
 import dev.starling.peer.serving.InFlight;
-import dev.starling.rendezvous.RendezvousLimits;
 import dev.starling.topics.Gossip;
 import dev.starling.topics.RendezvousPoint;
 import dev.starling.topics.TopicOptions;
@@ -121,7 +120,7 @@ public final class Documents {
      */
     private static void addRendezvousPoint(ProtocolHost host) {
         try {
-            host.add(new RendezvousPoint(RendezvousLimits.DEFAULT));
+            host.add(new RendezvousPoint());
         } catch (PeerException served) {
             // This peer is a rendezvous point already.
         }

@@ -318,6 +318,7 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
     // ---- inbound requests
 
     private void onRequest(KadInput.Asked asked) {
+        long evictions = values.evictions + providers.evictions;
         try {
             Optional<KadMessage> answer = requestHandler.handle(
                     asked, selfPeer(), env().nowNs(), env().epochMs(), left -> env().out(new KadOutput.Keep(left)));
@@ -328,6 +329,9 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
         } catch (RequestHandler.RejectedRequestException refused) {
             env().out(new KadOutput.Count("kad-refused-" + refused.getMessage()));
             env().out(new KadOutput.NoAnswer(asked.token(), /* refused= */ true));
+        }
+        for (long i = evictions; i < values.evictions + providers.evictions; i++) {
+            env().out(new KadOutput.Count("kad-evicted"));
         }
     }
 

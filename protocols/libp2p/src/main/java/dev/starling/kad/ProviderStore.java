@@ -30,6 +30,8 @@ final class ProviderStore {
     private final TreeMap<KadKey, Map<PeerId, ProviderRecord>> records;
     private final Map<PeerId, Integer> countBySender = new HashMap<>();
     private int size;
+    /** The records that have made room in a full store. */
+    long evictions;
 
     /**
      * Creates an empty store.
@@ -81,6 +83,7 @@ final class ProviderStore {
             if (records.isEmpty() || records.comparator().compare(key, records.lastKey()) > 0) {
                 return false;
             }
+            evictions++;
             remove(
                     records.lastKey(),
                     records.lastEntry().getValue().keySet().iterator().next());

@@ -26,6 +26,8 @@ final class ValueStore {
 
     private final Map<PeerId, Integer> countBySender = new HashMap<>();
     private int bytes;
+    /** The values that have made room in a full store. */
+    long evictions;
 
     ValueStore(KadKey self, KadConfig.Store config) {
         this.config = config;
@@ -64,6 +66,7 @@ final class ValueStore {
             if (values.isEmpty() || values.comparator().compare(kadKey, values.lastKey()) > 0) {
                 return false;
             }
+            evictions++;
             remove(values.lastKey());
         }
         values.put(kadKey, fresh);

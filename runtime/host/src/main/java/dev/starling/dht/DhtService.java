@@ -76,6 +76,7 @@ final class DhtService implements HostProtocol, UnreachableNodes.Listener {
     private final KadMachine machine;
     private final TrafficCounter traffic = new TrafficCounter();
     private final UnreachableNodes unreachable;
+    private final DhtLimits limits;
     private final DhtClient client;
     private final DhtServer server;
     private final LoopEnv<KadOutput> env;
@@ -111,6 +112,7 @@ final class DhtService implements HostProtocol, UnreachableNodes.Listener {
                 options.validators(),
                 addressPolicy::mayBeDialed,
                 addressPolicy::isSubnetLimited);
+        limits = new DhtLimits(host, options.config());
         unreachable = new UnreachableNodes(host, this);
         client = new DhtClient(host, addressPolicy, options.protocols(), this::onOutcome, traffic);
         server = new DhtServer(host, options.protocols(), this::feed, traffic);
@@ -200,7 +202,10 @@ final class DhtService implements HostProtocol, UnreachableNodes.Listener {
             case KadOutput.NoAnswer(long token, boolean refused) -> server.completeWithoutResponse(token, refused);
             case KadOutput.Tell(long query, KadNews event) -> queries.onEvent(query, event);
             case KadOutput.Keep(Left left) -> StoredRecordCodec.write(left).forEach(store::add);
-            case KadOutput.Count(String name) -> host.incrementCounter(name);
+            case KadOutput.Count(String name) -> {
+                host.incrementCounter(name);
+                limits.onCounted(name);
+            }
         }
     }
 
