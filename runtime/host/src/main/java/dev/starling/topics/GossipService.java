@@ -96,7 +96,6 @@ final class GossipService implements HostProtocol, NeighbourStreams.Listener, Re
         machine = new GossipMachine(host.identity(), config);
         env = new LoopEnv<>(home, outputs::add);
         sequences = new SequenceReservation(host.protocolStore(TAG));
-        machine.continueAfter(sequences.bound());
         limits = new TopicLimits(host, config.limits());
         streams = new NeighbourStreams(host, config, this);
         rendezvous = new RendezvousClient(host, this);
@@ -162,6 +161,7 @@ final class GossipService implements HostProtocol, NeighbourStreams.Listener, Re
             streams.onHeartbeat();
             feed(new GossipInput.Tick());
         });
+        sequences.restore(home, machine::continueAfter);
         peerFinder.begin();
     }
 
@@ -339,6 +339,7 @@ final class GossipService implements HostProtocol, NeighbourStreams.Listener, Re
         }
         topic.present(peer, there);
         if (!there) {
+            topic.backlog.onNeighbourLost();
             peerFinder.onNeighbourLost(topic.name(), peer, /* unsubscribed= */ stream != null);
         } else if (peerFinder.onNeighbour(topic.name(), peer)) {
             afterOutputs.add(() -> {

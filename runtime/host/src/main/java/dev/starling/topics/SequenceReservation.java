@@ -4,7 +4,10 @@ import static dev.starling.util.Nanos.SECOND;
 
 import dev.starling.core.Bytes;
 import dev.starling.peer.ProtocolStore;
+import dev.starling.peer.journal.LateLoad;
+import dev.starling.peer.link.LinkLoop;
 import java.nio.ByteBuffer;
+import java.util.function.LongConsumer;
 
 /**
  * Stores a bound on the sequence numbers of published messages, so that the next run continues above it even if the clock has been set
@@ -23,22 +26,36 @@ final class SequenceReservation {
     /** May block while it reads the store. */
     SequenceReservation(ProtocolStore store) {
         this.store = store;
-        Bytes stored = store.readBlob();
-        bound = stored.length() < Long.BYTES
+        bound = decode(store.readBlob());
+    }
+
+    private static long decode(Bytes stored) {
+        return stored.length() < Long.BYTES
                 ? 0
                 : ByteBuffer.wrap(stored.toArray()).getLong();
     }
 
-    /** Returns a number that is at least as high as all that were used. */
-    long bound() {
-        return bound;
+    /** Passes the bound of earlier runs to a callback now, and again on the event loop if the store could read it only later. */
+    void restore(LinkLoop loop, LongConsumer continueAfter) {
+        continueAfter.accept(bound);
+        if (store instanceof LateLoad.OfProtocol late) {
+            late.onLateBlob((stored, merged) -> loop.execute(() -> {
+                continueAfter.accept(decode(stored));
+                write(Math.max(bound, decode(stored)));
+                merged.run();
+            }));
+        }
     }
 
     void onUsed(long number) {
         if (number > bound - AHEAD_NS / 2) {
-            bound = number + AHEAD_NS;
-            store.writeBlob(
-                    Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(bound).array()));
+            write(number + AHEAD_NS);
         }
+    }
+
+    private void write(long value) {
+        bound = value;
+        store.writeBlob(
+                Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(value).array()));
     }
 }

@@ -81,6 +81,12 @@ final class TopicBacklog implements Linger.Backlog {
         }
     }
 
+    /** Releases the connections that have closed, which can confirm nothing and would otherwise stay in memory until the next message. */
+    synchronized void onNeighbourLost() {
+        lastConnections =
+                lastConnections.stream().filter(HostConnection::isOpen).toList();
+    }
+
     private synchronized void expire() {
         while (!unsent.isEmpty() && !isCached.test(unsent.getFirst())) {
             unsent.removeFirst();

@@ -61,6 +61,7 @@ final class SimDatagramDriver implements LinkEnvironment.Datagrams {
         }
         SimDatagramRun<C, E> run =
                 new SimDatagramRun<>(simulator, added(simulator.add(job.machine(), host, job.events())), job, traffic);
+        runs.removeIf(SimDatagramRun::isOver);
         runs.add(run);
         return run;
     }
@@ -89,7 +90,7 @@ final class SimDatagramDriver implements LinkEnvironment.Datagrams {
 
     /** Lets the machines handle their queued commands. */
     void finish() {
-        runs.forEach(SimDatagramRun::finish);
+        List.copyOf(runs).forEach(SimDatagramRun::finish);
     }
 
     @Override

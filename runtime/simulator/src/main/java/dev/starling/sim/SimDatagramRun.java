@@ -101,6 +101,10 @@ final class SimDatagramRun<C, E> implements DatagramRun<C> {
         return traffic.counters(node);
     }
 
+    boolean isOver() {
+        return over;
+    }
+
     void finish() {
         while (!over && !commands.isEmpty()) {
             next();
