@@ -3,6 +3,7 @@ import dev.starling.documents.Documents;
 import dev.starling.peer.Peer;
 import dev.starling.seed.Seed;
 import dev.starling.sim.NatKind;
+import dev.starling.sim.Rule;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.topics.Gossip;
 import java.time.Duration;
@@ -11,12 +12,14 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Prints the bytes that idle members behind port-restricted NATs and their seed send in a day, divided by the number of members. The
- * measured hour includes the renewal of reservations and registrations.
+ * Prints the bytes that idle members behind port-restricted NATs and their seed send in a day, with IPv4 headers, divided by the number of
+ * members. The measured hour includes the renewal of reservations and registrations.
  */
 public final class IdleTraffic {
     private static final List<String> FEATURES = List.of("connection", "topic", "document", "group", "dht");
     private static final Duration WARM_UP = Duration.ofMinutes(20);
+    private static final int TCP_HEADER_BYTES = 40;
+    private static final int UDP_HEADER_BYTES = 28;
 
     private IdleTraffic() {}
 
@@ -48,9 +51,13 @@ public final class IdleTraffic {
                 world.run(Duration.ofSeconds(2));
             }
             world.run(WARM_UP);
-            long before = world.simulator().sentBytes();
+            long[] bytes = {0};
+            world.simulator().add(packet -> {
+                bytes[0] += packet.data().length + (packet.stream() ? TCP_HEADER_BYTES : UDP_HEADER_BYTES);
+                return Rule.Verdict.PASS;
+            });
             world.run(Duration.ofHours(1));
-            return String.format(Locale.ROOT, "%.1f", (world.simulator().sentBytes() - before) * 24 / 1e6 / members);
+            return String.format(Locale.ROOT, "%.1f", bytes[0] * 24 / 1e6 / members);
         }
     }
 

@@ -4,6 +4,7 @@ import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMinutes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.sim.Rule;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.simulation.Community.Member;
 import java.time.Duration;
@@ -38,7 +39,8 @@ class CommunityDay {
         while (world.elapsed().compareTo(end) < 0) {
             Duration roundEnd = world.elapsed().plus(roundTime);
             rounds.run(levels.size(), ofMinutes(2L << (levels.size() % 3)));
-            world.run(roundEnd.minus(world.elapsed()).minusMinutes(5));
+            Duration rest = roundEnd.minus(world.elapsed()).minusMinutes(5);
+            world.run(rest.isNegative() ? Duration.ZERO : rest);
             levels.add(measure(rounds.community));
             System.out.println(world.elapsed().toMinutes() + " min: " + levels.getLast());
         }
@@ -49,14 +51,20 @@ class CommunityDay {
     }
 
     private Level measure(Community community) {
-        long sentBytes = world.simulator().sentBytes();
+        long[] sentBytes = {0};
+        Rule meter = packet -> {
+            sentBytes[0] += packet.data().length;
+            return Rule.Verdict.PASS;
+        };
+        world.simulator().add(meter);
         world.run(ofMinutes(5));
+        world.simulator().remove(meter);
         System.gc();
         Runtime runtime = Runtime.getRuntime();
         return new Level(
                 runtime.totalMemory() - runtime.freeMemory(),
                 community.members.stream().mapToLong(Member::stateBytes).max().orElseThrow(),
-                (world.simulator().sentBytes() - sentBytes) / 5 / community.members.size());
+                sentBytes[0] / 5 / community.members.size());
     }
 
     /** Compares the last quarter of the run with the second. The first one fills caches and tables. */
