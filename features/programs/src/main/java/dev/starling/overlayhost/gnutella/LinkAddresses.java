@@ -34,6 +34,8 @@ final class LinkAddresses {
 
     private static final Subnet LINK_LOCAL = new Subnet(IpAddress.parse("169.254.0.0"), 16);
 
+    private static final Subnet CARRIER_GRADE_NAT = new Subnet(IpAddress.parse("100.64.0.0"), 10);
+
     private final IpAddress remote;
     private final Endpoint own;
     private final boolean unrestricted;
@@ -56,7 +58,12 @@ final class LinkAddresses {
             Function<String, Optional<String>> headers) {
         this.remote = remote;
         unrestricted = settings.nearby();
-        trusted = isLocal(remote) && headers.apply(FILTER_HEADER).equals(Optional.of(FILTER_VERSION));
+        // The customers of one provider share this range, so only a peer that this servent has chosen counts as a
+        // neighbour in a LAN.
+        boolean isOtherCustomer = dialed.isEmpty() && CARRIER_GRADE_NAT.contains(remote);
+        trusted = isLocal(remote)
+                && !isOtherCustomer
+                && headers.apply(FILTER_HEADER).equals(Optional.of(FILTER_VERSION));
         own = headers.apply("Remote-IP")
                 .filter(ip -> settings.isEverywhere())
                 .flatMap(ip -> parse(ip.strip() + ":" + local.port()))

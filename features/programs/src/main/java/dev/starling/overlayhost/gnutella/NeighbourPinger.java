@@ -54,7 +54,8 @@ final class NeighbourPinger {
             neighbour.link().abort();
             return;
         }
-        int ttl = neighbour.isLeaf() ? 1 : 2;
+        // gtk-gnutella answers a TTL of 2 only with its other ultrapeers, of which it may have none.
+        int ttl = neighbour.isLeaf() || loop.nowNs() - heardNs > INTERVAL_MAX_NS ? 1 : 2;
         traffic.sent(neighbour.send(new Ping(Guid.random(loop.random()), ttl, 0, Bytes.EMPTY)));
         timer.at(loop.nowNs() + intervalNs);
         intervalNs = Math.min(INTERVAL_MAX_NS, 2 * intervalNs);

@@ -34,4 +34,17 @@ class LinkAddressesTest {
         assertThat(addresses.admit(List.of(Endpoint.parse(suggested))))
                 .isEqualTo(expected.isEmpty() ? List.of() : List.of(Endpoint.parse(expected)));
     }
+
+    @ParameterizedTest
+    @CsvSource({"100.64.7.1, 0", "192.168.1.3, 1"})
+    void another_customer_of_the_provider_cannot_suggest_private_addresses(String inbound, int admitted) {
+        Map<String, String> headers = Map.of(LinkAddresses.FILTER_HEADER, LinkAddresses.FILTER_VERSION);
+        LinkAddresses addresses = new LinkAddresses(
+                IpAddress.parse(inbound),
+                Optional.empty(),
+                Endpoint.parse("192.168.1.2:6346"),
+                new Servent.Settings(Multiaddr.parse("/ip4/0.0.0.0/tcp/6346"), true, false, false, Duration.ZERO),
+                name -> Optional.ofNullable(headers.get(name)));
+        assertThat(addresses.admit(List.of(Endpoint.parse("192.168.1.9:7000")))).hasSize(admitted);
+    }
 }
