@@ -21,6 +21,9 @@ final class Download {
     /** The number of deleted ranges that are collected before they are applied. They fit into one circuit of a limited relay. */
     private static final int DELETIONS_MAX = 4096;
 
+    /** The number of collected ranges from which an interrupted download applies them, so that the next one gets further. */
+    private static final int DELETIONS_KEPT_MIN = 128;
+
     private final OpenDocument document;
     private final SyncChannel channel;
     private final Transfers transfers;
@@ -30,6 +33,7 @@ final class Download {
     /** The updates that have been received but not applied. */
     private final List<byte[]> held = new ArrayList<>();
 
+    private int heldDeletions;
     private boolean applied;
     private boolean refused;
     private boolean progressed;
@@ -67,9 +71,11 @@ final class Download {
             finished = true;
             return refused ? SyncResult.REFUSED : claimed ? SyncResult.COMPLETE : SyncResult.BUSY;
         } finally {
-            transfers.endDownload(source, /* interrupted= */ !finished && progressed);
             // A short remainder is fetched again, so that it arrives together with its deletions.
-            if (holdsMoreThan(SyncChannel.DATA_BYTES)) {
+            boolean keeps = holdsMoreThan(SyncChannel.DATA_BYTES) || heldDeletions >= DELETIONS_KEPT_MIN;
+            progressed = keeps || (progressed && (applied || held.isEmpty()));
+            transfers.endDownload(source, /* interrupted= */ !finished && progressed);
+            if (keeps) {
                 applyHeld();
             }
         }
@@ -155,15 +161,13 @@ final class Download {
             return;
         }
         RangeQuery query = new RangeQuery(document.locked(Updates::deletedIds));
-        int ranges = 0;
         while (!query.isDone()) {
             IdRanges missing = ask(Kind.QUERY_DELETED, query);
             if (missing.size() > 0) {
                 held.add(missing.toDeletions());
             }
-            ranges += missing.size();
-            if (ranges >= DELETIONS_MAX) {
-                ranges = 0;
+            heldDeletions += missing.size();
+            if (heldDeletions >= DELETIONS_MAX) {
                 applyHeld();
                 progressed = true;
             }
@@ -185,6 +189,7 @@ final class Download {
         }
         List<byte[]> updates = List.copyOf(held);
         held.clear();
+        heldDeletions = 0;
         applied = true;
         if (!document.applyDifference(Updates.merge(updates))) {
             refused = true;
