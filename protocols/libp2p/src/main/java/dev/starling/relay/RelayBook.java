@@ -110,6 +110,19 @@ public final class RelayBook {
         return RelayStatus.OK;
     }
 
+    /** Returns whether the rates permit a new reservation. The caller checks this before it evicts another one. */
+    public boolean mayReserve(PeerId peer, Optional<IpAddress> from, long nowNs) {
+        return rates.ofPeers.has(peer, 1, nowNs)
+                && from.map(ip -> rates.ofIps.has(ip.prefix(), 1, nowNs)).orElse(true);
+    }
+
+    /** Returns whether the rates permit a new circuit. The caller checks this before it evicts another one. */
+    public boolean mayOpen(PeerId peer, Optional<IpAddress> from, long nowNs) {
+        return rates.connectsOfPeers.has(peer, 1, nowNs)
+                && from.map(ip -> rates.connectsOfIps.has(ip.prefix(), 1, nowNs))
+                        .orElse(true);
+    }
+
     private boolean isAtReservationLimit(Optional<IpAddress> from, long nowNs) {
         int[] same = new int[1];
         reservations.forEach(nowNs, (peer, ip) -> same[0] += from.isPresent() && ip.equals(from) ? 1 : 0);

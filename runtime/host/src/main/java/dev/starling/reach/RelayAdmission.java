@@ -84,7 +84,9 @@ final class RelayAdmission {
         boolean full = !book.reserved(client.remote(), nowNs) && book.reservations(nowNs) >= limits.reservations();
         if (full) {
             // After the limit was lowered, one eviction would not make room.
-            boolean evicted = book.reservations(nowNs) == limits.reservations() && evictReservation(address, limits);
+            boolean evicted = book.reservations(nowNs) == limits.reservations()
+                    && book.mayReserve(client.remote(), ip(client), nowNs)
+                    && evictReservation(address, limits);
             report(
                     "relay-reservations",
                     evicted ? "ended a relay reservation for a new one" : "refused a relay reservation",
@@ -150,6 +152,14 @@ final class RelayAdmission {
         if (!book.reserved(to, nowNs())) {
             return RelayStatus.NO_RESERVATION;
         }
+        if (!book.mayOpen(caller.remote(), ip(caller), nowNs())) {
+            report(new Limit(
+                    "relay-request-rate",
+                    effect(false),
+                    "the rate of requests from one peer or network",
+                    "check whether a client reconnects in a loop"));
+            return RelayStatus.RESOURCE_LIMIT_EXCEEDED;
+        }
         if (!makeRoomAt(caller.remote(), caller, limits) || !makeRoomAt(to, caller, limits)) {
             return RelayStatus.RESOURCE_LIMIT_EXCEEDED;
         }
@@ -160,15 +170,7 @@ final class RelayAdmission {
                 return RelayStatus.RESOURCE_LIMIT_EXCEEDED;
             }
         }
-        RelayStatus status = book.open(caller.remote(), ip(caller), to, nowNs());
-        if (status == RelayStatus.RESOURCE_LIMIT_EXCEEDED) {
-            report(new Limit(
-                    "relay-request-rate",
-                    effect(false),
-                    "the rate of requests from one peer or network",
-                    "check whether a client reconnects in a loop"));
-        }
-        return status;
+        return book.open(caller.remote(), ip(caller), to, nowNs());
     }
 
     private static String effect(boolean evicted) {

@@ -212,6 +212,25 @@ class ReachedLimitsTest {
     }
 
     @Test
+    void a_full_relay_closes_an_idle_circuit_and_keeps_the_busy_one() {
+        Seed seed = seed(8, 3, 8);
+        Consumer<PeerOptions> joins = options -> options.bootstrap(seed.address());
+        Peer server = atHome(joins);
+        List<Connection> circuits = office(3, joins).stream()
+                .map(client -> client.connect(server.peerId(), ofSeconds(5)))
+                .toList();
+        Peer newcomer = atHome(joins);
+        for (int second = 0; second < 100; second++) {
+            circuits.getLast().ping(ofSeconds(5));
+            world.run(ofSeconds(1));
+        }
+
+        newcomer.connect(server.peerId(), ofSeconds(5));
+
+        assertThat(circuits).filteredOn(Connection::isOpen).hasSize(2).contains(circuits.getLast());
+    }
+
+    @Test
     void many_peers_at_one_address_do_not_fill_a_relay() {
         Seed seed = seed(8, 3, 8);
         fillCircuitsFromOneAddress(seed);
