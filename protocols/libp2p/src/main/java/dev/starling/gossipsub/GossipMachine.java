@@ -7,6 +7,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.encoding.ProtoWriter;
 import dev.starling.identity.Identity;
 import dev.starling.identity.ProofVerifier;
+import dev.starling.tables.ExpiringMap;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -29,6 +30,7 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
     private final MeshMaintainer meshes;
     private final GossipControl gossip;
     private final MessagePipeline pipeline;
+    private final ExpiringMap<String, Boolean> recentlyLeft;
     private long tick;
     private long nextHeartbeatNs = Env.NEVER;
     private long lastDecayNs;
@@ -46,6 +48,7 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
         this.config = config;
         context = new GossipContext(config);
         peerScores = new PeerScores(config.scoring(), SCORES_MAX);
+        recentlyLeft = new ExpiringMap<>(Math.max(1, config.limits().topicsOfPeer()));
         meshes = new MeshMaintainer(context);
         gossip = new GossipControl(context);
         pipeline = new MessagePipeline(context, gossip, identity, verifier);
@@ -78,7 +81,7 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
 
     /**
      * Handles a new outbound stream that replaces a neighbour's current one. The neighbour keeps its subscriptions, meshes and score,
-     * and receives this host's subscriptions again. For any other peer, this is the same as the input.
+     * and receives this host's subscriptions and GRAFTs again. For any other peer, this is the same as the input.
      */
     public void replaceStream(GossipInput.PeerUp up, Env<? super GossipOutput> env) {
         GossipPeer peer = context.neighbours.get(up.peer());
@@ -91,6 +94,11 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
         peer.ip = up.ip();
         peer.outbound = up.outbound();
         greet(peer);
+        // The old stream may have lost these. Repeating them changes nothing.
+        recentlyLeft.forEach(env.nowNs(), (name, left) -> context.control(peer).subscription(name, /* joins= */ false));
+        peer.topics.stream()
+                .filter(topic -> topic.mesh.contains(peer))
+                .forEach(topic -> context.control(peer).graft(topic.name));
         context.finish();
     }
 
@@ -218,6 +226,7 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
         topic.rules = rules;
         if (!topic.joined) {
             topic.joined = true;
+            recentlyLeft.remove(topic.name, context.nowNs());
             meshes.join(topic);
         }
     }
@@ -226,6 +235,7 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
         TopicState topic = context.topics.get(name);
         if (topic != null && topic.joined) {
             topic.joined = false;
+            recentlyLeft.put(name, true, context.nowNs() + config.gossip().seenNs());
             pipeline.losses.forget(name);
             meshes.leave(topic);
             removeIfUnused(topic);
@@ -361,6 +371,7 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
         context.cache.shift();
         pipeline.expire(nowNs);
         meshes.expire(nowNs);
+        recentlyLeft.expire(nowNs);
         if (tick % EXPLICIT_TICKS == 0) {
             context.explicit.stream()
                     .filter(peer -> !context.neighbours.containsKey(peer))

@@ -9,8 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages that wait for a validator's verdict. Each topic has its own limits and timeout, so that a slow validator affects no other
- * topic. Messages wait for as long as their validator makes progress.
+ * The messages that wait for a validator's verdict. Each topic has its own limits and timeout, and a fair share of a total, so that a slow
+ * validator affects no other topic. Messages wait for as long as their validator makes progress.
  */
 final class ValidationQueue {
     /** The time without any verdict after which a topic's waiting messages are dropped. */
@@ -36,16 +36,21 @@ final class ValidationQueue {
     /** Adds a message, or returns false if its topic's queue is full. */
     boolean offer(Bytes id, PendingMessage pending, long nowNs) {
         Backlog backlog = byTopic.computeIfAbsent(pending.topic.name, name -> new Backlog());
-        int bytes = pending.message.content().length();
+        int bytes = pending.message.encoded().length();
         if (backlog.messages == 0) {
             backlog.progressNs = nowNs;
-        } else if (backlog.messages >= limits.judgedMax() || backlog.bytes + bytes > limits.cacheBytesMax()) {
+        } else if (backlog.messages >= limits.judgedMax() || backlog.bytes + bytes > bytesMaxOfTopic()) {
             return false;
         }
         backlog.messages++;
         backlog.bytes += bytes;
         waiting.put(id, pending);
         return true;
+    }
+
+    /** Up to two topics have the full limit, and more than that share it. */
+    private long bytesMaxOfTopic() {
+        return Math.min(limits.cacheBytesMax(), 2 * limits.cacheBytesMax() / byTopic.size());
     }
 
     /** Returns the state of a waiting message, which may have left the seen cache meanwhile. */
@@ -60,7 +65,7 @@ final class ValidationQueue {
         PendingMessage pending = waiting.remove(id);
         if (pending != null) {
             byTopic.computeIfPresent(pending.topic.name, (name, backlog) -> {
-                backlog.bytes -= pending.message.content().length();
+                backlog.bytes -= pending.message.encoded().length();
                 backlog.progressNs = nowNs;
                 return --backlog.messages == 0 ? null : backlog;
             });

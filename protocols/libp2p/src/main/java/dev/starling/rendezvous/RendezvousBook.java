@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +59,9 @@ public final class RendezvousBook {
         final PeerId peer;
         /** The namespaces, oldest first. */
         final SequencedSet<String> namespaces = new LinkedHashSet<>();
+
+        /** The evicted namespaces that the peer has not learned of. They are no more than its registrations. */
+        final Set<String> evicted = new HashSet<>(0);
 
         Bytes record = Bytes.EMPTY;
         /** The highest registration number from before the record last changed. */
@@ -121,7 +125,7 @@ public final class RendezvousBook {
                 yield null;
             }
             case RendezvousMessage.Discover discover ->
-                take(requestRates, from, nowNs)
+                take(requestRates, from, nowNs) && !takeEviction(from, discover.namespace())
                         ? discover(discover, nowNs, random)
                         : new RendezvousMessage.Discovered(RendezvousStatus.UNAVAILABLE, List.of(), Bytes.EMPTY);
             case RendezvousMessage.Registered registered -> refused(RendezvousStatus.INTERNAL_ERROR);
@@ -136,6 +140,12 @@ public final class RendezvousBook {
         if (registrant != null) {
             List.copyOf(registrant.namespaces).forEach(namespace -> remove(new Key(namespace, peer), nowNs));
         }
+    }
+
+    /** The protocol has no message for an eviction, so the peer's next lookup of the namespace is refused instead. */
+    private boolean takeEviction(PeerId peer, String namespace) {
+        Registrant registrant = registrants.get(peer);
+        return registrant != null && registrant.evicted.remove(namespace);
     }
 
     private boolean take(RateTable<PeerId> rates, PeerId from, long nowNs) {
@@ -184,6 +194,7 @@ public final class RendezvousBook {
             registrations.put(key, new Registration(++number, owner, untilNs), untilNs);
             namespaces.computeIfAbsent(key.namespace, name -> new TreeMap<>()).put(number, key);
             update(owner, names -> names.add(key.namespace));
+            owner.evicted.remove(key.namespace);
         }
         return new RendezvousMessage.Registered(RendezvousStatus.OK, seconds);
     }
@@ -202,7 +213,11 @@ public final class RendezvousBook {
             shortages.accept(Shortage.FULL);
             return false;
         }
-        remove(new Key(largest.namespaces.getLast(), largest.peer), nowNs);
+        String victim = largest.namespaces.getLast();
+        remove(new Key(victim, largest.peer), nowNs);
+        if (largest.evicted.size() < largest.namespaces.size()) {
+            largest.evicted.add(victim);
+        }
         shortages.accept(Shortage.EVICTED);
         return true;
     }

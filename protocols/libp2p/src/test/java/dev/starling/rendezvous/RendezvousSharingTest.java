@@ -57,6 +57,16 @@ class RendezvousSharingTest {
     }
 
     @Test
+    void the_next_lookup_tells_a_peer_that_its_registration_was_evicted() {
+        registerMany(second, 10);
+        registerMany(first, 1);
+
+        assertThat(discover("name 8", Bytes.EMPTY).status()).isEqualTo(RendezvousStatus.OK);
+        assertThat(discover("name 9", Bytes.EMPTY).status()).isEqualTo(RendezvousStatus.UNAVAILABLE);
+        assertThat(discover("name 9", Bytes.EMPTY).status()).isEqualTo(RendezvousStatus.OK);
+    }
+
+    @Test
     void a_client_with_a_cookie_gets_a_renewed_registration_only_if_its_record_has_changed() {
         registerMany(first, 2);
         Bytes cookie = discover("name 1", Bytes.EMPTY).cookie();

@@ -365,7 +365,7 @@ final class GossipService implements HostProtocol, NeighbourStreams.Listener, Re
         if (waiting == null) {
             return;
         }
-        sequences.onUsed(machine.sequenceNumber());
+        sequences.onUsed(machine.sequenceNumber(), home.epochMs());
         List<OutboundStream> recipients = sent.to().stream()
                 .filter(this::isRemote)
                 .map(streams::to)

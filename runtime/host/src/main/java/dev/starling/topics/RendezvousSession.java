@@ -7,6 +7,7 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.rendezvous.RendezvousMessage;
 import dev.starling.rendezvous.RendezvousStatus;
+import dev.starling.retry.Backoff;
 import dev.starling.tables.TokenBucket;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,7 +27,8 @@ final class RendezvousSession {
     private static final int POLLS_PER_MINUTE = 15;
 
     private static final int POLLS_BURST = 30;
-    /** After a refusal, all requests are sent at the rate of polls for this time. */
+    private static final Backoff AFTER_REFUSAL = Backoff.exponential(MINUTE / 2, 16 * MINUTE);
+    /** After a refused lookup, which indicates a rate limit, all requests are sent at the rate of polls for this time. */
     private static final long THROTTLED_NS = 10 * MINUTE;
 
     private static final class Name {
@@ -35,6 +37,10 @@ final class RendezvousSession {
         Bytes record = Bytes.EMPTY;
 
         long renewAtNs;
+        /** The consecutive refusals of its registration, and the end of their backoff. */
+        int refusals;
+
+        long retryAtNs = Long.MIN_VALUE;
         /** Whether the point may have a registration, although its response may have been lost. */
         boolean offered;
 
@@ -71,7 +77,9 @@ final class RendezvousSession {
     }
 
     private static boolean needsRegistration(Name state, Bytes record, long nowNs) {
-        return !record.isEmpty() && (!record.equals(state.record) || nowNs >= state.renewAtNs);
+        return !record.isEmpty()
+                && nowNs >= state.retryAtNs
+                && (!record.equals(state.record) || nowNs >= state.renewAtNs);
     }
 
     /** Makes the next poll request all registrations of a name. */
@@ -151,9 +159,10 @@ final class RendezvousSession {
         state.refused = response.status() == RendezvousStatus.UNAVAILABLE;
         if (response.status() == RendezvousStatus.OK) {
             state.record = request.record();
+            state.refusals = 0;
             state.renewAtNs = nowNs + Math.clamp(response.seconds() / 2, 1, 86_400) * SECOND;
         } else {
-            throttle(nowNs);
+            state.retryAtNs = nowNs + AFTER_REFUSAL.delayNs(++state.refusals);
         }
     }
 
@@ -167,6 +176,10 @@ final class RendezvousSession {
         state.cookie = continues ? response.cookie() : Bytes.EMPTY;
         state.lookedUp = response.status() == RendezvousStatus.OK;
         state.refused = response.status() == RendezvousStatus.UNAVAILABLE || (state.refused && state.record.isEmpty());
+        if (response.status() == RendezvousStatus.UNAVAILABLE) {
+            // A Starling point also responds like this if it has evicted the registration.
+            state.record = Bytes.EMPTY;
+        }
         if (!state.lookedUp && response.status() != RendezvousStatus.INVALID_COOKIE) {
             throttle(nowNs);
         }

@@ -1,5 +1,6 @@
 package dev.starling.topics;
 
+import static dev.starling.util.Nanos.MS;
 import static dev.starling.util.Nanos.SECOND;
 
 import dev.starling.core.Bytes;
@@ -15,10 +16,12 @@ import java.util.function.LongConsumer;
  */
 final class SequenceReservation {
     /**
-     * The distance of the bound from the latest number, which is a time in nanoseconds. A publisher writes at most once in half of this
+     * The distance of the bound from the clock, as which the numbers count nanoseconds. A publisher writes at most once in half of this
      * time. After a quick restart, the numbers are this far in the future, which receivers still treat as timestamps.
      */
     private static final long AHEAD_NS = 60 * SECOND;
+
+    private static final long MESSAGES = 1_000_000;
 
     private final ProtocolStore store;
     private long bound;
@@ -47,9 +50,11 @@ final class SequenceReservation {
         }
     }
 
-    void onUsed(long number) {
-        if (number > bound - AHEAD_NS / 2) {
-            write(number + AHEAD_NS);
+    /** Numbers that are ahead of the clock grow by one for each message, so quick restarts barely move them further ahead. */
+    void onUsed(long number, long epochMs) {
+        long clockNs = epochMs * MS;
+        if (number > 0 && (number > bound - MESSAGES / 2 || clockNs > bound - AHEAD_NS / 2)) {
+            write(Math.max(number + MESSAGES, clockNs + AHEAD_NS));
         }
     }
 

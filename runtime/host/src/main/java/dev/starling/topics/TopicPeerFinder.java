@@ -211,6 +211,8 @@ final class TopicPeerFinder implements MemberDialer.Listener {
         if (topic != null && !topic.ring.isNeighbour(peer)) {
             topic.ring.removeCandidate(peer);
             dialer.release(peer, name);
+            // A point reports a member only once for each cookie, and this one may still be running.
+            rendezvous.refresh(PREFIX + name);
         }
     }
 

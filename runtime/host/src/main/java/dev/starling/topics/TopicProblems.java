@@ -74,6 +74,6 @@ final class TopicProblems {
             return "no connected peer has joined it or is a rendezvous point; bootstrap from a seed, or connect to a member";
         }
         return "no other member was found or could be reached; check that the others are running, and use the same name,"
-                + " secret and bootstrap peer";
+                + " secret and bootstrap peer, and that the seed's log names no limit";
     }
 }

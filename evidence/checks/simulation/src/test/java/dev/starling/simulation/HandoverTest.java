@@ -124,6 +124,28 @@ class HandoverTest {
     }
 
     @Test
+    void the_accepting_end_of_a_replaced_connection_keeps_working_too() {
+        try (SimulatedWorld world = SimulatedWorld.seeded(1).strict()) {
+            List<Peer> peers = world.peers(2, options -> options.srp(false).listen(TCP));
+            peers.forEach(peer -> peer.handle("/hi", stream -> stream.write(new byte[1])));
+            peers.getFirst().connectAsync(peers.getLast().addresses().getFirst(), ofSeconds(30));
+            peers.getLast().connectAsync(peers.getFirst().addresses().getFirst(), ofSeconds(30));
+            world.run(ofSeconds(2));
+            // AutoNAT's dial-backs come from other identities.
+            List<Connection> ends = peers.stream()
+                    .flatMap(peer -> peer.connections().stream())
+                    .filter(end -> peers.stream().anyMatch(peer -> peer.peerId().equals(end.remote())))
+                    .toList();
+
+            world.run(ofSeconds(30));
+
+            assertThat(ends).filteredOn(end -> !end.isOpen()).hasSize(2);
+            ends.forEach(HandoverTest::assertOpensStreams);
+            ends.forEach(end -> end.ping(ofSeconds(5)));
+        }
+    }
+
+    @Test
     void a_connection_that_the_application_has_closed_opens_no_stream_on_another() {
         try (SimulatedWorld world = SimulatedWorld.seeded(1).strict()) {
             Connection closed = dialEachOther(world, TCP).getFirst();

@@ -21,7 +21,7 @@ public final class LimitLog {
     private static final long INTERVAL_MAX_NS = 3600 * SECOND;
 
     private final Consumer<String> warn;
-    private final Map<String, Tally> tallies = new ConcurrentHashMap<>();
+    private final Map<String, Tally> counts = new ConcurrentHashMap<>();
 
     LimitLog(Consumer<String> warn) {
         this.warn = warn;
@@ -43,7 +43,7 @@ public final class LimitLog {
             return;
         }
         long unlogged =
-                tallies.computeIfAbsent(limit.name(), name -> new Tally()).add(events, nowNs);
+                counts.computeIfAbsent(limit.name(), name -> new Tally()).add(events, nowNs);
         if (unlogged > 0) {
             warn.accept(limit.effect() + (unlogged > 1 ? " (" + unlogged + " times)" : "") + ", because the limit is "
                     + limit.value() + ": " + limit.remedy());
@@ -53,7 +53,7 @@ public final class LimitLog {
     /** Returns the number of events by counter name. */
     public SortedMap<String, Long> counters() {
         SortedMap<String, Long> counters = new TreeMap<>();
-        tallies.forEach((name, tally) -> counters.put("limits." + name, tally.total.get()));
+        counts.forEach((name, tally) -> counters.put("limits." + name, tally.total.get()));
         return counters;
     }
 
