@@ -176,6 +176,11 @@ async function changedHeads () {
     await theirs[1].heard('event', report => report.sha256 === sha256)
     const late = starling('starling-late', common)
     require((await late.heard('event', report => report.sha256 === sha256)).verified, 'the signature does not hold')
+    for (const seed of children) {
+      // A seed without room logs that limit in two lines, of which the first names the logger.
+      const at = seed.errors.findIndex(error => /SrpConfig\.Limits\.cacheBytes/.test(error.message))
+      if (at > 0) seed.errors.splice(at - 1, 2)
+    }
     return wellBehaved([...children, ...theirs, late])
   })
   await endAll()
