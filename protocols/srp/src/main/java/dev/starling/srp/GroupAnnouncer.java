@@ -8,6 +8,7 @@ import dev.starling.core.Env;
 import dev.starling.srp.body.JoinBuilder;
 import dev.starling.srp.body.SrpBody;
 import dev.starling.srp.group.GroupId;
+import dev.starling.srp.group.MemberSearch;
 import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.peers.PeerTable;
 import java.util.ArrayList;

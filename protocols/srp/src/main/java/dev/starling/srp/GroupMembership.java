@@ -4,9 +4,12 @@ import dev.starling.core.Bytes;
 import dev.starling.srp.group.GroupBloomFilter;
 import dev.starling.srp.group.GroupId;
 import dev.starling.srp.group.GroupList;
+import dev.starling.srp.peers.GroupListExchange;
 import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.peers.PeerTable;
 import dev.starling.srp.peers.PingExtension;
+import dev.starling.srp.sending.SendClass;
+import dev.starling.srp.sketch.SyncNote;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +37,8 @@ final class GroupMembership {
 
     GroupMembership(SrpContext context) {
         this.context = context;
-        lists = new GroupListExchange(context);
+        lists = new GroupListExchange(
+                context.peers, context.selfId, context.config.timers().keepalive(), new ListEnvironment());
     }
 
     /** Returns whether this group is joined and has so few connected members that more are wanted with priority. */
@@ -177,6 +181,40 @@ final class GroupMembership {
             if (peer.seenInNs(group) < oldestNs) {
                 context.peers.removeFromGroup(peer, group);
             }
+        }
+    }
+
+    /** Connects the exchange of lists to this peer. */
+    private final class ListEnvironment implements GroupListExchange.Environment {
+        @Override
+        public long now() {
+            return context.now();
+        }
+
+        @Override
+        public GroupList ownList() {
+            return context.groups.list();
+        }
+
+        @Override
+        public boolean isNeededMember(KnownPeer peer) {
+            return context.groups.ids().stream()
+                    .anyMatch(group -> peer.isIn(group) && context.peers.countIn(group) <= MEMBERS_WANTED);
+        }
+
+        @Override
+        public void send(KnownPeer to, SyncNote note) {
+            context.send(to, note, SendClass.CONTROL);
+        }
+
+        @Override
+        public void listTooLong() {
+            context.reached(SrpLimit.GROUPS_OF_PEER, GroupList.GROUPS_MAX);
+        }
+
+        @Override
+        public void tableFull() {
+            context.reached(SrpLimit.MEMBERSHIPS, context.peers.listedMax());
         }
     }
 }

@@ -1,17 +1,37 @@
 package dev.starling.srp;
 
 import dev.starling.core.Endpoint;
+import dev.starling.srp.peers.FeederSelector;
+import dev.starling.srp.peers.GroupListExchange;
 import dev.starling.srp.peers.KnownPeer;
+import dev.starling.srp.sending.SendClass;
+import dev.starling.srp.sketch.SyncNote;
 import org.jspecify.annotations.Nullable;
 
-/** Decodes incoming datagrams, and rejects those that are malformed, of another version, above their sender's rate or on a surplus path (§1, §6, §11). */
+/**
+ * Decodes incoming datagrams, and rejects those that are malformed, of another version, above their sender's rate or on a surplus path
+ * (§1, §6, §11). It also passes on each SYNC packet, which is a summary or a note that begins with the token issued to its sender (§18).
+ */
 final class InboundFilter {
     private final SrpContext context;
     private final NatTraversal traversal;
+    private final PingExtensionHandler extensions;
+    private final FeederSelector feeds;
+    private final CacheSynchronizer cacheSync;
+    private final GroupListExchange groupLists;
 
-    InboundFilter(SrpContext context, NatTraversal traversal) {
+    InboundFilter(
+            SrpContext context,
+            NatTraversal traversal,
+            PingHandler pingHandler,
+            FeederSelector feeds,
+            CacheSynchronizer cacheSync) {
         this.context = context;
         this.traversal = traversal;
+        this.feeds = feeds;
+        this.cacheSync = cacheSync;
+        extensions = pingHandler.extensions;
+        groupLists = pingHandler.memberships.lists;
     }
 
     /** Returns the packet in a datagram, or null after counting a rejection. */
@@ -51,5 +71,43 @@ final class InboundFilter {
             return false;
         }
         return true;
+    }
+
+    void onSync(Endpoint from, @Nullable KnownPeer sender, SrpPacket packet) {
+        if (sender == null || !sender.direct()) {
+            context.reject(SrpRejection.UNKNOWN_PEER, "sync");
+        } else if (!packet.usr3().equals(SyncNote.MARK)) {
+            cacheSync.onSummary(sender, packet);
+        } else if (SyncNote.tokenOf(packet.message()) != extensions.tokenFor(from)) {
+            context.reject(SrpRejection.UNSOLICITED, "note without its token");
+        } else {
+            dispatch(sender, SyncNote.decode(packet.message()));
+        }
+    }
+
+    private void dispatch(KnownPeer sender, @Nullable SyncNote note) {
+        switch (note) {
+            case null -> context.reject(SrpRejection.BAD_BODY, "note");
+            case SyncNote.FeedRequest(boolean on) -> {
+                if (feeds.feed(sender, on)) {
+                    context.send(sender, new SyncNote.FeedConfirmation(), SendClass.CONTROL);
+                }
+            }
+            case SyncNote.FeedConfirmation() -> feeds.agreed(sender);
+            case SyncNote.Probe probe -> cacheSync.onProbe(sender, probe);
+            case SyncNote.Symbols symbols -> cacheSync.sketches.onSymbols(sender, symbols);
+            case SyncNote.MoreSymbols more -> cacheSync.sketches.onMore(sender, more);
+            case SyncNote.Want want -> cacheSync.sketches.onWant(sender, want);
+            case SyncNote.GroupsRequest request -> {
+                if (!groupLists.onRequest(sender, request)) {
+                    context.reject(SrpRejection.UNKNOWN_PEER, "groups");
+                }
+            }
+            case SyncNote.Groups page -> {
+                if (!groupLists.onPage(sender, page)) {
+                    context.reject(SrpRejection.UNSOLICITED, "groups");
+                }
+            }
+        }
     }
 }

@@ -36,6 +36,9 @@ final class PingHandler {
     /** The number of unanswered heartbeats after which a peer gets no more packets. */
     private static final int SUSPECT_AFTER = 2;
 
+    /** The divisor of the connection limit that gives the share of one network; it may hold at most half. */
+    private static final int NETWORK_SHARE = 2;
+
     /** The reason for which a ping was sent. */
     private enum Purpose {
         USUAL,
@@ -88,7 +91,6 @@ final class PingHandler {
     private final SrpContext context;
     private final Listener listener;
     final GroupMembership memberships;
-    private final ConnectionLimits limits;
     private final ExpiringMap<String, PendingPing> pending;
     private final AddressMigrations migrations;
     private final ExpiringMap<Endpoint, Boolean> challenged;
@@ -100,7 +102,6 @@ final class PingHandler {
         this.context = context;
         this.listener = listener;
         memberships = new GroupMembership(context);
-        limits = new ConnectionLimits(context, memberships);
         migrations = new AddressMigrations(context.peers);
         extensions = new PingExtensionHandler(context, feeds);
         heartbeats = new Heartbeats(context, this, migrations);
@@ -246,9 +247,38 @@ final class PingHandler {
         }
     }
 
+    /**
+     * Returns whether to refuse a connection from a peer that understands refusals. The limit is higher for peers
+     * behind hard NATs, which can reach few others, for peers with few connections, and for the first members of a
+     * joined group. Peers with a pending challenge count as connected, and configured peers are never refused.
+     */
     private boolean isAtConnectionLimit(Endpoint from, SrpPacket ping, int natOfNewcomer) {
+        if (context.setup.indexed() || context.budget.isTrusted(from)) {
+            return false;
+        }
         challenged.expire(context.now());
-        return limits.refuses(from, ping, natOfNewcomer, challenged.size());
+        int max = context.config.limits().degreeMax();
+        if (memberships.needed(ping)) {
+            max *= 2;
+        } else if (NatType.hard(natOfNewcomer)) {
+            max += max / 2;
+        }
+        if (memberships.seeks(JoinedGroups.idOf(ping))) {
+            max += GroupMembership.MEMBERS_WANTED;
+        }
+        return context.peers.neighbours() + challenged.size() >= max || isNetworkFull(from, max / NETWORK_SHARE);
+    }
+
+    /** Returns whether the endpoint's network already has the given number of connections. The local network is exempt. */
+    private boolean isNetworkFull(Endpoint at, int slots) {
+        return context.peers.inNetworkOf(at.ip()) >= slots && !isOwn(at.ip().prefix());
+    }
+
+    private boolean isOwn(IpAddress prefix) {
+        Endpoint local = context.mainLocal;
+        Endpoint seen = context.publicEndpoint;
+        return (local != null && local.ip().prefix().equals(prefix))
+                || (seen != null && seen.ip().prefix().equals(prefix));
     }
 
     private void sendPong(
@@ -472,7 +502,7 @@ final class PingHandler {
             return peer;
         }
         context.reached(SrpLimit.PEERS, context.config.limits().peers());
-        KnownPeer leaving = limits.evictionFor(at, proven);
+        KnownPeer leaving = context.peers.evictionFor(at, proven, context.setup.indexed(), context.budget::isTrusted);
         if (leaving == null) {
             return null;
         }

@@ -205,7 +205,7 @@ final class PublishHandler {
     }
 
     private static @Nullable SrpPacket withRemainingTtl(SrpPacket packet, long ttlMs) {
-        return SrpPacketFields.INSTANCE.withRemainingTtl(packet, ttlMs);
+        return SrpCodec.SrpPacketFields.INSTANCE.withRemainingTtl(packet, ttlMs);
     }
 
     /** Verifies and caches the packets of the previous run, without relaying them. It delivers only unread ones of joined groups. */

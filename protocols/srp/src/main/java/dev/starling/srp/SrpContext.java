@@ -114,7 +114,7 @@ final class SrpContext {
 
     static PacketCache<SrpPacket> cache(SrpConfig.Limits limits) {
         return new PacketCache<>(
-                SrpPacketFields.INSTANCE,
+                SrpCodec.SrpPacketFields.INSTANCE,
                 new PacketCache.Limits(
                         limits.cacheBytes(),
                         limits.foreignClusterShare(),

@@ -68,7 +68,6 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
     private final Publisher publisher;
     private final ReplicationTracker replication;
     private final CacheSynchronizer cacheSync;
-    private final SyncHandler syncHandler;
     private final QueryHandler queries;
     private final GapRepair gaps;
     private final StreamPacketHandler streams;
@@ -100,14 +99,13 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         traversal = new NatTraversal(context, pingHandler);
         joinHandler = new JoinHandler(context, pingHandler, multicast, traversal, bootstraps);
         announcer = new GroupAnnouncer(context, pingHandler, multicast);
-        inbound = new InboundFilter(context, traversal);
         publishHandler = new PublishHandler(context, multicast, deliveries, new IntakeEvents());
         pushQueue = new SyncPushQueue(context, heartbeats);
         publisher = new Publisher(context, pingHandler, multicast, publishHandler, pushQueue);
         replication = new ReplicationTracker(context, pingHandler, publisher);
         cacheSync = new CacheSynchronizer(context, pingHandler, publisher, pushQueue, replication);
         replication.setCacheSync(cacheSync);
-        syncHandler = new SyncHandler(context, pingHandler, feeds, cacheSync);
+        inbound = new InboundFilter(context, traversal, pingHandler, feeds, cacheSync);
         queries = new QueryHandler(context, multicast, this::fetched);
         gaps = new GapRepair(context, pingHandler, publishHandler, cacheSync, queries);
         streams = new StreamPacketHandler(context);
@@ -328,7 +326,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         switch (packet.type()) {
             case PUBLISH -> onPublish(from, sender, packet);
             case STREAM -> streams.onStream(from, packet);
-            case SYNC -> syncHandler.onSync(from, sender, packet);
+            case SYNC -> inbound.onSync(from, sender, packet);
             case QUERY -> queries.onQuery(socket, from, packet);
             case PING, PONG, INTRO, JOIN -> {
                 switch (SrpCodec.body(packet)) {

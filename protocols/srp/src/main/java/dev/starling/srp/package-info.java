@@ -18,7 +18,6 @@
  *                                       │                BootstrapDialer       configured and remembered peers
  *                                       │                NatTypeDetector       the local NAT type and public endpoint
  *                                       │                GroupMembership       the groups of other peers
- *                                       │                ConnectionLimits      refusals and evictions
  *                                       ├─ JOIN, INTRO ► JoinHandler           remote announcements and introductions
  *                                       │                GroupAnnouncer        local announcements
  *                                       │                MemberSearch          requests for groups without a member
@@ -28,7 +27,7 @@
  *                                       │                DeliveryQueue         decrypts and delivers
  *                                       │                FragmentChains        verifies fragments in order
  *                                       │                Multicast             selects the next hops
- *                                       ├─ SYNC ───────► SyncHandler           dispatches summaries and notes
+ *                                       ├─ SYNC ───────► InboundFilter         dispatches summaries and notes
  *                                       │                CacheSynchronizer     anti-entropy by summaries
  *                                       │                SketchReconciler      anti-entropy by sketches
  *                                       │                SyncPushQueue         sends the missing packets

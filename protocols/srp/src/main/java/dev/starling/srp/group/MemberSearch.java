@@ -1,10 +1,9 @@
-package dev.starling.srp;
+package dev.starling.srp.group;
 
 import static dev.starling.util.Nanos.MS;
 import static dev.starling.util.Nanos.SECOND;
 
 import dev.starling.core.Env;
-import dev.starling.srp.group.GroupId;
 import dev.starling.tables.TokenBucket;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -16,7 +15,7 @@ import java.util.function.Predicate;
  * Schedules the JOINs for groups without a connected member (§22). A search starts with a change, such as a new group or a lost peer, and
  * ends with the first member or after a minute, so idle groups cause none. Searches stay below the rate at which peers accept JOINs.
  */
-final class MemberSearch {
+public final class MemberSearch {
     /** The delay before each request to the bootstrap peers. They outlast the time in which a restarted one regains its peers. */
     private static final long[] DELAYS_NS = {30 * MS, SECOND, 4 * SECOND, 15 * SECOND, 40 * SECOND};
 
@@ -55,7 +54,7 @@ final class MemberSearch {
     private final Step[] requests = new Step[DELAYS_NS.length];
     private final Step relayed = new Step(RELAYED_DELAY_NS, TokenBucket.perSecond(1, RELAYED_AT_ONCE));
 
-    MemberSearch() {
+    public MemberSearch() {
         TokenBucket rate = TokenBucket.perSecond(REQUESTS_PER_SECOND, REQUESTS_AT_ONCE);
         for (int i = 0; i < requests.length; i++) {
             requests[i] = new Step(DELAYS_NS[i], rate);
@@ -67,7 +66,7 @@ final class MemberSearch {
      *
      * @param far whether to search beyond the bootstrap peers too
      */
-    void start(GroupId group, boolean far, long nowNs) {
+    public void start(GroupId group, boolean far, long nowNs) {
         for (int i = 1; i < requests.length; i++) {
             requests[i].dueNs().remove(group);
         }
@@ -77,7 +76,7 @@ final class MemberSearch {
         }
     }
 
-    long deadlineNs() {
+    public long deadlineNs() {
         long next = relayed.deadlineNs();
         for (Step step : requests) {
             next = Math.min(next, step.deadlineNs());
@@ -86,7 +85,7 @@ final class MemberSearch {
     }
 
     /** Runs the steps that are due. First requests go before repeated ones. */
-    void tick(long nowNs, Predicate<GroupId> lacksMembers, Consumer<GroupId> request, Consumer<GroupId> relay) {
+    public void tick(long nowNs, Predicate<GroupId> lacksMembers, Consumer<GroupId> request, Consumer<GroupId> relay) {
         for (int i = 0; i < requests.length; i++) {
             int next = i + 1;
             requests[i].run(nowNs, lacksMembers, group -> {

@@ -1,12 +1,10 @@
-package dev.starling.srp;
+package dev.starling.srp.peers;
 
 import static dev.starling.util.Nanos.SECOND;
 
 import dev.starling.core.Bytes;
 import dev.starling.srp.group.GroupId;
 import dev.starling.srp.group.GroupList;
-import dev.starling.srp.peers.KnownPeer;
-import dev.starling.srp.sending.SendClass;
 import dev.starling.srp.sketch.SyncNote;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * of its sender's list, so a list travels only when it has changed. The list of a proxied peer comes from its proxy, whose responses also
  * show that the peer is still there.
  */
-final class GroupListExchange {
+public final class GroupListExchange {
     private static final long FIRST_TAG = Long.MIN_VALUE;
     private static final int TRIES_MAX = 4;
 
@@ -42,11 +40,36 @@ final class GroupListExchange {
         }
     }
 
-    private final SrpContext context;
+    /** The services that the exchange needs from its peer. */
+    public interface Environment {
+        long now();
+
+        /** Returns this peer's own list. */
+        GroupList ownList();
+
+        /** Returns whether a peer is one of the few known members of a joined group. */
+        boolean isNeededMember(KnownPeer peer);
+
+        void send(KnownPeer to, SyncNote note);
+
+        /** Reports that one peer's list exceeds {@link GroupList#GROUPS_MAX}. */
+        void listTooLong();
+
+        /** Reports that all lists together exceed {@link PeerTable#listedMax}. */
+        void tableFull();
+    }
+
+    private final PeerTable peers;
+    private final Bytes selfId;
+    private final long tickNs;
+    private final Environment environment;
     private final Map<KnownPeer, Fetch> fetches = new LinkedHashMap<>(0);
 
-    GroupListExchange(SrpContext context) {
-        this.context = context;
+    public GroupListExchange(PeerTable peers, Bytes selfId, long tickNs, Environment environment) {
+        this.peers = peers;
+        this.selfId = selfId;
+        this.tickNs = tickNs;
+        this.environment = environment;
     }
 
     /**
@@ -54,7 +77,7 @@ final class GroupListExchange {
      *
      * @param digest the digest of that list, or {@link GroupList#NO_DIGEST} if the packet carries none
      */
-    void onOffer(KnownPeer peer, long digest) {
+    public void onOffer(KnownPeer peer, long digest) {
         boolean changed = digest != GroupList.NO_DIGEST && digest != peer.groupListDigest;
         if (changed || (peer.groupListDigest == GroupList.NO_DIGEST && !isFetching(peer))) {
             fetch(peer);
@@ -62,7 +85,7 @@ final class GroupListExchange {
     }
 
     /** Fetches a peer's list. For a proxied peer, this is repeated every tick while one of the joined groups needs it as a member. */
-    void fetch(KnownPeer peer) {
+    public void fetch(KnownPeer peer) {
         Fetch running = fetches.get(peer);
         if (running != null && running.isActive()) {
             running.outdated = true;
@@ -86,7 +109,7 @@ final class GroupListExchange {
     }
 
     /** Adds a group that a peer with a list has named in a packet. The list is fetched again later, because the packet may be old. */
-    void add(KnownPeer peer, GroupList list, GroupId group) {
+    public void add(KnownPeer peer, GroupList list, GroupId group) {
         long tag = group.tag();
         if (group.isComplete() && !list.contains(tag)) {
             store(peer, list.withRange(tag, tag, List.of(tag)));
@@ -95,30 +118,30 @@ final class GroupListExchange {
     }
 
     /** Forgets the list of a peer, if it has one. */
-    void forget(KnownPeer peer) {
+    public void forget(KnownPeer peer) {
         fetches.remove(peer);
-        context.peers.removeGroupList(peer);
+        peers.removeGroupList(peer);
     }
 
     private void store(KnownPeer peer, GroupList list) {
         if (list.size() > GroupList.GROUPS_MAX) {
-            context.reached(SrpLimit.GROUPS_OF_PEER, GroupList.GROUPS_MAX);
+            environment.listTooLong();
         }
-        if (!context.peers.setGroupList(peer, list.first(GroupList.GROUPS_MAX))) {
-            context.reached(SrpLimit.MEMBERSHIPS, context.peers.listedMax());
+        if (!peers.setGroupList(peer, list.first(GroupList.GROUPS_MAX))) {
+            environment.tableFull();
         }
     }
 
     /** Repeats the requests that are due. It should be called about once per second. */
-    void tick() {
+    public void tick() {
         for (KnownPeer peer : List.copyOf(fetches.keySet())) {
             Fetch fetch = fetches.get(peer);
-            if (fetch == null || fetch.dueNs > context.now()) {
+            if (fetch == null || fetch.dueNs > environment.now()) {
                 continue;
             }
             if (!peer.connected() || (peer.direct() && fetch.tries >= TRIES_MAX)) {
                 fetches.remove(peer);
-            } else if (!peer.direct() && fetch.tries == 0 && !isNeededMember(peer)) {
+            } else if (!peer.direct() && fetch.tries == 0 && !environment.isNeededMember(peer)) {
                 forget(peer);
             } else {
                 request(peer, fetch);
@@ -126,50 +149,42 @@ final class GroupListExchange {
         }
     }
 
-    private boolean isNeededMember(KnownPeer peer) {
-        return context.groups.ids().stream()
-                .anyMatch(group -> peer.isIn(group) && context.peers.countIn(group) <= GroupMembership.MEMBERS_WANTED);
-    }
-
     private void request(KnownPeer peer, Fetch fetch) {
         fetch.tries++;
-        fetch.dueNs = context.now()
-                + (fetch.tries < TRIES_MAX ? SECOND : context.config.timers().heartbeat());
+        fetch.dueNs = environment.now() + (fetch.tries < TRIES_MAX ? SECOND : tickNs / 2);
         boolean first = fetch.from == FIRST_TAG;
         fetch.outdated &= !first;
         KnownPeer source = sourceOf(peer);
         if (source != null) {
             long held = first ? peer.groupListDigest : GroupList.NO_DIGEST;
-            context.send(source, new SyncNote.GroupsRequest(peer.id, held, fetch.from), SendClass.CONTROL);
+            environment.send(source, new SyncNote.GroupsRequest(peer.id, held, fetch.from));
         }
     }
 
     private @Nullable KnownPeer sourceOf(KnownPeer peer) {
         Bytes proxyId = peer.proxyId;
-        KnownPeer source = proxyId == null ? peer : context.peers.get(proxyId);
+        KnownPeer source = proxyId == null ? peer : peers.get(proxyId);
         return source != null && source.direct() ? source : null;
     }
 
-    void onRequest(KnownPeer sender, SyncNote.GroupsRequest request) {
+    /** Responds to a request, and returns false if the list is not available. */
+    public boolean onRequest(KnownPeer sender, SyncNote.GroupsRequest request) {
         GroupList list = listOf(request.peerId());
         if (list == null) {
-            context.reject(SrpRejection.UNKNOWN_PEER, "groups");
-            return;
+            return false;
         }
         boolean changed = list.digest() != request.digest();
         List<Long> tags = changed ? list.page(request.from(), SyncNote.TAGS_MAX) : List.of();
         boolean last = changed && tags.size() < SyncNote.TAGS_MAX;
-        context.send(
-                sender,
-                new SyncNote.Groups(request.peerId(), list.digest(), request.from(), last, tags),
-                SendClass.CONTROL);
+        environment.send(sender, new SyncNote.Groups(request.peerId(), list.digest(), request.from(), last, tags));
+        return true;
     }
 
     private @Nullable GroupList listOf(Bytes peerId) {
-        if (peerId.equals(context.selfId)) {
-            return context.groups.list();
+        if (peerId.equals(selfId)) {
+            return environment.ownList();
         }
-        KnownPeer peer = context.peers.get(peerId);
+        KnownPeer peer = peers.get(peerId);
         // A list that is still arriving is withheld, and the requester asks again.
         if (peer == null || !peer.direct() || isFetching(peer)) {
             return null;
@@ -178,18 +193,18 @@ final class GroupListExchange {
         return list == null ? GroupList.of(peer.groups()) : list;
     }
 
-    void onPage(KnownPeer sender, SyncNote.Groups page) {
-        KnownPeer peer = context.peers.get(page.peerId());
+    /** Applies a page, and returns false if it was not requested. */
+    public boolean onPage(KnownPeer sender, SyncNote.Groups page) {
+        KnownPeer peer = peers.get(page.peerId());
         Fetch fetch = peer == null ? null : fetches.get(peer);
         GroupList held = peer == null ? null : peer.groupList();
         if (peer == null || fetch == null || held == null || sourceOf(peer) != sender || page.from() != fetch.from) {
-            context.reject(SrpRejection.UNSOLICITED, "groups");
-            return;
+            return false;
         }
-        peer.lastReceivedNs = context.now();
+        peer.lastReceivedNs = environment.now();
         if (page.isUnchanged()) {
             finish(peer, fetch);
-            return;
+            return true;
         }
         fetch.digest = fetch.from == FIRST_TAG ? page.digest() : fetch.digest;
         long to = page.last() ? Long.MAX_VALUE : page.tags().getLast();
@@ -202,6 +217,7 @@ final class GroupListExchange {
             fetch.tries = 0;
             request(peer, fetch);
         }
+        return true;
     }
 
     private void finish(KnownPeer peer, Fetch done) {
@@ -211,7 +227,7 @@ final class GroupListExchange {
             fetches.remove(peer);
         } else {
             Fetch next = new Fetch();
-            next.dueNs = context.now() + context.config.timers().keepalive();
+            next.dueNs = environment.now() + tickNs;
             fetches.put(peer, next);
         }
     }

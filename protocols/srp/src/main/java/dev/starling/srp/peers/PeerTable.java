@@ -178,6 +178,31 @@ public final class PeerTable {
         return longestKnown(peer -> peer.network == fullNetwork && !spared.test(peer));
     }
 
+    /**
+     * Returns the peer that leaves a full table for one at this endpoint, or null. A peer that is not directly connected goes first, and
+     * a proxied member of a joined group last among those. Next is the oldest peer of a network that exceeds its share. Finally, the oldest
+     * peer leaves for a configured peer, and at an indexed peer, which exists to serve new peers, for any other.
+     *
+     * @param proven whether the newcomer's address is validated; otherwise it displaces neither a validated peer nor a member
+     * @param rotates whether this peer is indexed
+     */
+    @Nullable
+    public KnownPeer evictionFor(Endpoint at, boolean proven, boolean rotates, Predicate<Endpoint> isConfigured) {
+        Predicate<KnownPeer> configured = peer -> isConfigured.test(peer.endpoint);
+        KnownPeer leaving = idlest(configured.or(peer -> peer.groupList() != null));
+        if (leaving != null || !proven) {
+            return leaving;
+        }
+        leaving = idlest(configured);
+        if (leaving == null) {
+            leaving = evictionCandidate(at.ip(), configured);
+        }
+        if (leaving == null && (rotates || isConfigured.test(at))) {
+            leaving = longestKnown(configured.negate());
+        }
+        return leaving;
+    }
+
     private int networkLimit() {
         return Math.max(2, max / NETWORK_SHARE);
     }

@@ -30,6 +30,7 @@ final class SrpLimits {
         return "raise the limit (SrpConfig.Limits." + setting + ")";
     }
 
+    /** Describes the limits on peers and their rates, and passes the others on. */
     private static Text textOf(SrpLimit limit) {
         return switch (limit) {
             case PEERS -> new Text("refused or evicted a peer for groups", "known peers", raise("peers"));
@@ -70,6 +71,22 @@ final class SrpLimits {
                         "withheld a packet from a peer that runs SRP's reference implementation",
                         "packets per minute at that peer",
                         "publish more slowly if that peer must receive every packet at once");
+            case SEND_QUEUE,
+                    UNICAST_WAIT,
+                    OUTBOX,
+                    CACHE,
+                    UNCONFIRMED_EVICTED,
+                    UNCONFIRMED_EXPIRED,
+                    TRACKED_PUBLICATIONS,
+                    REASSEMBLY,
+                    REPAIRS,
+                    CLOCK_SKEW -> textOfMessageLimit(limit);
+        };
+    }
+
+    /** Describes the limits on queued and cached messages. */
+    private static Text textOfMessageLimit(SrpLimit limit) {
+        return switch (limit) {
             case SEND_QUEUE ->
                 new Text(
                         "dropped a datagram from the send queue for groups",
@@ -112,6 +129,7 @@ final class SrpLimits {
                         "withheld a message of a strict group as expired",
                         "ms of difference between clocks",
                         "check the clocks of this machine and of the message's author");
+            default -> throw new IllegalArgumentException(limit + " is not a limit on messages");
         };
     }
 }
