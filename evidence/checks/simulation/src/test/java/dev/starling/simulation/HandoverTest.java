@@ -191,7 +191,7 @@ class HandoverTest {
 
             world.host(client).changePublicAddress();
             // Only outgoing data reveals the change.
-            client.supplyAsync(() -> client.connections().getFirst().ping(ofSeconds(5)), unused -> {});
+            client.supplyAsync(() -> client.connections().getFirst().ping(ofSeconds(5)), _ -> {});
             world.run(ofSeconds(70));
 
             assertThat(handled).hasSize(300);
