@@ -132,7 +132,7 @@ export async function again(item, once = false) {
   choose(item.id);
   const slow = slowDown((item.max ?? 100) * 1e6);
   playing = null;
-  await goTo(item.publishedNs - BEFORE_NS * Math.min(1, slow * 10));
+  await goTo(item.publishedNs - BEFORE_NS * Math.min(1, slow * 10), true);
   begin(once ? item.publishedNs + 1.1e6 * (item.max ?? 0) : Infinity);
 }
 
