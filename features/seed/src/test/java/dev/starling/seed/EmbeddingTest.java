@@ -13,6 +13,7 @@ import java.io.UncheckedIOException;
 import java.lang.ref.WeakReference;
 import java.net.URL;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Enumeration;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
@@ -35,7 +36,10 @@ class EmbeddingTest {
         }
     }
 
-    /** Defines its own copy of each class of the test's class path, after applying a change to its bytes. */
+    /**
+     * Defines its own copy of each class of the test's class path, after applying a change to its bytes. It hides Netty's native library,
+     * whose unloading would also unregister the native methods of the copy of Netty that the other tests in this JVM use.
+     */
     private static final class Deployment extends ClassLoader {
         private static final ClassLoader SOURCE = EmbeddingTest.class.getClassLoader();
 
@@ -61,12 +65,16 @@ class EmbeddingTest {
 
         @Override
         protected URL findResource(String name) {
-            return SOURCE.getResource(name);
+            return isNativeLibrary(name) ? null : SOURCE.getResource(name);
         }
 
         @Override
         protected Enumeration<URL> findResources(String name) throws IOException {
-            return SOURCE.getResources(name);
+            return isNativeLibrary(name) ? Collections.emptyEnumeration() : SOURCE.getResources(name);
+        }
+
+        private static boolean isNativeLibrary(String name) {
+            return name.startsWith("META-INF/native/");
         }
 
         void run() throws ReflectiveOperationException {
