@@ -21,13 +21,15 @@ import java.util.SequencedMap;
 
 /**
  * Merges a DHT after a partition. Each part drops the other's nodes from its routing tables and then looks complete, so nothing else would
- * contact them again. This class remembers the latest nodes of the table that have failed, and dials one of them at a time. If one
- * responds, it has all of them probed. Runs on the host's event loop.
+ * contact them again. This class remembers the latest nodes of the table that have failed, and dials one of them at a time. Each one
+ * that responds has a few more probed. Runs on the host's event loop.
  */
 final class UnreachableNodes {
     private static final int NODES_MAX = 20;
     private static final long DIAL_INTERVAL_NS = 30 * SECOND;
     private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(5);
+    /** After a partition, each response leads to further ones. A single node that returns costs no more than this. */
+    private static final int PROBES_PER_RESPONSE = 3;
     /** The time for the probes of the other nodes. */
     private static final long PROBES_NS = 7 * SECOND;
     /** The time after which a node counts as gone. Bootstrap peers are dialed for as long as they fail. */
@@ -47,10 +49,12 @@ final class UnreachableNodes {
         final KadPeer peer;
         final long sinceNs;
         List<Multiaddr> verified = List.of();
+        long probedNs;
 
         Node(KadPeer peer, long sinceNs) {
             this.peer = peer;
             this.sinceNs = sinceNs;
+            probedNs = sinceNs;
         }
     }
 
@@ -63,7 +67,6 @@ final class UnreachableNodes {
     private final LinkLoop.Timer probesTimer;
     private boolean dialing;
     private boolean bootstrapPeerIsNext;
-    private long probedNs = Long.MIN_VALUE / 2;
     /** The nodes that have responded since the probes began. It is empty while there are no probes. */
     private final List<Node> returned = new ArrayList<>(0);
 
@@ -103,15 +106,17 @@ final class UnreachableNodes {
         if (node == null) {
             return;
         }
-        if (!returned.isEmpty()) {
-            returned.add(node);
-        } else if (nowNs() - probedNs >= DIAL_INTERVAL_NS / 2) {
-            returned.add(node);
-            probedNs = nowNs();
+        if (returned.isEmpty()) {
             probesTimer.at(nowNs() + PROBES_NS);
-            List<KadPeer> others = nodes.values().stream().map(one -> one.peer).toList();
-            host.eventLoop().execute(() -> listener.probe(others));
         }
+        returned.add(node);
+        List<Node> next = nodes.values().stream()
+                .filter(one -> nowNs() - one.probedNs >= DIAL_INTERVAL_NS / 2)
+                .limit(PROBES_PER_RESPONSE)
+                .toList();
+        next.forEach(one -> one.probedNs = nowNs());
+        host.eventLoop()
+                .execute(() -> listener.probe(next.stream().map(one -> one.peer).toList()));
     }
 
     /** Single nodes fail and return all the time. It was a partition if a third of them has returned together. */
