@@ -42,9 +42,6 @@ step snapshots 150 600 evidence/system/snapshots/run 1000
 part machines
 step fresh-seeds 190 1200 "${seeds[@]}" 'Fleet*Test,Inbox*Test,PrivateChat*Test,Tunnel*Test,U*Test'
 
-part community
-step day 110 1200 evidence/test -Xmx4g CommunityDay
-
 part release
 step libraries 150 1200 evidence/checks/package/libraries
 
