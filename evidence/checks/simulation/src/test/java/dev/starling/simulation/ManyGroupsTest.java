@@ -93,6 +93,26 @@ class ManyGroupsTest {
     }
 
     @Tag("large")
+    @Test
+    void a_peer_that_leaves_half_of_its_groups_remains_a_member_of_exactly_the_others() {
+        try (GroupNetwork network = new GroupNetwork(3)) {
+            Peer first = network.peer(NatKind.PRC);
+            Peer second = network.peer(NatKind.SYM);
+            List<PeerGroup> mine = joinAll(first, MANY);
+            List<PeerGroup> theirs = joinAll(second, MANY);
+            assertThat(network.within(ofSeconds(15), () -> haveOnly(mine, second)))
+                    .isTrue();
+
+            theirs.subList(MANY / 2, MANY).forEach(PeerGroup::leave);
+            network.world.run(ofMinutes(1));
+
+            assertThat(haveOnly(mine.subList(0, MANY / 2), second)).isTrue();
+            assertThat(mine.subList(MANY / 2, MANY))
+                    .allMatch(group -> group.peers().isEmpty());
+        }
+    }
+
+    @Tag("large")
     @ParameterizedTest
     @EnumSource(names = {"PRC", "SYM"})
     void members_follow_joins_and_departures_among_a_thousand_groups(NatKind nat) {
