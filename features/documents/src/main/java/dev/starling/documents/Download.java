@@ -132,7 +132,10 @@ final class Download {
                 problems.report(ProblemReporter.Kind.FULL);
                 throw new MalformedUpdate("a single value exceeds the document's memory limit");
             }
-            transfers.keepPartial(source, partial);
+            if (!transfers.keepPartial(source, partial)) {
+                problems.report(ProblemReporter.Kind.VALUE_TOO_LONG);
+                throw new MalformedUpdate("a single value exceeds the memory for downloads");
+            }
             held.add(receiveRest(partial));
             transfers.forgetPartial(source);
             if (more) {

@@ -51,6 +51,14 @@ final class ProblemReporter {
                         "refused a remote change of",
                         "the document's memory",
                         "delete content, or raise the limit (Document.memoryBytesMax)")),
+        VALUE_TOO_LONG(
+                "has a single value that did not fit into the memory for downloads, so this peer requests it again later."
+                        + " Give the JVM a larger heap (-Xmx), or split the value",
+                new Limit(
+                        "document-value",
+                        "did not download a single value of",
+                        "a quarter of the heap for all values above 2 MiB that are arriving",
+                        "give the JVM a larger heap (-Xmx)")),
         WAITING_DROPPED(
                 null,
                 new Limit(

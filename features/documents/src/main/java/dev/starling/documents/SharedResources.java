@@ -14,13 +14,15 @@ record SharedResources(
         Transfers.Memory partMemory,
         EphemeralStreams.Slots ephemeralSlots) {
     static SharedResources of(Peer peer, ProtocolHost host, HashRandom random) {
+        HeapBudgets budgets = HeapBudgets.of(host);
         return new SharedResources(
                 peer,
                 host,
                 random,
                 new Ticker(host.eventLoop()),
                 new ExchangeQueue(host),
-                new Transfers.Memory(HeapBudgets.of(host).limitBytes(HeapBudgets.Use.MESSAGES) / 4),
+                // A value exists up to three times while it is joined and applied.
+                new Transfers.Memory(budgets.limitBytes(HeapBudgets.Use.MESSAGES) / 4, budgets.heapBytes() / 4),
                 new EphemeralStreams.Slots());
     }
 

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -32,13 +33,33 @@ final class Transfers {
     /** An encoded part. Its id is random. */
     record Part(long id, byte[] update) {}
 
-    /** Divides memory among the parts that all documents of a peer are sending. Parts become smaller instead of being refused. */
+    /**
+     * Divides memory among the parts of all documents of a peer. Sent parts become smaller instead of being refused. A single value cannot
+     * be divided, so the received parts that exceed the usual size share a budget.
+     */
     static final class Memory {
-        private final long bytesMax;
+        private final long sentBytesMax;
+        private final long oversizedBytesMax;
         private final AtomicInteger parts = new AtomicInteger();
+        private long oversizedBytes;
 
-        Memory(long bytesMax) {
-            this.bytesMax = bytesMax;
+        Memory(long sentBytesMax, long oversizedBytesMax) {
+            this.sentBytesMax = sentBytesMax;
+            this.oversizedBytesMax = oversizedBytesMax;
+        }
+
+        private synchronized boolean reserve(PartialPart part) {
+            boolean fits = oversizedBytes + charge(part) <= oversizedBytesMax;
+            oversizedBytes += fits ? charge(part) : 0;
+            return fits;
+        }
+
+        private synchronized void release(PartialPart part) {
+            oversizedBytes -= charge(part);
+        }
+
+        private static long charge(PartialPart part) {
+            return part.length() > 2 * PART_BYTES_MAX ? part.length() : 0;
         }
     }
 
@@ -113,12 +134,26 @@ final class Transfers {
         return Optional.ofNullable(running(source).partial);
     }
 
-    synchronized void keepPartial(PeerId source, PartialPart partial) {
-        running(source).partial = partial;
+    /** Keeps the part that is about to arrive, or returns false if the peer has no memory for it. */
+    synchronized boolean keepPartial(PeerId source, PartialPart partial) {
+        forgetPartial(source);
+        if (closed) {
+            return true;
+        }
+        boolean fits = memory.reserve(partial);
+        running(source).partial = fits ? partial : null;
+        return fits;
     }
 
     synchronized void forgetPartial(PeerId source) {
-        running(source).partial = null;
+        discardPartial(running(source));
+    }
+
+    private void discardPartial(Inbound download) {
+        if (download.partial != null) {
+            memory.release(download.partial);
+            download.partial = null;
+        }
     }
 
     /** Returns the peers whose download is running or can be resumed. They may not be connected. */
@@ -129,7 +164,7 @@ final class Transfers {
     // ---- sending
 
     int partBytes() {
-        return Math.clamp(memory.bytesMax / (memory.parts.get() + 1), SyncChannel.DATA_BYTES, PART_BYTES_MAX);
+        return Math.clamp(memory.sentBytesMax / (memory.parts.get() + 1), SyncChannel.DATA_BYTES, PART_BYTES_MAX);
     }
 
     /** Gives a part an id, and keeps it in place of the neighbour's previous one. */
@@ -167,7 +202,9 @@ final class Transfers {
         if (inbound.isEmpty() && outbound.isEmpty()) {
             return;
         }
-        inbound.values().removeIf(download -> !download.running && now - download.endedNs > PART_NS);
+        Predicate<Inbound> expired = download -> !download.running && now - download.endedNs > PART_NS;
+        inbound.values().stream().filter(expired).forEach(this::discardPartial);
+        inbound.values().removeIf(expired);
         inbound.values().stream()
                 .filter(download -> !download.running && now - download.endedNs > CLAIM_NS)
                 .forEach(download -> download.claims.clear());
@@ -178,6 +215,7 @@ final class Transfers {
 
     synchronized void close() {
         closed = true;
+        inbound.values().forEach(this::discardPartial);
         memory.parts.addAndGet(-outbound.size());
         outbound.clear();
     }
