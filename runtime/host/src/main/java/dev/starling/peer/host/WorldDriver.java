@@ -48,7 +48,7 @@ public interface WorldDriver {
      * build, so that a simulated run does not depend on the commit.
      */
     default String agentVersion() {
-        return "starling/0.1";
+        return "starling/sim";
     }
 
     /**
