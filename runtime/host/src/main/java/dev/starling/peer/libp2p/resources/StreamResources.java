@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * memory when a window grows beyond its initial size. Runs on the connection's event loop.
  */
 public final class StreamResources implements YamuxMachine.Growth {
+    /** The resource that a scope names when it refuses because it has ended, and not because of a limit. */
+    private static final String RELEASED = "released";
+
     private Map<Long, StreamScope> scopes = Map.of();
     private @Nullable ConnectionScope connection;
     /** The memory reservations for the growth of each stream's window. */
@@ -64,7 +67,9 @@ public final class StreamResources implements YamuxMachine.Growth {
     }
 
     private Refusal reported(Refusal refusal) {
-        reached.accept(HostLimits.of(refusal));
+        if (!refusal.resource().equals(RELEASED)) {
+            reached.accept(HostLimits.of(refusal));
+        }
         return refusal;
     }
 

@@ -8,6 +8,8 @@ import dev.starling.mux.YamuxConfig;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.flow.ByteBudget;
 import dev.starling.peer.flow.DefaultResourceLimits;
+import dev.starling.peer.problems.Limit;
+import dev.starling.resources.ConnectionScope;
 import dev.starling.resources.Resources;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +24,8 @@ final class StreamMemoryTest {
     private final PeerOptions options = new PeerOptions();
     private final Resources resources =
             new Resources(DefaultResourceLimits.of(options.swarm(), options.yamux(), 1L << 30));
+    private final List<Limit> reached = new ArrayList<>();
+    private ConnectionScope scope;
     private int peers;
 
     private StreamResources connection() {
@@ -29,8 +33,9 @@ final class StreamMemoryTest {
                 new ByteBudget(Long.MAX_VALUE),
                 new StreamShares(Integer.MAX_VALUE),
                 Multiaddr.parse("/ip4/192.0.2.1/tcp/1"),
-                limit -> {});
-        shares.begin(resources.openConnection(true, Optional.empty()).granted().orElseThrow());
+                reached::add);
+        scope = resources.openConnection(true, Optional.empty()).granted().orElseThrow();
+        shares.begin(scope);
         assertThat(shares.attributeToPeer(
                         Identity.generate(new SplittableRandom(peers++)).peerId()))
                 .isEmpty();
@@ -48,6 +53,15 @@ final class StreamMemoryTest {
             window *= 2;
         }
         return window;
+    }
+
+    @Test
+    void a_stream_that_comes_after_the_end_of_its_connection_has_reached_no_limit() {
+        StreamResources shares = connection();
+        scope.release();
+        assertThat(shares.accept(1, "/any/1")).isPresent();
+        assertThat(shares.reserveOutbound().granted()).isEmpty();
+        assertThat(reached).isEmpty();
     }
 
     @Test
