@@ -139,6 +139,34 @@ class DhtSimulationTest {
         Baseline.check(simulation);
     }
 
+    /** The buckets hold three nodes, so that no node knows all others and a record is on a minority of the servers. */
+    @SimulationTest(seeds = 1)
+    @Tag("slow")
+    void a_table_with_more_servers_than_a_bucket_holds_is_whole_after_the_faults(Simulation simulation) {
+        KadConfig usual = KadConfig.DEFAULT;
+        KadConfig config =
+                new KadConfig(3, usual.table(), usual.search(), usual.store(), usual.refreshNs(), usual.republishNs());
+        simulation.seedNode().excludeFaults(FaultKind.values());
+        Map<Node, Dht> tables = new HashMap<>();
+        List<Node> servers = new ArrayList<>();
+        for (int number = new Variety(simulation).between("servers", 6, 8); number > 0; number--) {
+            servers.add(simulation.node(
+                    "server" + number,
+                    NatKind.OPEN,
+                    node -> tables.put(node, join(simulation, node, servers, config))));
+        }
+        simulation.runWithFaults(ofMinutes(1));
+        simulation.eventually("the other servers find a new record", ofMinutes(2), () -> {
+            tables.get(servers.getFirst()).startProviding(CONTENT).await(TIMEOUT);
+            for (Node reader : servers.subList(1, servers.size())) {
+                assertThat(tables.get(reader).findProviders(CONTENT).await(TIMEOUT))
+                        .extracting(KadPeer::id)
+                        .containsExactly(servers.getFirst().peerId());
+            }
+        });
+        Baseline.check(simulation);
+    }
+
     private static KadConfig withLifetime(Duration life, int recordsOfProvider) {
         KadConfig.Store usual = KadConfig.DEFAULT.store();
         long lifeNs = life.toNanos();

@@ -12,6 +12,7 @@ import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
+import dev.starling.relay.CircuitLimit;
 import dev.starling.relay.RelayLimits;
 import dev.starling.seed.Seed;
 import dev.starling.sim.MemoryStore;
@@ -198,6 +199,27 @@ class DocumentCostTest {
         Peer ben = peer(NatKind.SYM, options -> {});
 
         awaitEqual(original, open(ben), ofMinutes(3));
+    }
+
+    @Test
+    void deletions_that_exceed_a_relays_circuit_limit_arrive_through_several_circuits() {
+        RelayLimits small = new RelayLimits(3600, 8, 8, 8, 8, new CircuitLimit(120, 40 << 10), 0);
+        seed = Seed.start(world, options -> options.relay(small, ServicePolicy.OPEN));
+        OpenDocument original = open(peer(NatKind.SYM, options -> {}));
+        original.edit(open ->
+                IntStream.range(0, 32_000).forEach(i -> open.map("map").set("k" + i, true)));
+        // The copy has most deletions, so a circuit carries only a few new ones.
+        original.edit(open -> IntStream.range(0, 16_000)
+                .filter(i -> i % 8 != 0)
+                .forEach(i -> open.map("map").delete("k" + 2 * i)));
+        byte[] before = original.withLock(open -> open.encodeDiff(new Document(1).stateVector()));
+        original.edit(open ->
+                IntStream.range(0, 2000).forEach(i -> open.map("map").delete("k" + 16 * i)));
+        world.run(ofSeconds(10));
+        OpenDocument copy = open(peer(NatKind.SYM, options -> {}));
+        copy.edit(open -> open.apply(before));
+
+        awaitEqual(original, copy, ofMinutes(3));
     }
 
     @Test

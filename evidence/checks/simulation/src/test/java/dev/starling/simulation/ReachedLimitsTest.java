@@ -20,10 +20,12 @@ import dev.starling.resources.ResourceLimits;
 import dev.starling.rpc.RpcCodec;
 import dev.starling.rpc.RpcMethod;
 import dev.starling.seed.Seed;
+import dev.starling.sim.Absent;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.transfer.Mailboxes;
 import dev.starling.wormhole.mailbox.MailboxLimits;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -195,6 +197,23 @@ class ReachedLimitsTest {
         assertThat(atHome(options -> options.bootstrap(seed.address())).awaitReachable(ofSeconds(1)))
                 .isTrue();
         assertReported(seed.peer(), "relay-reservations", "3 reservations", "RelayLimits.reservations");
+    }
+
+    @Test
+    void a_client_above_the_request_rate_takes_no_reservation_from_others() {
+        Seed seed = seed(3, 8, 8);
+        Peer looping = atHome(options -> options.bootstrap(seed.address()));
+        for (int restarts = 0; restarts < 35; restarts++) {
+            looping = world.restart(world.leave(looping));
+            world.run(ofSeconds(1));
+        }
+        Absent absent = world.leave(looping);
+        List<Peer> office = office(3, options -> options.bootstrap(seed.address()));
+
+        assertThat(world.restart(absent).awaitReachable(ofSeconds(2))).isFalse();
+
+        assertThat(office).allMatch(member -> member.awaitReachable(Duration.ZERO));
+        assertThat(lines).noneMatch(line -> line.contains("ended a relay reservation"));
     }
 
     private void fillCircuitsFromOneAddress(Seed seed) {
