@@ -61,6 +61,10 @@ public final class DhtJoinOptions {
         bootstrap.forEach(address -> options.bootstrap(address.toString()));
     }
 
+    boolean allowsPrivateAddresses() {
+        return privateAddresses;
+    }
+
     public DhtOptions network() {
         return privateAddresses ? DhtOptions.anyLocalDht() : DhtOptions.publicIpfs();
     }

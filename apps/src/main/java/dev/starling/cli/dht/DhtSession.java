@@ -1,5 +1,9 @@
 package dev.starling.cli.dht;
 
+import dev.starling.core.IpAddress;
+import dev.starling.peerstore.PeerBook;
+import dev.starling.peer.protocol.HostConnection;
+import dev.starling.encoding.Multiaddr;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -73,6 +77,14 @@ final class DhtSession implements AutoCloseable {
         if (network.bootstrap().isEmpty()) {
             return "none of the stored DHT nodes responds; specify --bootstrap MULTIADDR with the address of a running DHT node";
         }
+        Optional<Multiaddr> reserved = ProtocolHost.of(session.peer()).connections().stream()
+                .map(HostConnection::remoteAddress)
+                .filter(address -> !PeerBook.acceptable(address, Optional.of(IpAddress.LOOPBACK)))
+                .findFirst();
+        if (reserved.isPresent()) {
+            return "the bootstrap peer is at " + reserved.get()
+                    + ", in a reserved range that the DHT ignores; give it a public or a private address";
+        }
         boolean mayServe = ProtocolHost.of(session.peer()).connections().stream()
                 .anyMatch(one -> !one.identified().isDone()
                         || one.supportsProtocol(DhtOptions.PUBLIC)
@@ -80,7 +92,8 @@ final class DhtSession implements AutoCloseable {
         return mayServe
                 ? "the bootstrap peer is connected, but has not answered a DHT request within "
                         + Durations.text(settings.joinTimeout())
-                        + "; wait longer with --timeout, or add --private if it has a private address"
+                        + "; wait longer with --timeout"
+                        + (network.allowsPrivateAddresses() ? "" : ", or add --private if it has a private address")
                 : "the bootstrap peer responds, but is not a DHT server. A 'starling host' becomes one"
                         + " when it is publicly reachable, and a 'starling host --dht server' at once";
     }

@@ -1,5 +1,6 @@
 package dev.starling.cli.session;
 
+import dev.starling.peer.problems.ProblemLog;
 import dev.starling.cli.address.NamedPeer;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
@@ -70,6 +71,7 @@ public final class HostSession implements AutoCloseable {
                     configure(shell, console, settings, state, share, more));
             // Commands confirm their own deliveries, and Ctrl-C must not wait.
             Linger.disable(peer);
+            ProblemLog.redirectAlerts(peer, console::note);
             if (share != null) {
                 share.start(peer);
             }

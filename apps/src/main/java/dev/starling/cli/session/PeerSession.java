@@ -1,5 +1,6 @@
 package dev.starling.cli.session;
 
+import dev.starling.peer.problems.ProblemLog;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -118,6 +119,7 @@ public final class PeerSession implements AutoCloseable {
                         }
                     },
                     stop);
+            ProblemLog.redirectAlerts(peer, console::note);
             // Commands confirm their own deliveries, and Ctrl-C must not wait.
             return new PeerSession(stop, world, state, Linger.disable(peer), claim);
         } catch (RuntimeException | Error e) {

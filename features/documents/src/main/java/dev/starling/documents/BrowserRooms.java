@@ -1,5 +1,6 @@
 package dev.starling.documents;
 
+import java.util.Objects;
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.peer.Peer;
@@ -39,6 +40,9 @@ public final class BrowserRooms implements AutoCloseable {
     private static final int TRY_LATER = 1013;
     private static final long IDLE_CHECK_NS = 10_000_000_000L;
 
+    /** The browsers that may wait for new rooms. The last one waits for some seconds, and further ones are asked to try again. */
+    private static final int WAITING_MAX = 32;
+
     private record Key(String room, String password) {}
 
     /** An open room, with its number of browsers and the time at which the last one left. */
@@ -55,6 +59,11 @@ public final class BrowserRooms implements AutoCloseable {
         OpenRoom(OpenDocument document, AtomicLong account) {
             this.document = document;
             this.account = account;
+        }
+
+        /** Returns the memory of the browsers' writes if closing the room would discard them, and otherwise 0. */
+        long unstoredBytes() {
+            return document.locked(any -> document.isStored() ? 0 : written);
         }
     }
 
@@ -263,6 +272,11 @@ public final class BrowserRooms implements AutoCloseable {
         if (present != null) {
             return present;
         }
+        if (browser != null && openingLock.getQueueLength() >= WAITING_MAX) {
+            ProblemReporter.reached(host, RoomLimits.waiting(WAITING_MAX));
+            refuse(browser, TRY_LATER, "this peer is opening many rooms", RoomRefusal.TOO_MANY);
+            return null;
+        }
         openingLock.lock();
         try {
             present = joinIfOpen(key, browser);
@@ -349,16 +363,26 @@ public final class BrowserRooms implements AutoCloseable {
         return true;
     }
 
+    /** Closes the room without browsers that loses the least content, and among equal ones that which has been idle longest. */
     private boolean evictIdleRoom(Limit cause) {
-        Optional<Key> longest = rooms.entrySet().stream()
+        Optional<Key> cheapest = rooms.entrySet().stream()
                 .filter(room -> room.getValue().browsers == 0)
-                .min(Comparator.comparingLong(room -> room.getValue().idleFromNs))
+                .min(Map.Entry.comparingByValue(
+                        Comparator.comparingLong(OpenRoom::unstoredBytes).thenComparingLong(room -> room.idleFromNs)))
                 .map(Map.Entry::getKey);
-        longest.ifPresent(key -> {
+        cheapest.ifPresent(key -> {
             ProblemReporter.reached(host, cause);
-            closeRoom(rooms.remove(key));
+            closeIdleRoom(key, cause);
         });
-        return longest.isPresent();
+        return cheapest.isPresent();
+    }
+
+    private void closeIdleRoom(Key key, Limit cause) {
+        OpenRoom room = Objects.requireNonNull(rooms.remove(key));
+        if (room.unstoredBytes() > 0) {
+            ProblemReporter.reached(host, RoomLimits.discarded(key.room, cause));
+        }
+        closeRoom(room);
     }
 
     private void closeRoom(@Nullable OpenRoom room) {
@@ -392,7 +416,7 @@ public final class BrowserRooms implements AutoCloseable {
                     idle.add(key);
                 }
             });
-            idle.forEach(key -> closeRoom(rooms.remove(key)));
+            idle.forEach(key -> closeIdleRoom(key, RoomLimits.idle(options)));
             // A room without browsers gets the current URLs when one joins.
             rooms.forEach((key, openRoom) -> {
                 if (openRoom.browsers > 0) {

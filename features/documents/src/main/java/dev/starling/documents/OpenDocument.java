@@ -247,6 +247,11 @@ public final class OpenDocument implements AutoCloseable {
         return awaitStored(timeout);
     }
 
+    /** Returns whether the peer's store takes all edits. The caller holds the lock. */
+    boolean isStored() {
+        return store != null && store.isComplete();
+    }
+
     /** Makes the edits durable for a close without neighbours. A group still needs the wait, because its caches take the edits. */
     private Pending<Boolean> storeForLater() {
         Pending<Boolean> stored = host.pending();

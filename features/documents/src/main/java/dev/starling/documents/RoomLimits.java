@@ -1,5 +1,6 @@
 package dev.starling.documents;
 
+import dev.starling.retry.Timeouts;
 import dev.starling.peer.problems.Limit;
 import dev.starling.rooms.RoomConfig;
 import dev.starling.rooms.RoomRefusal;
@@ -55,6 +56,30 @@ final class RoomLimits {
 
     static Limit evictedForMemory(BrowserRoomsOptions options) {
         return new Limit("room-memory-evictions", "closed a room without browsers", memory(options), RAISE_MEMORY);
+    }
+
+    static Limit idle(BrowserRoomsOptions options) {
+        return new Limit(
+                "room-idle",
+                "closed a room without browsers",
+                Timeouts.text(options.idle()) + " without a browser",
+                "raise the limit (BrowserRoomsOptions.idleTimeout)");
+    }
+
+    static Limit discarded(String room, Limit cause) {
+        return new Limit(
+                "room-discarded",
+                "discarded the content of the room \"" + room + "\", which was not stored",
+                cause.value(),
+                "browsers and other peers may still have copies; use a state folder to keep rooms");
+    }
+
+    static Limit waiting(int browsersMax) {
+        return new Limit(
+                "room-openings",
+                "refused a browser",
+                browsersMax + " browsers that wait for new rooms",
+                "the browser tries again; open fewer rooms at once");
     }
 
     private static String memory(BrowserRoomsOptions options) {

@@ -244,6 +244,20 @@ class BrowserRoomsTest {
     }
 
     @Test
+    void a_room_with_unstored_content_is_closed_last_and_its_loss_is_reported() {
+        Peer peer = open();
+        BrowserRooms rooms = BrowserRooms.on(peer, options -> options.roomsMax(2));
+        Client ann = new Client(10, rooms, "written", "");
+        ann.document.text("t").insert(0, "kept");
+        ann.visit.left();
+        new Client(20, rooms, "empty", "").visit.left();
+        new Client(30, rooms, "third", "");
+        assertThat(peer.status().counters()).containsKey("limits.room-evictions").doesNotContainKey("limits.room-discarded");
+        new Client(40, rooms, "fourth", "");
+        assertThat(peer.status().counters()).containsEntry("limits.room-discarded", 1L);
+    }
+
+    @Test
     @Tag("slow")
     void rooms_that_strangers_fill_take_nothing_from_one_that_is_kept() {
         BrowserRooms rooms = BrowserRooms.on(open(), options -> options.weightMax(100_000));

@@ -177,7 +177,7 @@ final class DuplicateIdentities implements HostProtocol {
     }
 
     private void warn(String finding) {
-        ProblemLog.of(host()).warn(finding + ADVICE);
+        ProblemLog.of(host()).alert(finding + ADVICE);
     }
 
     private long nowNs() {

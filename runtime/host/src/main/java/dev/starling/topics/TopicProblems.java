@@ -1,5 +1,6 @@
 package dev.starling.topics;
 
+import dev.starling.peer.problems.WarningQuota;
 import static dev.starling.util.Nanos.SECOND;
 
 import dev.starling.encoding.PeerId;
@@ -18,11 +19,13 @@ final class TopicProblems {
 
     private final ProtocolHost host;
     private final TopicPeerFinder finder;
+    private final WarningQuota quota;
     private final Map<String, TimedProblem> byTopic = new HashMap<>();
 
     TopicProblems(ProtocolHost host, TopicPeerFinder finder) {
         this.host = host;
         this.finder = finder;
+        quota = new WarningQuota(ProblemLog.of(host), "topic-warnings", "a topic without peers");
     }
 
     /** Starts to watch a topic, which the log calls {@code label}. */
@@ -33,7 +36,7 @@ final class TopicProblems {
                 GRACE_NS,
                 () -> label + " has no peers, because " + cause(topic),
                 () -> label + " has peers now");
-        byTopic.put(topic, new TimedProblem(host.eventLoop(), problem));
+        byTopic.put(topic, new TimedProblem(host.eventLoop(), problem.within(quota)));
     }
 
     void update(String topic, boolean alone) {

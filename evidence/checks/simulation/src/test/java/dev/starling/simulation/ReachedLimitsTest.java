@@ -121,6 +121,16 @@ class ReachedLimitsTest {
     }
 
     @Test
+    void a_command_gets_the_lines_about_limits_apart_from_the_others() {
+        Peer server = server(options -> options.swarm(swarm -> swarm.inbound(swarm.inbound().pendingMax(0))));
+        List<String> alerts = new ArrayList<>();
+        ProblemLog.redirectAlerts(server, alerts::add);
+        assertThatThrownBy(() -> connect(atHome(options -> {}), server)).isInstanceOf(PeerException.class);
+        assertThat(alerts).singleElement().asString().contains("0 concurrent handshakes");
+        assertThat(lines).isEmpty();
+    }
+
+    @Test
     void a_bootstrap_peer_outlasts_the_peers_that_are_dialed_later() {
         Peer configured = server(options -> {});
         Peer peer = client(options -> options.bootstrap(

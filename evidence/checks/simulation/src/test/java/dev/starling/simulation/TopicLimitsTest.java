@@ -83,6 +83,17 @@ class TopicLimitsTest {
     }
 
     @Test
+    void many_topics_without_peers_share_a_few_warnings() {
+        Peer peer = member();
+        IntStream.range(0, 50).forEach(i -> Gossip.on(peer).topic("topic " + i));
+
+        world.run(ofSeconds(40));
+
+        assertThat(log).hasSize(11).last().asString().contains("left out a warning");
+        assertThat(counter(peer, "limits.topic-warnings")).isEqualTo(40);
+    }
+
+    @Test
     void the_requests_of_an_idle_peer_do_not_grow_with_its_topics() {
         joinTopics(member(), 1000);
         world.run(ofMinutes(5));

@@ -1,5 +1,6 @@
 package dev.starling.net.web;
 
+import java.util.concurrent.SynchronousQueue;
 import dev.starling.core.Bytes;
 import dev.starling.core.IpAddress;
 import dev.starling.documents.Browser;
@@ -109,13 +110,13 @@ public final class RoomServer implements AutoCloseable {
     private final Set<WebSocketConnection> connections = ConcurrentHashMap.newKeySet();
     private final AtomicLong refusals = new AtomicLong();
     private final MemoryBudget backlog;
-    /** Runs key derivation on one platform thread, which ends after a second without work. */
+    /** Rooms open one at a time, and few browsers may wait for that, so the threads stay few. Each ends after a second without work. */
     private final Executor entering = new ThreadPoolExecutor(
             0,
-            1,
+            Integer.MAX_VALUE,
             1,
             TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
+            new SynchronousQueue<>(),
             Thread.ofPlatform().name("starling-rooms").daemon().factory());
 
     private RoomServer(ServerSocket listening, Settings settings, BrowserRooms rooms, Site site, MemoryBudget backlog) {

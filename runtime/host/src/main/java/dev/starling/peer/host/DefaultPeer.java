@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  * The implementation of {@link Peer}. It combines an identity with the SRP and libp2p stacks, and reaches its world
  * only through a {@link WorldDriver}.
  */
-final class DefaultPeer implements Peer, ProtocolHost.Composable, PeerObservers.Source, InFlight.Source, Linger.Source {
+final class DefaultPeer implements Peer, ProtocolHost.Composable, PeerObservers.Source, InFlight.Source, Linger.Source, ProblemLog.Source {
     private static final int LABEL_DIGITS = 8;
     private static final Duration CONNECT_WAIT = Duration.ofSeconds(30);
 
@@ -92,6 +92,11 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable, PeerObservers.
         srp = options.isSrpEnabled()
                 ? new SrpHost(identity, label(), options, this.driver, problems, linger, () -> streamHost != null)
                 : null;
+    }
+
+    @Override
+    public ProblemLog problems() {
+        return problems;
     }
 
     private boolean isIsolated() {

@@ -1,5 +1,6 @@
 package dev.starling.peer.host;
 
+import dev.starling.peer.problems.ProblemLog;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.SpanRecord.Kind;
@@ -42,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * A decorator that records a peer's dials and streams as spans. All stream tracing is in this layer, so a peer without
  * tracing pays nothing for it.
  */
-final class TracedPeer implements Peer, ProtocolHost.Composable, PeerObservers.Source, InFlight.Source, Linger.Source {
+final class TracedPeer implements Peer, ProtocolHost.Composable, PeerObservers.Source, InFlight.Source, Linger.Source, ProblemLog.Source {
     private final DefaultPeer peer;
     private final Tracing tracing;
     private final Map<String, StreamHandler> handlers = new ConcurrentHashMap<>();
@@ -99,6 +100,11 @@ final class TracedPeer implements Peer, ProtocolHost.Composable, PeerObservers.S
                 () -> Traced.begin(tracing, parent, peer.label(), "async", Kind.INTERNAL)
                         .<T>within(() -> operation.get()),
                 discard);
+    }
+
+    @Override
+    public ProblemLog problems() {
+        return peer.problems();
     }
 
     @Override

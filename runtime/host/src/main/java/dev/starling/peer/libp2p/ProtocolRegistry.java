@@ -42,6 +42,8 @@ final class ProtocolRegistry {
     private final List<HostProtocol> started = new CopyOnWriteArrayList<>();
     /** The protocols that were added and are waiting for {@code begin}. */
     private final List<HostProtocol> starting = new CopyOnWriteArrayList<>();
+    /** The protocols that have ended with the host. Late tasks still find them, and so do not add a second instance. */
+    private final List<HostProtocol> ended = new CopyOnWriteArrayList<>();
     /** The connected peers. Accessed on the host's event loop. */
     private final Set<PeerId> connectedPeers = new LinkedHashSet<>();
 
@@ -170,7 +172,7 @@ final class ProtocolRegistry {
         // The event loop adds a protocol to the started list before it removes it from the waiting list, so reading in
         // this order cannot miss it.
         Optional<T> notBegun = first(starting, kind);
-        return first(started, kind).or(() -> notBegun);
+        return first(started, kind).or(() -> notBegun).or(() -> first(ended, kind));
     }
 
     private static <T> Optional<T> first(Collection<HostProtocol> all, Class<T> kind) {
@@ -253,6 +255,7 @@ final class ProtocolRegistry {
     /** Runs on the host's event loop. */
     void end() {
         each(HostProtocol::end);
+        ended.addAll(started);
         started.clear();
     }
 

@@ -1,5 +1,6 @@
 package dev.starling.peer.problems;
 
+import java.util.function.LongPredicate;
 import static dev.starling.util.Nanos.SECOND;
 
 import dev.starling.core.Env;
@@ -25,6 +26,9 @@ public final class Problem {
     private long holdNs = HOLD_MIN_NS;
     private boolean failing;
     private boolean logged;
+    private LongPredicate mayWarn = nowNs -> true;
+    /** Whether the quota has left out the last warning, so that its recovery is not logged either. */
+    private boolean omitted;
     private long changedNs;
     /** The failed time of the current outage before {@link #changedNs}. */
     private long failedNs;
@@ -35,6 +39,12 @@ public final class Problem {
         this.graceNs = graceNs;
         this.warning = warning;
         this.recovery = recovery;
+    }
+
+    /** Subjects the warnings to a quota, and returns this problem. */
+    public Problem within(WarningQuota quota) {
+        mayWarn = quota::take;
+        return this;
     }
 
     /** Records the current state. Repeating a state has no effect. */
@@ -73,11 +83,13 @@ public final class Problem {
         }
         logged = failing;
         if (failing) {
-            log.log(Level.WARNING, warning.get());
+            omitted = !mayWarn.test(nowNs);
         } else {
             failedNs = 0;
             holdNs = Math.min(HOLD_MAX_NS, 2 * holdNs);
-            log.log(Level.INFO, recovery.get());
+        }
+        if (!omitted) {
+            log.log(failing ? Level.WARNING : Level.INFO, (failing ? warning : recovery).get());
         }
     }
 }

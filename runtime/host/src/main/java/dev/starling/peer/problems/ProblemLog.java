@@ -1,5 +1,7 @@
 package dev.starling.peer.problems;
 
+import java.util.function.Consumer;
+import dev.starling.peer.Peer;
 import dev.starling.display.VisibleText;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -13,8 +15,9 @@ public final class ProblemLog {
         ProblemLog problems();
     }
 
-    private final LimitLog limits = new LimitLog(this::warn);
+    private final LimitLog limits = new LimitLog(this::alert);
     private volatile BiConsumer<Level, String> output;
+    private volatile Consumer<String> alerts = this::warn;
     private volatile boolean closed;
 
     public ProblemLog(BiConsumer<Level, String> output) {
@@ -38,6 +41,26 @@ public final class ProblemLog {
                 of(host).output = output;
             }
         };
+    }
+
+    /**
+     * Sends a peer's {@linkplain #alert alerts} to another output, which may run on an event loop. A command reports the other problems in its
+     * own words, and discards their lines.
+     */
+    public static void redirectAlerts(Peer peer, Consumer<String> output) {
+        if (peer instanceof Source source) {
+            ProblemLog log = source.problems();
+            log.alerts = message -> {
+                if (!log.closed) {
+                    output.accept(VisibleText.inline(message));
+                }
+            };
+        }
+    }
+
+    /** Logs what no operation's result shows, such as a reached limit. */
+    public void alert(String message) {
+        alerts.accept(message);
     }
 
     /** Returns the log of the refusals, evictions and losses that the peer's limits cause. */

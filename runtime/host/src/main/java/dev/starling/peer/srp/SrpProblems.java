@@ -1,5 +1,6 @@
 package dev.starling.peer.srp;
 
+import dev.starling.peer.problems.WarningQuota;
 import static dev.starling.util.Nanos.SECOND;
 
 import dev.starling.core.DatagramInput;
@@ -47,6 +48,7 @@ final class SrpProblems implements Machine<DatagramInput<SrpCommand>, DatagramOu
     private final AtomicLong overflows;
     private final Set<Endpoint> bootstrap = new LinkedHashSet<>();
     private final Problem bootstrapProblem;
+    private final WarningQuota groupWarnings;
     private final Map<ClusterKeys, Problem> groups = new LinkedHashMap<>();
     private long nextInspectionNs;
     private long lineDueNs = Env.NEVER;
@@ -71,6 +73,7 @@ final class SrpProblems implements Machine<DatagramInput<SrpCommand>, DatagramOu
         this.inner = inner;
         this.srp = srp;
         this.log = log;
+        groupWarnings = new WarningQuota(log, "group-warnings", "a group without peers");
         this.usesLibp2p = usesLibp2p;
         bootstrapProblem = new Problem(
                 log,
@@ -120,7 +123,7 @@ final class SrpProblems implements Machine<DatagramInput<SrpCommand>, DatagramOu
     private Problem groupProblem(ClusterKeys keys) {
         String group = "the group " + keys.subclusterId().hex().substring(0, GROUP_DIGITS);
         return new Problem(
-                log, GROUP_GRACE_NS, () -> group + " has no peers, because " + cause(), () -> group + " has peers now");
+                log, GROUP_GRACE_NS, () -> group + " has no peers, because " + cause(), () -> group + " has peers now").within(groupWarnings);
     }
 
     private String cause() {

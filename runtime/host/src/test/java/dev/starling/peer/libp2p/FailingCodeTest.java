@@ -60,6 +60,15 @@ class FailingCodeTest {
     }
 
     @Test
+    void a_task_that_runs_after_the_close_still_finds_the_protocols() {
+        HostProtocol protocol = new HostProtocol() {};
+        one.protocolHost().add(protocol);
+        connect();
+        net.close();
+        assertThat(one.protocolHost().findProtocol(protocol.getClass()).orElseThrow()).isSameAs(protocol);
+    }
+
+    @Test
     void a_protocol_that_throws_keeps_nothing_from_the_others() {
         List<PeerId> come = new CopyOnWriteArrayList<>();
         one.protocolHost().add(new HostProtocol() {
