@@ -1,23 +1,23 @@
 package dev.starling.cli.dht;
 
-import dev.starling.core.IpAddress;
-import dev.starling.peerstore.PeerBook;
-import dev.starling.peer.protocol.HostConnection;
-import dev.starling.encoding.Multiaddr;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
+import dev.starling.core.IpAddress;
 import dev.starling.dht.Dht;
 import dev.starling.dht.DhtOptions;
 import dev.starling.dht.DhtQuery;
+import dev.starling.encoding.Multiaddr;
 import dev.starling.kad.wire.KadPeer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.bootstrap.BootstrapStatus;
+import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peerstore.PeerBook;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -1,6 +1,5 @@
 package dev.starling.cli.session;
 
-import dev.starling.peer.problems.ProblemLog;
 import dev.starling.cli.address.NamedPeer;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
@@ -22,6 +21,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.World;
 import dev.starling.peer.bootstrap.RememberedPeers;
+import dev.starling.peer.problems.ProblemLog;
 import dev.starling.peer.problems.Subcode;
 import dev.starling.peer.serving.Linger;
 import dev.starling.peer.serving.Succession;

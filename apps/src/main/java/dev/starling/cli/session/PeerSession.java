@@ -1,6 +1,5 @@
 package dev.starling.cli.session;
 
-import dev.starling.peer.problems.ProblemLog;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -15,6 +14,7 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;
+import dev.starling.peer.problems.ProblemLog;
 import dev.starling.peer.serving.Linger;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -373,7 +373,8 @@ public final class ChatCommand extends CliCommand {
         String problem = mayHaveArrived
                 ? "delivery is not confirmed: no peer finished synchronizing the room " + within
                         + ". The lines may have arrived, so sending them again may repeat them; a large room needs a longer --timeout. "
-                : "nobody else came into the room " + within + ": the messages are lost. Check the room's name and secret. ";
+                : "nobody else came into the room " + within
+                        + ": the messages are lost. Check the room's name and secret. ";
         throw new CommandFailed(problem
                 + (settings.state() == null
                         ? "With --state they are stored until another peer joins."

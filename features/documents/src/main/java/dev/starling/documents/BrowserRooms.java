@@ -1,6 +1,5 @@
 package dev.starling.documents;
 
-import java.util.Objects;
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.peer.Peer;
@@ -17,6 +16,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;

@@ -1,7 +1,7 @@
 package dev.starling.documents;
 
-import dev.starling.retry.Timeouts;
 import dev.starling.peer.problems.Limit;
+import dev.starling.retry.Timeouts;
 import dev.starling.rooms.RoomConfig;
 import dev.starling.rooms.RoomRefusal;
 import java.util.Optional;

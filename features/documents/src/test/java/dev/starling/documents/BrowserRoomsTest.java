@@ -252,7 +252,9 @@ class BrowserRoomsTest {
         ann.visit.left();
         new Client(20, rooms, "empty", "").visit.left();
         new Client(30, rooms, "third", "");
-        assertThat(peer.status().counters()).containsKey("limits.room-evictions").doesNotContainKey("limits.room-discarded");
+        assertThat(peer.status().counters())
+                .containsKey("limits.room-evictions")
+                .doesNotContainKey("limits.room-discarded");
         new Client(40, rooms, "fourth", "");
         assertThat(peer.status().counters()).containsEntry("limits.room-discarded", 1L);
     }

@@ -1,12 +1,12 @@
 package dev.starling.topics;
 
-import dev.starling.peer.problems.WarningQuota;
 import static dev.starling.util.Nanos.SECOND;
 
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.problems.Problem;
 import dev.starling.peer.problems.ProblemLog;
 import dev.starling.peer.problems.TimedProblem;
+import dev.starling.peer.problems.WarningQuota;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.util.HashMap;
 import java.util.Map;

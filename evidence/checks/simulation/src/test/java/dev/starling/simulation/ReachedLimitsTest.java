@@ -122,7 +122,8 @@ class ReachedLimitsTest {
 
     @Test
     void a_command_gets_the_lines_about_limits_apart_from_the_others() {
-        Peer server = server(options -> options.swarm(swarm -> swarm.inbound(swarm.inbound().pendingMax(0))));
+        Peer server = server(
+                options -> options.swarm(swarm -> swarm.inbound(swarm.inbound().pendingMax(0))));
         List<String> alerts = new ArrayList<>();
         ProblemLog.redirectAlerts(server, alerts::add);
         assertThatThrownBy(() -> connect(atHome(options -> {}), server)).isInstanceOf(PeerException.class);

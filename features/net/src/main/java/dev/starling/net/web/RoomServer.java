@@ -1,6 +1,5 @@
 package dev.starling.net.web;
 
-import java.util.concurrent.SynchronousQueue;
 import dev.starling.core.Bytes;
 import dev.starling.core.IpAddress;
 import dev.starling.documents.Browser;
@@ -27,7 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;

@@ -52,7 +52,13 @@ import org.jspecify.annotations.Nullable;
  * The implementation of {@link Peer}. It combines an identity with the SRP and libp2p stacks, and reaches its world
  * only through a {@link WorldDriver}.
  */
-final class DefaultPeer implements Peer, ProtocolHost.Composable, PeerObservers.Source, InFlight.Source, Linger.Source, ProblemLog.Source {
+final class DefaultPeer
+        implements Peer,
+                ProtocolHost.Composable,
+                PeerObservers.Source,
+                InFlight.Source,
+                Linger.Source,
+                ProblemLog.Source {
     private static final int LABEL_DIGITS = 8;
     private static final Duration CONNECT_WAIT = Duration.ofSeconds(30);
 

@@ -1,6 +1,5 @@
 package dev.starling.peer.host;
 
-import dev.starling.peer.problems.ProblemLog;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.SpanRecord.Kind;
@@ -23,6 +22,7 @@ import dev.starling.peer.StreamHandler;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.Traced;
 import dev.starling.peer.observe.PeerObservers;
+import dev.starling.peer.problems.ProblemLog;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.serving.DrainableHandler;
 import dev.starling.peer.serving.InFlight;
@@ -43,7 +43,13 @@ import org.jspecify.annotations.Nullable;
  * A decorator that records a peer's dials and streams as spans. All stream tracing is in this layer, so a peer without
  * tracing pays nothing for it.
  */
-final class TracedPeer implements Peer, ProtocolHost.Composable, PeerObservers.Source, InFlight.Source, Linger.Source, ProblemLog.Source {
+final class TracedPeer
+        implements Peer,
+                ProtocolHost.Composable,
+                PeerObservers.Source,
+                InFlight.Source,
+                Linger.Source,
+                ProblemLog.Source {
     private final DefaultPeer peer;
     private final Tracing tracing;
     private final Map<String, StreamHandler> handlers = new ConcurrentHashMap<>();

@@ -1,10 +1,10 @@
 package dev.starling.peer.problems;
 
-import java.util.function.LongPredicate;
 import static dev.starling.util.Nanos.SECOND;
 
 import dev.starling.core.Env;
 import java.lang.System.Logger.Level;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /**
@@ -29,6 +29,7 @@ public final class Problem {
     private LongPredicate mayWarn = nowNs -> true;
     /** Whether the quota has left out the last warning, so that its recovery is not logged either. */
     private boolean omitted;
+
     private long changedNs;
     /** The failed time of the current outage before {@link #changedNs}. */
     private long failedNs;

@@ -1,12 +1,12 @@
 package dev.starling.peer.problems;
 
-import java.util.function.Consumer;
-import dev.starling.peer.Peer;
 import dev.starling.display.VisibleText;
+import dev.starling.peer.Peer;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.lang.System.Logger.Level;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /** The destination of one peer's {@link Problem}s. Thread-safe. */
 public final class ProblemLog {

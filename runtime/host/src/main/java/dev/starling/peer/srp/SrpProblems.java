@@ -1,6 +1,5 @@
 package dev.starling.peer.srp;
 
-import dev.starling.peer.problems.WarningQuota;
 import static dev.starling.util.Nanos.SECOND;
 
 import dev.starling.core.DatagramInput;
@@ -11,6 +10,7 @@ import dev.starling.core.Machine;
 import dev.starling.core.Triage;
 import dev.starling.peer.problems.Problem;
 import dev.starling.peer.problems.ProblemLog;
+import dev.starling.peer.problems.WarningQuota;
 import dev.starling.srp.ClusterKeys;
 import dev.starling.srp.SrpCommand;
 import dev.starling.srp.SrpEvent;
@@ -123,7 +123,11 @@ final class SrpProblems implements Machine<DatagramInput<SrpCommand>, DatagramOu
     private Problem groupProblem(ClusterKeys keys) {
         String group = "the group " + keys.subclusterId().hex().substring(0, GROUP_DIGITS);
         return new Problem(
-                log, GROUP_GRACE_NS, () -> group + " has no peers, because " + cause(), () -> group + " has peers now").within(groupWarnings);
+                        log,
+                        GROUP_GRACE_NS,
+                        () -> group + " has no peers, because " + cause(),
+                        () -> group + " has peers now")
+                .within(groupWarnings);
     }
 
     private String cause() {

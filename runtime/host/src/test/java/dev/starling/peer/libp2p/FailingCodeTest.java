@@ -65,7 +65,8 @@ class FailingCodeTest {
         one.protocolHost().add(protocol);
         connect();
         net.close();
-        assertThat(one.protocolHost().findProtocol(protocol.getClass()).orElseThrow()).isSameAs(protocol);
+        assertThat(one.protocolHost().findProtocol(protocol.getClass()).orElseThrow())
+                .isSameAs(protocol);
     }
 
     @Test
