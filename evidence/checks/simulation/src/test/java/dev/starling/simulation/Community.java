@@ -1,5 +1,7 @@
 package dev.starling.simulation;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import dev.starling.peer.PublishOptions;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -110,7 +112,8 @@ final class Community {
                 case GROUP -> {
                     PeerGroup group = peer.joinGroup(space.name, "secret");
                     group.subscribe(message -> received.add(message.text()));
-                    yield group::publish;
+                    // Caches would grow for the default lifetime of a day, which would hide a leak.
+                    yield text -> group.publish(PublishOptions.DEFAULT.ttl(ofMinutes(30)), text.getBytes(UTF_8));
                 }
             };
         }

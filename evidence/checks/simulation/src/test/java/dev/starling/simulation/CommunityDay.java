@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A virtual day of 60 members with default options, and 100 each of topics, documents and groups. Its name keeps it out of the runs of all
- * tests. The properties {@code community.seed}, {@code community.hours} and {@code community.round-minutes} change the run.
+ * tests. The properties {@code community.members}, {@code community.spaces}, {@code community.hours}, {@code community.round-minutes} and
+ * {@code community.seed} change the run.
  */
 class CommunityDay {
     /** The measurements at the end of one round. */
@@ -32,7 +33,8 @@ class CommunityDay {
 
     @Test
     void the_community_stays_converged_and_its_heap_state_and_idle_traffic_stay_level() {
-        CommunityRounds rounds = new CommunityRounds(world, 60, 100);
+        CommunityRounds rounds = new CommunityRounds(
+                world, Integer.getInteger("community.members", 60), Integer.getInteger("community.spaces", 100));
         List<Level> levels = new ArrayList<>();
         Duration roundTime = ofMinutes(Integer.getInteger("community.round-minutes", 120));
         Duration end = ofHours(Integer.getInteger("community.hours", 24));
@@ -46,8 +48,8 @@ class CommunityDay {
         }
         assertLevel("the heap", levels, Level::heapBytes, 1.25, 0);
         assertLevel("the idle traffic", levels, Level::idleBytesPerMinute, 1.25, 0);
-        // A member caches the messages of all groups for a day, and keeps the history of its documents.
-        assertLevel("a state folder", levels, Level::stateBytes, 1.25, levels.size() * 100 * 1024L);
+        // A member keeps the history of its documents, and compacts its logs only when they have grown.
+        assertLevel("a state folder", levels, Level::stateBytes, 1.25, levels.size() * 20 * 1024L);
     }
 
     private Level measure(Community community) {

@@ -55,7 +55,7 @@ class DocumentSimulationTest {
         List<String> names =
                 new ArrayList<>(List.of("ann", "ben", "cat").subList(0, variety.between("replicas", 2, 3)));
         IntStream.range(0, variety.oneOf("further replicas", FURTHER_MEMBERS))
-                .forEach(number -> names.add("member" + number));
+                .forEach(number -> names.add("member" + (char) ('A' + number)));
         showsPresence = variety.chooses("presence");
         for (String name : names) {
             simulation.node(name, node -> edit(simulation, variety, node));

@@ -3,7 +3,7 @@ package dev.starling.simulation;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
@@ -56,15 +56,19 @@ class GnutellaSimulationTest {
     void peers_behind_nats_recover_and_then_survive_the_loss_of_the_first_peer(Simulation simulation)
             throws IOException {
         add(simulation, NatKind.OPEN, true);
-        Node home = add(
-                simulation, new Variety(simulation).oneOf("NAT", List.of(NatKind.PRC, NatKind.SYM, NatKind.FW)), true);
+        NatKind nat = new Variety(simulation).oneOf("NAT", List.of(NatKind.PRC, NatKind.SYM, NatKind.FW));
+        Node home = add(simulation, nat, true);
         Node otherHome = add(simulation, NatKind.PRC_PRC, true);
         Node open = add(simulation, NatKind.OPEN, true);
         recover(simulation);
         lose(simulation, 0);
         user(open).download(home);
         user(home).download(open);
-        assertThatThrownBy(() -> user(home).download(otherHome)).hasMessageContaining("both are behind NATs");
+        // If both NATs keep the ports, the direct dial and the dial for the push can meet in a simultaneous open.
+        Throwable failure = catchThrowable(() -> user(home).download(otherHome));
+        if (failure != null || nat == NatKind.SYM) {
+            assertThat(failure).hasMessageContaining("both are behind NATs");
+        }
         checkBaseline(simulation);
     }
 
