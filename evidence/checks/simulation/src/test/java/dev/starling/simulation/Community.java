@@ -1,7 +1,6 @@
 package dev.starling.simulation;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import dev.starling.peer.PublishOptions;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,6 +10,7 @@ import dev.starling.documents.OpenDocument;
 import dev.starling.net.StateFolder;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerGroup;
+import dev.starling.peer.PublishOptions;
 import dev.starling.peer.problems.ProblemLog;
 import dev.starling.seed.Seed;
 import dev.starling.sim.NatKind;
