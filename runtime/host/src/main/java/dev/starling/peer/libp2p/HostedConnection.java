@@ -11,6 +11,7 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.RelayLimit;
 import dev.starling.peer.Stream;
 import dev.starling.peer.flow.DatagramFrames;
+import dev.starling.peer.flow.MeasuredLink;
 import dev.starling.peer.libp2p.PendingStreamOpens.OpenRequest;
 import dev.starling.peer.libp2p.buffer.AdmissionQueue;
 import dev.starling.peer.libp2p.buffer.LazyQueue;
@@ -46,6 +47,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -118,6 +120,11 @@ final class HostedConnection implements HostConnection, LinkHandler, DatagramCar
     @Override
     public LinkLoop loop() {
         return link.loop();
+    }
+
+    @Override
+    public SortedMap<String, Long> counters() {
+        return MeasuredLink.countersOf(link);
     }
 
     @Override
