@@ -38,7 +38,7 @@ final class SegmentNetwork implements TcpNetwork {
 
     /** Returns the host of a connection endpoint, which is always a host of this network. */
     private static SimHost host(TcpNode place) {
-        return place instanceof SimHost.Quic(SimHost host) ? host : (SimHost) place;
+        return (SimHost) place;
     }
 
     @Override
@@ -304,14 +304,11 @@ final class SegmentNetwork implements TcpNetwork {
                         segment.length,
                         from.ip().low(),
                         from.port());
-        (segment.host.datagrams() ? host.quic(this) : host.tcp(this)).receive(segment, from, to);
+        host.tcp(this).receive(segment, from, to);
         host.report(Step.RECEIVE);
     }
 
     private static PacketType packetType(TcpSegment segment) {
-        if (segment.host.datagrams()) {
-            return PacketType.DATAGRAM;
-        }
         return switch (segment.kind) {
             case SYN, SYN_ACK -> PacketType.SYN;
             case ACK -> PacketType.SEGMENT;
