@@ -190,9 +190,8 @@ public final class TestbedCommand extends CliCommand {
     @Option(
             names = "--transport",
             paramLabel = "NAME",
-            description =
-                    "Transport between the peers: srp or udp (the Stream Relay Protocol over UDP), libp2p or tcp"
-                            + " (libp2p over TCP), or libp2p over ws (WebSocket) or quic. Default: udp.")
+            description = "Transport between the peers: srp or udp (the Stream Relay Protocol over UDP), libp2p or tcp"
+                    + " (libp2p over TCP), or libp2p over ws (WebSocket) or quic. Default: udp.")
     private String transport = "udp";
 
     @Option(

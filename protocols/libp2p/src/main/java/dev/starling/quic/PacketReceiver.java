@@ -118,7 +118,8 @@ final class PacketReceiver {
             return drop(QuicCounter.DROPPED_DUPLICATE);
         }
         if (connection.qlog != null) {
-            connection.qlog.packet(false, space, number, header.end - header.start, connection.endpoint.plaintext, 0, length);
+            connection.qlog.packet(
+                    false, space, number, header.end - header.start, connection.endpoint.plaintext, 0, length);
         }
         if (remoteId == null) {
             connection.ids.remoteId = header.sourceId;

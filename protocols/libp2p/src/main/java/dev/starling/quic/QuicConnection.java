@@ -34,7 +34,14 @@ public final class QuicConnection {
 
     /** A snapshot of a connection's sending state. */
     public record Statistics(
-            long rttNs, long minRttNs, long windowBytes, long bytesInFlight, int datagramBytes, long sentPackets, long lostPackets, long keyUpdates) {}
+            long rttNs,
+            long minRttNs,
+            long windowBytes,
+            long bytesInFlight,
+            int datagramBytes,
+            long sentPackets,
+            long lostPackets,
+            long keyUpdates) {}
 
     /** Further discarded connections skip their closing period. Stateless resets then answer their late packets. */
     private static final int DISCARDED_MAX = 256;

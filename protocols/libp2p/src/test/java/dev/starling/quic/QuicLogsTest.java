@@ -27,7 +27,9 @@ final class QuicLogsTest implements Qlog.Sink {
     }
 
     private long count(String event) {
-        return records.stream().filter(record -> record.contains("\"name\":\"" + event + "\"")).count();
+        return records.stream()
+                .filter(record -> record.contains("\"name\":\"" + event + "\""))
+                .count();
     }
 
     private static void transfer(Network network) {
@@ -46,7 +48,9 @@ final class QuicLogsTest implements Qlog.Sink {
         QuicConnection.Statistics statistics = network.server.connection.statistics();
         assertThat(records.getFirst()).contains("\"qlog_version\":\"0.3\"", "\"type\":\"server\"");
         assertThat(count("transport:packet_sent")).isEqualTo(statistics.sentPackets());
-        assertThat(count("recovery:packet_lost")).isGreaterThanOrEqualTo(statistics.lostPackets()).isPositive();
+        assertThat(count("recovery:packet_lost"))
+                .isGreaterThanOrEqualTo(statistics.lostPackets())
+                .isPositive();
         assertThat(records)
                 .noneMatch(record -> record.contains("\"unknown\""))
                 .anyMatch(record -> record.contains("\"connectivity:mtu_updated\",\"data\":{\"new\":1452}"))
@@ -61,7 +65,8 @@ final class QuicLogsTest implements Qlog.Sink {
 
     @Test
     void frames_are_described_up_to_the_first_invalid_one() {
-        byte[] payload = Forger.hex("02 09 00 01 01 02 03  11 04 4100  0b 04 02 6162  0000  06 00 20 ff").toArray();
+        byte[] payload = Forger.hex("02 09 00 01 01 02 03  11 04 4100  0b 04 02 6162  0000  06 00 20 ff")
+                .toArray();
         assertThat(QlogFrames.describe(payload, 0, payload.length))
                 .isEqualTo("[{\"frame_type\":\"ack\",\"acked_ranges\":[[1,4],[8,9]]},"
                         + "{\"frame_type\":\"max_stream_data\",\"stream_id\":4,\"maximum\":256},"

@@ -119,9 +119,7 @@ final class SimHost implements AddressOwner, TcpNode {
             SimSocket socket = sockets[i];
             if (socket != null
                     && socket.local.port() == port
-                    && (socket.local.ip().equals(at)
-                            || (socket.wildcard && at.isLoopback())
-                            || at.isWildcard())) {
+                    && (socket.local.ip().equals(at) || (socket.wildcard && at.isLoopback()) || at.isWildcard())) {
                 return i;
             }
         }

@@ -153,9 +153,10 @@ final class WaysOfHostsTest {
     }
 
     private Peer tcpHome(Peer relay) {
-        return world.nextNat(NatKind.PRC).peer(options -> options.srp(false)
-                .listen("/ip4/0.0.0.0/tcp/4001")
-                .bootstrap(relay.addresses().getFirst().toString()));
+        return world.nextNat(NatKind.PRC)
+                .peer(options -> options.srp(false)
+                        .listen("/ip4/0.0.0.0/tcp/4001")
+                        .bootstrap(relay.addresses().getFirst().toString()));
     }
 
     /** A QUIC connection to the relay survives the new address, which only a relay with STUN ports then reports. */
@@ -164,7 +165,8 @@ final class WaysOfHostsTest {
     void holes_are_punched_anew_when_the_direct_way_was_lost(boolean quic) {
         Peer relay = quic
                 ? relay(new RelayService(LIMITS))
-                : world.peer(options -> options.srp(false).listen("/ip4/0.0.0.0/tcp/4001").protocol(new PlainRelay()));
+                : world.peer(options ->
+                        options.srp(false).listen("/ip4/0.0.0.0/tcp/4001").protocol(new PlainRelay()));
         Peer one = quic ? home(NatKind.PRC, relay) : tcpHome(relay);
         Peer two = quic ? home(NatKind.PRC, relay) : tcpHome(relay);
         world.run(Duration.ofSeconds(3));

@@ -241,7 +241,8 @@ final class Bbr {
 
     private void endRound(long nowNs) {
         long delivered = delivery.deliveredBytes - roundStartBytes;
-        policed.onRound(delivered, roundLostBytes, delivery.applicationLimited, modelRate(Math.max(1, minRttNs)), nowNs);
+        policed.onRound(
+                delivered, roundLostBytes, delivery.applicationLimited, modelRate(Math.max(1, minRttNs)), nowNs);
         if (roundLostBytes >= HEAVY_LOSS_BYTES_MIN && roundLostBytes > HEAVY_LOSS * (delivered + roundLostBytes)) {
             ceilingBytes = Math.max(delivered, (long) (BETA * Math.min(windowBytes, inFlightTarget(1))));
             // A sender that pauses briefly in every round trip has only application-limited samples, and must still
@@ -299,7 +300,8 @@ final class Bbr {
         } else if (probeRttEndNs == Env.NEVER) {
             probeRttEndNs = env.nowNs() + PROBE_RTT_NS;
             probeRttBytesDelivered = delivery.deliveredBytes;
-        } else if (env.nowNs() >= probeRttEndNs && (delivery.priorBytes >= probeRttBytesDelivered || isMinRttConfirmed())) {
+        } else if (env.nowNs() >= probeRttEndNs
+                && (delivery.priorBytes >= probeRttBytesDelivered || isMinRttConfirmed())) {
             exitProbeRtt(env);
         }
     }
@@ -328,8 +330,7 @@ final class Bbr {
     }
 
     private void updateWindow(long ackedBytes) {
-        long target =
-                inFlightTarget(pipeFilled ? WINDOW_GAIN : STARTUP_GAIN) + allowanceBytes();
+        long target = inFlightTarget(pipeFilled ? WINDOW_GAIN : STARTUP_GAIN) + allowanceBytes();
         if (pipeFilled) {
             windowBytes = Math.min(windowBytes + ackedBytes, target);
         } else if (windowBytes < target || delivery.deliveredBytes < 2 * INITIAL_WINDOW_BYTES) {

@@ -273,7 +273,8 @@ public final class Recovery {
             if (packet.acked) {
                 lostSinceNs = Env.NEVER;
             } else if (packet.ackEliciting) {
-                if (nowNs < packet.sentNs + delayNs && !sent.reordering.isLostBehind(sent.largestAcked - packet.number)) {
+                if (nowNs < packet.sentNs + delayNs
+                        && !sent.reordering.isLostBehind(sent.largestAcked - packet.number)) {
                     sent.lossNs = packet.sentNs + delayNs;
                     break;
                 }

@@ -169,8 +169,9 @@ final class QuicLink implements SecuredLink, DatagramFrames.Source, MeasuredLink
 
     @Override
     public Multiaddr localAddress() {
-        return QuicAddress.multiaddr(
-                new Endpoint(dialed == null ? socket.port.sourceFor(remote) : dialed, socket.port.local().port()));
+        return QuicAddress.multiaddr(new Endpoint(
+                dialed == null ? socket.port.sourceFor(remote) : dialed,
+                socket.port.local().port()));
     }
 
     @Override

@@ -92,7 +92,8 @@ public final class SimLink implements Link, TcpConnectionListener {
     }
 
     private Multiaddr address(Endpoint at) {
-        return new TransportAddress(at, webSocket ? TransportAddress.Kind.WEB_SOCKET : TransportAddress.Kind.TCP).multiaddr();
+        return new TransportAddress(at, webSocket ? TransportAddress.Kind.WEB_SOCKET : TransportAddress.Kind.TCP)
+                .multiaddr();
     }
 
     @Override

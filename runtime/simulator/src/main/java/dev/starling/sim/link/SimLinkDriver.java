@@ -108,9 +108,7 @@ public final class SimLinkDriver implements LinkDriver, TxtResolver, ListenerEnv
     }
 
     private Optional<Transport> quicFor(Multiaddr address) {
-        return quic == null || QuicAddress.of(address).isEmpty()
-                ? Optional.empty()
-                : Optional.of(quic.transport);
+        return quic == null || QuicAddress.of(address).isEmpty() ? Optional.empty() : Optional.of(quic.transport);
     }
 
     TcpStack tcp() {

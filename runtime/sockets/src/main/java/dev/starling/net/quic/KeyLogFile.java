@@ -33,8 +33,8 @@ final class KeyLogFile implements Consumer<String>, AutoCloseable {
     static Optional<KeyLogFile> open(String name, Consumer<String> warnings) {
         try {
             Path path = Path.of(name);
-            FileChannel file =
-                    FileChannel.open(path, Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND), OwnerOnly.file(path));
+            FileChannel file = FileChannel.open(
+                    path, Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND), OwnerOnly.file(path));
             warnings.accept(VARIABLE + " is set, so the secrets of all QUIC connections are written to \"" + name
                     + "\". Anyone who reads that file can decrypt their traffic; unset the variable when you are done");
             return Optional.of(new KeyLogFile(name, file, warnings));

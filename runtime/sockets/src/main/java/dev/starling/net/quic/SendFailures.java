@@ -42,8 +42,8 @@ final class SendFailures extends ChannelOutboundHandlerAdapter {
     private ChannelFutureListener endingOffloadAfter(Set<Integer> errors) {
         return sent -> {
             afterPacket.operationComplete(sent);
-            offloadRefused |= sent.cause() instanceof Errors.NativeIoException error
-                    && errors.contains(error.expectedErr());
+            offloadRefused |=
+                    sent.cause() instanceof Errors.NativeIoException error && errors.contains(error.expectedErr());
         };
     }
 

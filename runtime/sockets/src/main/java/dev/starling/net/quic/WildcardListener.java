@@ -69,7 +69,8 @@ final class WildcardListener implements UdpPort {
         try {
             ChannelPort.sharePort(channel, true);
             try {
-                DatagramChannel bound = environment.bindChannel(new QuicAddress(new Endpoint(ip, local().port()), ""), true);
+                DatagramChannel bound =
+                        environment.bindChannel(new QuicAddress(new Endpoint(ip, local().port()), ""), true);
                 ports.put(ip, new ChannelPort(bound, new Events(ip), environment));
             } finally {
                 ChannelPort.sharePort(channel, false);

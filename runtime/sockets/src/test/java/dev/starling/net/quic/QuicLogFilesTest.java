@@ -40,7 +40,9 @@ final class QuicLogFilesTest {
         QlogFiles files = new QlogFiles(below, 1, 1 << 20, warnings::add);
         assertThat(files.open(Bytes.utf8("a"), true)).isNull();
         assertThat(files.open(Bytes.utf8("b"), true)).isNull();
-        assertThat(warnings).hasSize(2).allMatch(warning -> warning.startsWith("cannot write") && warning.contains(below));
+        assertThat(warnings)
+                .hasSize(2)
+                .allMatch(warning -> warning.startsWith("cannot write") && warning.contains(below));
     }
 
     @Test

@@ -87,7 +87,9 @@ final class SendFailuresTest {
                 new SendFailures(true, () -> {}));
         for (int i = 0; i < 2; i++) {
             channel.writeAndFlush(new SegmentedDatagramPacket(
-                    Unpooled.wrappedBuffer(new byte[2500]), 1400, new InetSocketAddress(InetAddress.getLoopbackAddress(), 9)));
+                    Unpooled.wrappedBuffer(new byte[2500]),
+                    1400,
+                    new InetSocketAddress(InetAddress.getLoopbackAddress(), 9)));
         }
         assertThat(sent).containsExactly(1400, 1100);
     }
