@@ -41,7 +41,7 @@ final class QuicChangingLinksTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"100, 10", "40, 4", "20, 10"})
+    @CsvSource({"100, 10", "40, 4", "20, 10", "10, 20"})
     void a_deep_queue_drains_after_the_link_has_slowed_down(int rttMs, int factor) {
         network.queueNs = 3 * SECOND;
         start(750_000, rttMs);
@@ -137,15 +137,24 @@ final class QuicChangingLinksTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {100, 1096, 1199})
-    void a_path_that_falls_below_1200_bytes_ends_the_connection_on_both_sides(int mtu) {
-        start(500_000, 40);
-        network.run(SECOND);
+    @CsvSource({"100, 40, 7", "1199, 40, 7", "1096, 300, 15"})
+    void a_path_that_falls_below_1200_bytes_ends_the_connection_on_both_sides(int mtu, int rttMs, int seconds) {
+        start(500_000, rttMs);
+        network.run(3 * SECOND);
         network.mtu = mtu;
         assertThat(network.runUntil(() -> network.client.connection.closure() != null))
-                .isBetween(5 * SECOND, 7 * SECOND);
+                .isBetween(5 * SECOND, seconds * SECOND);
         network.server.assertClosed(Closure.Cause.LOCAL_ERROR, TransportError.NO_VIABLE_PATH.code());
         network.client.assertClosed(Closure.Cause.REMOTE_ERROR, TransportError.NO_VIABLE_PATH.code());
+    }
+
+    @Test
+    void a_lower_mtu_is_not_mistaken_for_a_policer() {
+        start(1_250_000, 40);
+        network.run(SECOND);
+        network.mtu = 1252;
+        network.run(SECOND);
+        assertThat(utilization(1)).isGreaterThan(0.8);
     }
 
     @Test

@@ -9,38 +9,49 @@ import dev.starling.quic.wire.PacketHeader;
  * Only an acknowledgment makes a packet count as lost, so an outage provides no such evidence.
  */
 final class BaseSizeCheck {
-    /** From this many flights, probes test the path with a full and a small packet. It is MAX_PROBES of RFC 8899 §5.1.2. */
-    private static final int SUSPECT_FLIGHTS = 3;
+    /** Failing ends the connection, so random loss must not explain this many losses of full packets in a row. */
+    private static final int FAILED_LOSSES = 24;
 
-    /** Failing ends the connection, so random loss must not explain it. Each flight has lost at least one full packet. */
-    private static final int FAILED_FLIGHTS = 12;
+    /** One outage takes a whole flight, so only this many of its packets count. */
+    private static final int LOSSES_PER_FLIGHT_MAX = 4;
 
     /** A policer may pass only small packets for a while. */
     private static final long FAILED_NS = 5 * SECOND;
 
     private int flights;
+    private int losses;
+    private int lossesOfFlight;
     private long firstLossNs;
     private long flightEndNs = Long.MIN_VALUE;
 
     void onAcked(SentPacket packet) {
         if (packet.bytes >= PacketHeader.BASE_DATAGRAM_BYTES) {
             flights = 0;
+            losses = 0;
         }
     }
 
     void onLost(SentPacket packet, long nowNs) {
-        if (packet.bytes == PacketHeader.BASE_DATAGRAM_BYTES && packet.sentNs >= flightEndNs) {
+        if (packet.bytes != PacketHeader.BASE_DATAGRAM_BYTES) {
+            return;
+        }
+        if (packet.sentNs >= flightEndNs) {
             firstLossNs = flights == 0 ? nowNs : firstLossNs;
             flightEndNs = nowNs;
             flights++;
+            lossesOfFlight = 0;
+        }
+        if (flights > 0 && ++lossesOfFlight <= LOSSES_PER_FLIGHT_MAX) {
+            losses++;
         }
     }
 
+    /** Returns whether a full packet has been lost since the last one arrived. */
     boolean isSuspect() {
-        return flights >= SUSPECT_FLIGHTS;
+        return flights > 0;
     }
 
     boolean hasFailed() {
-        return flights >= FAILED_FLIGHTS && flightEndNs - firstLossNs >= FAILED_NS;
+        return losses >= FAILED_LOSSES && flightEndNs - firstLossNs >= FAILED_NS;
     }
 }

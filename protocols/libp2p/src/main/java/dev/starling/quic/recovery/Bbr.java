@@ -126,7 +126,10 @@ final class Bbr {
     }
 
     long windowBytes() {
-        return mode == Mode.PROBE_RTT ? Math.min(windowBytes, probeRttBytes()) : windowBytes;
+        long bytes = mode == Mode.PROBE_RTT ? Math.min(windowBytes, probeRttBytes()) : windowBytes;
+        // A slow sender that never fills its window would postpone the probe timeout with each packet.
+        double policedBytes = WINDOW_GAIN * policed.limit * Math.max(1, minRttNs) / SECOND;
+        return Math.min(bytes, Math.max(WINDOW_BYTES_MIN, (long) policedBytes));
     }
 
     /** Returns the pacing rate in bytes per second. */
@@ -149,6 +152,11 @@ final class Bbr {
 
     void onLost(int bytes) {
         roundLostBytes += bytes;
+    }
+
+    /** Learns that the size of the packets has caused the recent losses, and not their rate. */
+    void onBlackHole() {
+        policed.clear();
     }
 
     /** Falls to the minimum window (RFC 9002 §7.6.2), and searches for the bandwidth again. */

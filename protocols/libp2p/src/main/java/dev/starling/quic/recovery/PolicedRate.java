@@ -60,7 +60,7 @@ final class PolicedRate {
         startInterval(nowNs);
     }
 
-    /** Forgets the intervals, because an outage has caused their losses. */
+    /** Forgets the intervals, because something else has caused their losses. */
     void clear() {
         limit = NO_LIMIT;
         startNs = Env.NEVER;

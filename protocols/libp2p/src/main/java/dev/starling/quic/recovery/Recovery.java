@@ -296,7 +296,11 @@ public final class Recovery {
         SentPackets sent = of(space);
         listener.onPacketLost(space, packet.number);
         sent.bytesInFlight -= packet.bytes;
+        int datagramBytes = mtu.bytes;
         mtu.onLost(packet, nowNs);
+        if (mtu.bytes < datagramBytes) {
+            controller.onBlackHole();
+        }
         if (!packet.mtuProbe) {
             lostPackets++;
             controller.onLost(packet.bytes);

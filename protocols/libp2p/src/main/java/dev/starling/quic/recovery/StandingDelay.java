@@ -22,10 +22,10 @@ final class StandingDelay {
     /** A rate that ProbeBW regains with a single probe has not fallen. */
     private static final double FALLEN = 1 / Bbr.PROBE_GAIN;
 
-    /** The lowest RTT since the delay began. */
+    /** The lowest RTT of the packets that were sent since the delay began. */
     long rttNs;
 
-    /** The highest delivery rate of the packets that were sent since then. */
+    /** The highest delivery rate of those packets. */
     long bytesPerSecond;
 
     private long sinceNs = Env.NEVER;
@@ -48,11 +48,11 @@ final class StandingDelay {
         if (sinceNs == Env.NEVER || rate >= FALLEN * formerBandwidth) {
             sinceNs = nowNs;
             sinceRound = round;
-            rttNs = sampleNs;
+            rttNs = Env.NEVER;
             bytesPerSecond = 0;
         }
-        rttNs = Math.min(rttNs, sampleNs);
         if (nowNs - sampleNs >= sinceNs) {
+            rttNs = Math.min(rttNs, sampleNs);
             bytesPerSecond = Math.max(bytesPerSecond, rate);
         }
         return bytesPerSecond > 0 && round - sinceRound >= ROUNDS_MIN && nowNs - sinceNs >= DURATION_NS_MIN;
