@@ -47,10 +47,11 @@ final class QuicChangingLinksTest {
         start(750_000, rttMs);
         network.run(2 * SECOND);
         network.bytesPerSecond /= factor;
+        long tenPacketsNs = 15_000 * SECOND / network.bytesPerSecond;
         network.run(8 * SECOND);
         for (int second = 0; second < 25; second++) {
             assertThat(utilization(1)).isGreaterThan(0.7);
-            assertThat(sender().rttNs()).isLessThan((rttMs + 200) * MS);
+            assertThat(sender().rttNs()).isLessThan(rttMs * MS + tenPacketsNs);
         }
     }
 
