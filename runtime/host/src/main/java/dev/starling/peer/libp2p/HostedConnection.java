@@ -11,14 +11,13 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.RelayLimit;
 import dev.starling.peer.Stream;
 import dev.starling.peer.flow.DatagramFrames;
-import dev.starling.peer.flow.MeasuredLink;
 import dev.starling.peer.libp2p.PendingStreamOpens.OpenRequest;
 import dev.starling.peer.libp2p.buffer.AdmissionQueue;
 import dev.starling.peer.libp2p.buffer.LazyQueue;
 import dev.starling.peer.libp2p.identify.IdentifyPushState;
 import dev.starling.peer.libp2p.identify.RemoteIdentifyState;
 import dev.starling.peer.libp2p.resources.ConnectionResources;
-import dev.starling.peer.libp2p.stream.DatagramCarrier;
+import dev.starling.peer.libp2p.stream.LinkedConnection;
 import dev.starling.peer.libp2p.stream.Supersedable;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkHandler;
@@ -26,7 +25,6 @@ import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
 import dev.starling.peer.link.SecuredLink;
 import dev.starling.peer.protocol.CircuitQuota;
-import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.OpenedStream;
 import dev.starling.peer.protocol.StreamLink;
 import dev.starling.peer.protocol.StreamUse;
@@ -47,7 +45,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  * methods of {@link Connection} may be called from any thread. It reports its lifecycle to the host through
  * {@link ConnectionLifecycleListener}, on the link's event loop.
  */
-final class HostedConnection implements HostConnection, LinkHandler, DatagramCarrier, RequestSender, Supersedable {
+final class HostedConnection implements LinkedConnection, LinkHandler, RequestSender, Supersedable {
     private final Libp2pHost host;
     private final long number;
     private final Link link;
@@ -123,13 +120,8 @@ final class HostedConnection implements HostConnection, LinkHandler, DatagramCar
     }
 
     @Override
-    public SortedMap<String, Long> counters() {
-        return MeasuredLink.countersOf(link);
-    }
-
-    @Override
-    public @Nullable DatagramFrames datagramFrames() {
-        return DatagramFrames.of(link);
+    public Link link() {
+        return link;
     }
 
     @Override
