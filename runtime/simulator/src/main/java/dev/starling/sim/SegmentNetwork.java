@@ -170,15 +170,17 @@ final class SegmentNetwork implements TcpNetwork {
     private void applyRules(TcpSegment segment, NetworkSite here, NetworkSite there, Endpoint from, long arrivesNs) {
         byte[] data = segment.copy();
         FaultInjector.Outcome outcome = network.faults()
-                .apply(new Rule.Passing(
-                        simulator.nowNs(),
-                        here.number,
-                        there.number,
-                        from,
-                        segment.remote,
-                        data,
-                        true,
-                        network.faults().random()));
+                .apply(
+                        new Rule.Passing(
+                                simulator.nowNs(),
+                                here.number,
+                                there.number,
+                                from,
+                                segment.remote,
+                                data,
+                                true,
+                                network.faults().random()),
+                        /* udp= */ false);
         TcpConnection owner = segment.owner;
         if (outcome.reset() && owner != null && segment.kind != TcpSegment.Kind.RST) {
             owner.tornDown();

@@ -367,6 +367,12 @@ public final class CounterCatalog {
                             "A UDP traversal had this outcome, or a path stopped answering (silent), was restored (found-again) or not"
                                     + " (not-found-again), or was given up (lost)"),
                     counter(
+                            "host.path-EVENT",
+                            "path.choices",
+                            "events",
+                            "A connection was superseded (left-silent, left-stalled, left-slow), another kind was dialed"
+                                    + " (alternative-dialed), or a trial ended (trial-won, trial-lost)"),
+                    counter(
                             "host.mapped-by-PROTOCOL",
                             "portmapping.created",
                             "mappings",

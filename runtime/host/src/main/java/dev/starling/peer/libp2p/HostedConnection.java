@@ -17,6 +17,7 @@ import dev.starling.peer.libp2p.buffer.LazyQueue;
 import dev.starling.peer.libp2p.identify.IdentifyPushState;
 import dev.starling.peer.libp2p.identify.RemoteIdentifyState;
 import dev.starling.peer.libp2p.resources.ConnectionResources;
+import dev.starling.peer.libp2p.stream.ConnectionProgress;
 import dev.starling.peer.libp2p.stream.LinkedConnection;
 import dev.starling.peer.libp2p.stream.Supersedable;
 import dev.starling.peer.link.Link;
@@ -65,6 +66,7 @@ final class HostedConnection implements LinkedConnection, LinkHandler, RequestSe
     private final LoopEnv<ConnectionOutput> env;
     private final DeadlineTimer deadlineTimer;
     private final LinkWriter writer;
+    private final ConnectionProgress progress;
     private final GracefulClose gracefulClose;
     /** The inputs that wait until the machine has finished the current one. */
     private final LazyQueue<ConnectionInput> later = new LazyQueue<>();
@@ -104,6 +106,7 @@ final class HostedConnection implements LinkedConnection, LinkHandler, RequestSe
         machine = link instanceof SecuredLink secure
                 ? secure.connection(own, streams.resources)
                 : new ConnectionMachine(own, streams.resources);
+        progress = writer.measure(machine);
         gracefulClose = new GracefulClose(this, machine, streams.listeners);
         env = new LoopEnv<>(link.loop(), this::out);
         deadlineTimer = new DeadlineTimer(link.loop(), machine::deadlineNs, () -> feed(new ConnectionInput.Tick()));
@@ -126,7 +129,7 @@ final class HostedConnection implements LinkedConnection, LinkHandler, RequestSe
 
     @Override
     public long streamBytes() {
-        return writer.writtenBytes + streams.receivedBytes;
+        return writer.writtenBytes + progress.receivedBytes();
     }
 
     Libp2pHost host() {
@@ -328,9 +331,7 @@ final class HostedConnection implements LinkedConnection, LinkHandler, RequestSe
         }
     }
 
-    /**
-     * Excludes this connection from new connection requests, while its streams continue. May be called from any thread.
-     */
+    /** Excludes this connection from new connection requests, while its streams continue. May be called from any thread. */
     private void markClosing() {
         open = false;
         lifecycle.closing(this);
@@ -358,6 +359,7 @@ final class HostedConnection implements LinkedConnection, LinkHandler, RequestSe
         closeCode = code;
         closeReason = lost == 0 ? reason : reason + "; " + lost + " bytes that were written have not been delivered";
         over = true;
+        progress.onEnded(code);
         // An application whose stream fails may connect again at once, and must not get this connection.
         markClosing();
         host.observers().connectionEnded(this, code, closeReason);
@@ -376,10 +378,7 @@ final class HostedConnection implements LinkedConnection, LinkHandler, RequestSe
         }
     }
 
-    /**
-     * Closes all open streams after their written data, and then the connection, because the peer is closing. May be
-     * called from any thread.
-     */
+    /** Closes all streams after their written data, and then the connection, because the peer is closing. May be called from any thread. */
     void end() {
         loop().execute(() -> {
             streams.listeners.applications().forEach(HostedStream::end);
@@ -575,13 +574,14 @@ final class HostedConnection implements LinkedConnection, LinkHandler, RequestSe
     }
 
     @Override
-    public long receivedBytes() {
-        return streams.receivedBytes;
+    public ConnectionProgress progress() {
+        return progress;
     }
 
     @Override
     public void setSuperseded(boolean value) {
         handover.setSuperseded(value);
+        lifecycle.usageChanged(this);
     }
 
     @Override
