@@ -22,6 +22,7 @@ final class Census {
     private int responses;
     private int connectionsMax;
     private boolean peerHasLostOne;
+    private boolean hasNewcomer;
     private boolean requested;
     private long beganNs = LONG_AGO;
     private long intervalNs;
@@ -40,10 +41,11 @@ final class Census {
             return;
         }
         responses++;
-        missing.remove(state);
+        hasNewcomer |= !missing.remove(state);
         connectionsMax = Math.max(connectionsMax, result.connections());
         peerHasLostOne |= result.lostOne();
-        if (responses >= connectionsMax) {
+        // Several responses add up only if all their connections existed when the peer first counted.
+        if (responses >= connectionsMax && (responses == 1 || !hasNewcomer)) {
             missing.forEach(one -> one.onUnknownToPeer(
                     peerHasLostOne ? Evidence.RESET : Evidence.RESTART, state.path.probeTimeoutNs()));
         }
@@ -90,6 +92,7 @@ final class Census {
         responses = 0;
         connectionsMax = 0;
         peerHasLostOne = false;
+        hasNewcomer = false;
         asked.clear();
         awaited.clear();
         missing.clear();
