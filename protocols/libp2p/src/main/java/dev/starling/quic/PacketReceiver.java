@@ -117,10 +117,6 @@ final class PacketReceiver {
         if (received.isDuplicate(number)) {
             return drop(QuicCounter.DROPPED_DUPLICATE);
         }
-        if (connection.qlog != null) {
-            connection.qlog.packet(
-                    false, space, number, header.end - header.start, connection.endpoint.plaintext, 0, length);
-        }
         if (remoteId == null) {
             connection.ids.remoteId = header.sourceId;
             connection.remoteIds.first.bytes = header.sourceId;
@@ -139,9 +135,6 @@ final class PacketReceiver {
     }
 
     private void process(Space space, long number, int length, Path path, Env<?> env) throws TransportException {
-        if (path.local == null && !connection.client) {
-            path.local = connection.endpoint.destination;
-        }
         frames.receive(space, length, path, env);
         connection
                 .received(space)
@@ -157,9 +150,6 @@ final class PacketReceiver {
 
     private boolean drop(QuicCounter reason) {
         connection.endpoint.driver.count(reason);
-        if (connection.qlog != null) {
-            connection.qlog.dropped(reason);
-        }
         return false;
     }
 }

@@ -79,7 +79,7 @@ final class PacketSender {
         WireWriter out = batch.begin(bytesMax);
         int start = out.position();
         PacketBuilder last = null;
-        int bytesMin = connection.closure() == null && recovery.sizeTest() == Recovery.SizeTest.FULL ? bytesMax : 0;
+        int bytesMin = 0;
         for (int i = 0;
                 i < Space.ALL.size() && out.remaining() > PacketBuilder.OVERHEAD_BYTES_MAX + AckFrame.BYTES_MIN;
                 i++) {
@@ -102,7 +102,7 @@ final class PacketSender {
             return false;
         }
         last.padTo(start + bytesMin);
-        commit(path, recovery.batchDatagramsMax(env.nowNs()), env);
+        commit(path, env);
         return true;
     }
 
@@ -128,14 +128,9 @@ final class PacketSender {
             closure.write(out, space);
             return true;
         }
-        boolean application = space == Space.APPLICATION;
-        if (application && recovery.sizeTest() == Recovery.SizeTest.SMALL) {
-            out.u8(FrameType.PING);
-            packet.markAckEliciting();
-            return true;
-        }
         ReceivedPackets received = connection.received(space);
         boolean probe = recovery.needsProbe(space);
+        boolean application = space == Space.APPLICATION;
         // An ACK frame could keep a large datagram out of every packet. It therefore leaves early, or is omitted
         // if no packet has elicited it (RFC 9000 §13.2.1).
         boolean datagramWaits = application && allowed && connection.datagrams.unsent() > 0;
@@ -178,8 +173,7 @@ final class PacketSender {
     }
 
     /** Protects and records the pending packets, and ends their datagram. */
-    private void commit(Path path, int batchDatagramsMax, Env<?> env) {
-        int position = batch.position(path);
+    private void commit(Path path, Env<?> env) {
         for (int i = 0; i < Space.ALL.size(); i++) {
             PacketBuilder builder = batch.builder(Space.ALL.get(i));
             SentPacket packet = builder.pending;
@@ -187,8 +181,6 @@ final class PacketSender {
                 continue;
             }
             builder.pending = null;
-            packet.setBatchPosition(position);
-            builder.log(connection.qlog);
             recovery.onSent(builder.space, packet, builder.protect(connection.keys), env);
             bareAcks = packet.isAckEliciting() ? 0 : bareAcks + 1;
             if (packet.isAckEliciting()) {
@@ -199,7 +191,7 @@ final class PacketSender {
                 connection.handshake.discard(Space.INITIAL);
             }
         }
-        path.onSent(batch.commit(path.local, path.address, batchDatagramsMax));
+        path.onSent(batch.commit(path.address));
     }
 
     private void sendMtuProbe(Path path, int bytes, Env<?> env) {
@@ -211,8 +203,9 @@ final class PacketSender {
         out.padTo(out.position() + out.remaining());
         builder.end();
         builder.pending = packet;
+        commit(path, env);
         // The kernel refuses a whole batch whose segments exceed the interface's MTU.
-        commit(path, 1, env);
+        batch.flush();
     }
 
     private void sendValidation(Path path, Env<?> env) {
@@ -223,8 +216,7 @@ final class PacketSender {
             out.padTo(out.position() + out.remaining());
         }
         builder.end();
-        builder.log(connection.qlog);
         builder.protect(connection.keys);
-        path.onSent(batch.commit(path.local, path.address, 1));
+        path.onSent(batch.commit(path.address));
     }
 }

@@ -3,6 +3,7 @@ package dev.starling.liveness;
 import static dev.starling.util.Nanos.MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.core.Env;
 import dev.starling.liveness.LivenessInput.Routes;
 import dev.starling.testing.TestEnv;
 import java.util.ArrayDeque;
@@ -21,11 +22,10 @@ final class ScriptedPeer {
         boolean responds = true;
         boolean heartbeats;
         boolean limited;
-        boolean addressGone;
-        boolean superseded;
-        Medium medium = Medium.TCP;
+        long backlogMs;
         private long receiveCount;
         private long receivedBytes;
+        private long drainedNs = Env.NEVER;
 
         void receive(int bytes) {
             receiveCount++;
@@ -38,18 +38,7 @@ final class ScriptedPeer {
 
         private LivenessInput.Path describe() {
             return new LivenessInput.Path(
-                    id,
-                    medium,
-                    true,
-                    true,
-                    true,
-                    limited,
-                    heartbeats,
-                    receiveCount,
-                    receivedBytes,
-                    true,
-                    250 * MS,
-                    addressGone);
+                    id, true, limited, heartbeats, receiveCount, receivedBytes, true, 250 * MS, drainedNs);
         }
     }
 
@@ -61,10 +50,8 @@ final class ScriptedPeer {
     boolean urgent;
     boolean mayReplace = true;
     int absentContacts;
-    int remoteConnections = LivenessInput.Probed.UNKNOWN;
-    boolean remoteLostOne;
 
-    private final LivenessMachine machine = new LivenessMachine(() -> mayReplace, () -> true);
+    private final LivenessMachine machine = new LivenessMachine(() -> mayReplace);
     private final List<Timed> outputs = new ArrayList<>();
     private final Deque<LivenessInput> inputs = new ArrayDeque<>();
     private final Random random;
@@ -99,7 +86,7 @@ final class ScriptedPeer {
     private void step() {
         TestEnv<LivenessOutput> env = new TestEnv<>(nowNs, this::perform, random);
         machine.handle(
-                new LivenessInput.Snapshot(
+                new LivenessInput.Survey(
                         paths.stream().map(Path::describe).toList(), needs, urgent, routes, absentContacts),
                 env);
         if (!inputs.isEmpty()) {
@@ -116,12 +103,13 @@ final class ScriptedPeer {
         for (Path path : paths) {
             if (output instanceof LivenessOutput.Judged judged && judged.path() == path.id) {
                 path.verdict = judged.verdict();
-            } else if (output instanceof LivenessOutput.Superseded superseded && superseded.path() == path.id) {
-                path.superseded = true;
-            } else if (output.equals(new LivenessOutput.Restored(path.id))) {
-                path.superseded = false;
-            } else if (output.equals(new LivenessOutput.Probe(path.id)) && path.responds) {
-                inputs.add(new LivenessInput.Probed(path.id, true, remoteConnections, remoteLostOne));
+            } else if (output.equals(new LivenessOutput.Confirm(path.id)) && path.responds) {
+                inputs.add(new LivenessInput.Confirmed(path.id, true));
+            } else if (output.equals(new LivenessOutput.Probe(path.id))) {
+                path.drainedNs = nowNs + path.backlogMs * MS;
+                if (path.responds) {
+                    inputs.add(new LivenessInput.Probed(path.id, true));
+                }
             }
         }
     }

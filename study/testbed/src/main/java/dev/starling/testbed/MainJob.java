@@ -24,7 +24,7 @@ public sealed interface MainJob extends AutoCloseable permits SrpJob, StreamJob 
         TCP,
         /** libp2p over WebSocket. */
         WS,
-        /** libp2p over QUIC. */
+        /** libp2p over QUIC, which is available only on real sockets. */
         QUIC;
 
         /**
@@ -45,9 +45,16 @@ public sealed interface MainJob extends AutoCloseable permits SrpJob, StreamJob 
             };
         }
 
-        /** @deprecated The simulator supports every transport, so this returns the transport itself. */
-        @Deprecated
+        /**
+         * Returns this transport if the simulator supports it.
+         *
+         * @throws IllegalArgumentException otherwise, naming an alternative
+         */
         public Transport simulated() {
+            if (this == QUIC) {
+                throw new IllegalArgumentException(
+                        "the simulated world has no QUIC; use --transport tcp, or leave out --simulated");
+            }
             return this;
         }
 

@@ -9,7 +9,6 @@ import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.OpenedStream;
 import dev.starling.peer.protocol.StreamUse;
-import dev.starling.peer.serving.StarlingPeers;
 import dev.starling.relay.RelayBook;
 import dev.starling.resumableprotocol.CarrierLayer;
 import java.nio.ByteBuffer;
@@ -62,7 +61,7 @@ public final class ReturnNotices {
         HostConnection connection =
                 book.reserved(peer, home.nowNs()) ? connectionTo.apply(peer).orElse(null) : null;
         if (connection != null && waiting.containsKey(peer) && probed.add(connection.number())) {
-            Probes.Listener result = (answered, response) -> home.execute(() -> {
+            Consumer<Boolean> result = answered -> home.execute(() -> {
                 home.timer(() -> {
                             probed.remove(connection.number());
                             probe(home, peer);
@@ -72,10 +71,7 @@ public final class ReturnNotices {
                     onReturn(peer);
                 }
             });
-            connection
-                    .loop()
-                    .execute(() ->
-                            new Probes(connection).probe(StarlingPeers.isStarling(connection), Pulse.ECHO, result));
+            connection.loop().execute(() -> new Probes(connection).probe(result));
         }
     }
 

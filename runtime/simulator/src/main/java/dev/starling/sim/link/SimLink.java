@@ -92,8 +92,9 @@ public final class SimLink implements Link, TcpConnectionListener {
     }
 
     private Multiaddr address(Endpoint at) {
-        return new TransportAddress(at, webSocket ? TransportAddress.Kind.WEB_SOCKET : TransportAddress.Kind.TCP)
-                .multiaddr();
+        TransportAddress.Kind plain =
+                connection.host.host.datagrams() ? TransportAddress.Kind.QUIC : TransportAddress.Kind.TCP;
+        return new TransportAddress(at, webSocket ? TransportAddress.Kind.WEB_SOCKET : plain).multiaddr();
     }
 
     @Override

@@ -18,7 +18,8 @@ public interface Supersedable {
                 : Optional.empty();
     }
 
-    ConnectionProgress progress();
+    /** Returns the data that its streams have received so far. */
+    long receivedBytes();
 
     /** Supersedes a connection and closes it gracefully. */
     static void close(HostConnection connection) {
