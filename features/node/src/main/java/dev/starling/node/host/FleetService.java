@@ -4,7 +4,6 @@ import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Hashes;
 import dev.starling.identity.Identity;
-import dev.starling.node.fleet.CallerProof;
 import dev.starling.node.fleet.FleetState;
 import dev.starling.node.fleet.Membership;
 import dev.starling.peer.Connection;
@@ -35,9 +34,6 @@ import java.util.stream.Collectors;
 public final class FleetService {
     public static final String PROTOCOL = "/starling/fleet/1.0.0";
 
-    /** The same exchange for a caller with a temporary identity, which sends a {@link CallerProof} instead of the tag. */
-    private static final String DELEGATED_PROTOCOL = "/starling/fleet/delegated/1.0.0";
-
     private static final int HASH_BYTES = 32;
     private static final byte EQUAL = 0;
     private static final byte DIFFERENT = 1;
@@ -57,7 +53,6 @@ public final class FleetService {
 
     private final ProfileHost profile;
     private final ProtocolHost host;
-    private final Identity member;
     private final FleetState.Store store;
     private final Consumer<String> notes;
     private final Map<Long, Progress> byConnection = new HashMap<>();
@@ -73,13 +68,7 @@ public final class FleetService {
 
     /** @param notes receives each problem once, and must not block */
     public FleetService(ProfileHost profile, FleetState.Store store, Consumer<String> notes) {
-        this(profile, profile.peer().identity(), store, notes);
-    }
-
-    /** @param member the identity for which the host acts, if its own is a temporary one */
-    public FleetService(ProfileHost profile, Identity member, FleetState.Store store, Consumer<String> notes) {
         this.profile = profile;
-        this.member = member;
         this.store = store;
         this.notes = notes;
         host = ProtocolHost.of(profile.peer());
@@ -88,33 +77,13 @@ public final class FleetService {
     /** Applies the current state, and starts the exchanges that are due. Call this about twice a second. */
     public synchronized void poll() {
         FleetState state = excludeRemoved();
-        if (isOtherIdentity(state)) {
-            report("this host does not have the identity that has joined the fleet, so it does not learn of removals;"
-                    + " restart it with the profile's identity, or join again");
+        if (state.self().filter(id -> !id.equals(profile.peer().peerId())).isPresent()) {
+            report(
+                    "this host does not have the identity that has joined the fleet, so it does not learn of removals; use the profile's identity, or join again");
             return;
         }
         state.membership().ifPresent(this::storeIfChanged);
         state.active().ifPresent(this::spread);
-    }
-
-    /** Like {@link #poll}, for a host that only dials. Such a host may have another identity on purpose. */
-    public synchronized void pollAsDialer() {
-        if (!isOtherIdentity(excludeRemoved())) {
-            poll();
-        }
-    }
-
-    private boolean isOtherIdentity(FleetState state) {
-        return state.self().filter(id -> !id.equals(member.peerId())).isPresent();
-    }
-
-    private boolean isDelegate() {
-        return !member.peerId().equals(profile.peer().peerId());
-    }
-
-    /** Returns whether an exchange or a write is running, for which a command that ends should wait briefly. */
-    public synchronized boolean isBusy() {
-        return storing || byConnection.values().stream().anyMatch(progress -> progress.running);
     }
 
     /** Returns why this host may miss or forget a removal. */
@@ -129,7 +98,8 @@ public final class FleetService {
         }
     }
 
-    private FleetState excludeRemoved() {
+    /** Applies the current state without spreading it, which suits a host that only dials, and returns that state. */
+    public synchronized FleetState excludeRemoved() {
         FleetState state = profile.refresh().fleet();
         for (PeerId removed : state.revoked()) {
             if (excluded.add(removed)) {
@@ -165,9 +135,9 @@ public final class FleetService {
 
     /** The confirmation is published only through the store, so a member never confirms what a restart would undo. */
     private void store(Membership applied) {
+        Identity self = host.identity();
         try {
-            store.update(
-                    state -> state.merge(applied.hasConfirmed(member.peerId()) ? applied : applied.confirm(member)));
+            store.update(state -> state.merge(applied.hasConfirmed(self.peerId()) ? applied : applied.confirm(self)));
             synchronized (this) {
                 stored = Optional.of(applied);
                 problem = Optional.empty();
@@ -182,13 +152,12 @@ public final class FleetService {
     }
 
     private void spread(Membership known) {
-        if (!serving && !isDelegate()) {
+        if (!serving) {
             serving = true;
             profile.peer().handle(PROTOCOL, this::respond);
-            profile.peer().handle(DELEGATED_PROTOCOL, this::respondToDelegate);
         }
         List<HostConnection> members = host.connections().stream()
-                .filter(one -> known.isMember(one.remote()) && one.supportsProtocol(protocol()))
+                .filter(one -> known.isMember(one.remote()) && one.supportsProtocol(PROTOCOL))
                 .toList();
         byConnection.keySet().retainAll(members.stream().map(Connection::number).collect(Collectors.toSet()));
         for (Connection connection : members) {
@@ -208,20 +177,12 @@ public final class FleetService {
         progress.retryNs = host.eventLoop().nowNs() + RETRIES.delayNs(Math.max(1, progress.failures));
     }
 
-    private String protocol() {
-        return isDelegate() ? DELEGATED_PROTOCOL : PROTOCOL;
-    }
-
     /** Returns the state that the other side now includes, or empty after a failure. */
-    Optional<Membership> request(Connection connection, Membership known) {
-        try (Stream stream = connection.open(TIMEOUT, protocol())) {
+    private Optional<Membership> request(Connection connection, Membership known) {
+        try (Stream stream = connection.open(TIMEOUT, PROTOCOL)) {
             stream.timeout(TIMEOUT);
             byte[] encoded = known.encode().toArray();
-            PeerId caller = profile.peer().peerId();
-            stream.write(
-                    isDelegate()
-                            ? CallerProof.sign(member, known.fleet(), caller).toArray()
-                            : tag(known, caller));
+            stream.write(tag(known, profile.peer().peerId()));
             stream.write(Hashes.sha256(encoded));
             if (stream.readExactly(1)[0] != EQUAL) {
                 stream.write(encoded);
@@ -243,29 +204,15 @@ public final class FleetService {
         PeerId caller = stream.connection().remote();
         stream.timeout(TIMEOUT);
         byte[] tag = stream.readExactly(HASH_BYTES);
-        profile.refresh()
-                .fleet()
-                .active()
-                .filter(known -> MessageDigest.isEqual(tag, tag(known, caller)))
-                .ifPresentOrElse(known -> serve(stream, known, caller), () -> refuse(stream));
-    }
-
-    private void respondToDelegate(Stream stream) {
-        stream.timeout(TIMEOUT);
-        Bytes proof = Bytes.wrap(stream.readExactly(CallerProof.BYTES));
-        Optional<Membership> known = profile.refresh().fleet().active();
-        known.flatMap(fleet -> CallerProof.verify(
-                        proof, fleet.fleet(), stream.connection().remote()))
-                .ifPresentOrElse(caller -> serve(stream, known.orElseThrow(), caller), () -> refuse(stream));
-    }
-
-    private void serve(Stream stream, Membership known, PeerId caller) {
-        if (known.isMember(caller)) {
-            exchange(stream, known, caller);
+        Membership known = profile.refresh().fleet().active().orElse(null);
+        if (known == null || !MessageDigest.isEqual(tag, tag(known, caller))) {
+            refuse(stream);
+        } else if (known.isMember(caller)) {
+            exchange(stream, known);
         } else {
             admitUnlisted(stream);
             try {
-                exchange(stream, known, caller);
+                exchange(stream, known);
             } finally {
                 synchronized (this) {
                     unlisted.remove(stream);
@@ -283,7 +230,7 @@ public final class FleetService {
     }
 
     /** The caller's state comes first, because it may hold the list that admits the caller. */
-    private void exchange(Stream stream, Membership known, PeerId caller) {
+    private void exchange(Stream stream, Membership known) {
         boolean equal = Arrays.equals(
                 stream.readExactly(HASH_BYTES), Hashes.sha256(known.encode().toArray()));
         stream.write(new byte[] {equal ? EQUAL : DIFFERENT});
@@ -292,7 +239,7 @@ public final class FleetService {
             profile.refresh()
                     .fleet()
                     .active()
-                    .filter(merged -> merged.isMember(caller))
+                    .filter(merged -> merged.isMember(stream.connection().remote()))
                     .ifPresentOrElse(merged -> stream.write(merged.encode().toArray()), () -> refuse(stream));
         }
     }

@@ -235,11 +235,6 @@ record DefaultProtocolHost(
     }
 
     @Override
-    public List<String> unreachableBootstrapPeers() {
-        return swarm.bootstrap().unreachable();
-    }
-
-    @Override
     public Optional<String> bootstrapProblem() {
         return swarm.bootstrap().diagnosis();
     }

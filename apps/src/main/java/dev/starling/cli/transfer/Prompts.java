@@ -1,5 +1,8 @@
-package dev.starling.cli.frame;
+package dev.starling.cli.transfer;
 
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.TerminalText;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -7,11 +10,11 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** Prompts the user on the terminal. */
-public final class Prompts {
+final class Prompts {
     private Prompts() {}
 
     /** Prints a prompt on stderr and reads a line from stdin. Returns empty at the end of the input. */
-    public static Optional<String> ask(Shell shell, String question) {
+    static Optional<String> ask(Shell shell, String question) {
         Console.write(shell, TerminalText.block(question) + " ");
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         try {
@@ -33,7 +36,7 @@ public final class Prompts {
     }
 
     /** Asks a yes-or-no question. An empty answer means {@code usual}, and the end of the input means no. */
-    public static boolean confirm(Shell shell, String question, boolean defaultAnswer) {
+    static boolean confirm(Shell shell, String question, boolean defaultAnswer) {
         while (true) {
             Optional<String> answer =
                     ask(shell, question + (defaultAnswer ? " [Y/n]" : " [y/N]")).map(String::strip);
@@ -54,24 +57,6 @@ public final class Prompts {
                     // Ask again.
                 }
             }
-        }
-    }
-
-    /**
-     * Warns of a change's consequence, and on a terminal asks whether to make it. A script is not asked, and neither is a user whose input has
-     * ended.
-     *
-     * @throws CommandFailed if the user declines
-     */
-    public static void warnBefore(Shell shell, Console console, String consequence) {
-        console.note(consequence);
-        if (shell.outIsTerminal()
-                && shell.errIsTerminal()
-                && !console.json()
-                && ask(shell, "Continue? [y/N]")
-                        .filter(answer -> !answer.strip().matches("(?i)y|yes"))
-                        .isPresent()) {
-            throw new CommandFailed("nothing was changed");
         }
     }
 }
