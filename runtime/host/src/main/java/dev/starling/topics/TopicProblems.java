@@ -25,7 +25,7 @@ final class TopicProblems {
     TopicProblems(ProtocolHost host, TopicPeerFinder finder) {
         this.host = host;
         this.finder = finder;
-        quota = new WarningQuota(ProblemLog.of(host), "topic-warnings", "a topic without peers");
+        quota = new WarningQuota(ProblemLog.of(host), "topics without peers");
     }
 
     /** Starts to watch a topic, which the log calls {@code label}. */

@@ -89,8 +89,7 @@ class TopicLimitsTest {
 
         world.run(ofSeconds(40));
 
-        assertThat(log).hasSize(11).last().asString().contains("left out a warning");
-        assertThat(counter(peer, "limits.topic-warnings")).isEqualTo(40);
+        assertThat(log).hasSize(11).last().asString().contains("further topics without peers");
     }
 
     @Test

@@ -7,21 +7,14 @@ public final class WarningQuota {
     private static final int WARNINGS_MAX = 10;
 
     private final ProblemLog log;
-    private final Limit limit;
+    private final String subjects;
     private long minuteEndNs = Long.MIN_VALUE;
     private int warnings;
 
-    /**
-     * @param name the name under which the omitted warnings are counted
-     * @param subject what the warnings are about, such as "a topic without peers"
-     */
-    public WarningQuota(ProblemLog log, String name, String subject) {
+    /** @param subjects what the warnings are about, such as "topics without peers" */
+    public WarningQuota(ProblemLog log, String subjects) {
         this.log = log;
-        limit = new Limit(
-                name,
-                "left out a warning about " + subject,
-                WARNINGS_MAX + " such warnings a minute",
-                "the earlier ones show the likely cause");
+        this.subjects = subjects;
     }
 
     boolean take(long nowNs) {
@@ -29,8 +22,8 @@ public final class WarningQuota {
             minuteEndNs = nowNs + MINUTE;
             warnings = 0;
         }
-        if (++warnings > WARNINGS_MAX) {
-            log.limits().reached(limit, nowNs);
+        if (++warnings == WARNINGS_MAX + 1) {
+            log.warn("there are further " + subjects + ", whose warnings are left out for a minute");
         }
         return warnings <= WARNINGS_MAX;
     }

@@ -73,7 +73,7 @@ final class SrpProblems implements Machine<DatagramInput<SrpCommand>, DatagramOu
         this.inner = inner;
         this.srp = srp;
         this.log = log;
-        groupWarnings = new WarningQuota(log, "group-warnings", "a group without peers");
+        groupWarnings = new WarningQuota(log, "groups without peers");
         this.usesLibp2p = usesLibp2p;
         bootstrapProblem = new Problem(
                 log,
