@@ -67,21 +67,21 @@
 
     <!-- The version that Chicory brings into the command line. -->
     <asm.version>9.9.1</asm.version>
-    <bouncycastle.version>1.86</bouncycastle.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <d3.version>7.9.0</d3.version>
     <echarts.version>5.6.0</echarts.version>
     <hazelcast.version>5.7.0</hazelcast.version>
-    <jackson.version>3.2.4</jackson.version>
+    <jackson.version>3.3.1</jackson.version>
     <jedis.version>8.0.2</jedis.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <micrometer.version>1.18.0</micrometer.version>
-    <!-- 4.2.19 and 4.2.20 lack their linux-x86_64 jars. -->
-    <netty.version>4.2.18.Final</netty.version>
-    <opentelemetry.version>1.67.0</opentelemetry.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <opentelemetry.proto.version>1.11.0-alpha</opentelemetry.proto.version>
     <picocli.version>4.7.7</picocli.version>
-    <conscrypt.version>2.9.0</conscrypt.version>
-    <jline.version>4.6.0</jline.version>
+    <conscrypt.version>2.10.0</conscrypt.version>
+    <!-- 4.7.1 lacks jline-terminal-ffm. -->
+    <jline.version>4.7.0</jline.version>
     <prometheus.version>1.10.0</prometheus.version>
     <qrcodegen.version>1.8.0</qrcodegen.version>
     <tomlj.version>2.2.0</tomlj.version>
@@ -89,10 +89,10 @@
 
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <caffeine.version>3.2.2</caffeine.version>
     <kotlin.version>2.2.21</kotlin.version>
-    <logback.version>1.6.6</logback.version>
+    <logback.version>1.6.10</logback.version>
     <fabric8.version>8.0.0</fabric8.version>
     <playwright.version>1.62.0</playwright.version>
     <axe.version>4.11.0</axe.version>

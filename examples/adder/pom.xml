@@ -17,7 +17,7 @@
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-      <version>3.2.4</version>
+      <version>3.3.1</version>
     </dependency>
   </dependencies>
   <build>

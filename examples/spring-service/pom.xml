@@ -13,7 +13,7 @@
   <properties>
     <java.version>21</java.version>
     <!-- Spring Boot manages the version of Netty. This is the one with which Starling is tested. -->
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
   </properties>
   <dependencies>
     <dependency>
