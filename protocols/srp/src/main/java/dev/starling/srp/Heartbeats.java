@@ -115,7 +115,9 @@ final class Heartbeats {
         }
         int missed = peer.unanswered;
         long expiry = context.config.timers().peerExpiry();
-        if (missed >= UNANSWERED_MAX || !peer.heardSince(now - expiry) || now - peer.validatedNs >= expiry) {
+        // A peer with a new endpoint is kept until it has moved there.
+        boolean failed = missed >= UNANSWERED_MAX && peer.newEndpoint == null;
+        if (failed || !peer.heardSince(now - expiry) || now - peer.validatedNs >= expiry) {
             pingHandler.drop(peer);
             abandon(peer.endpoint);
             return;

@@ -1,6 +1,7 @@
 package dev.starling.srp;
 
 import static dev.starling.util.Nanos.SECOND;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
@@ -396,7 +397,7 @@ final class PingHandler {
             }
             IdentityProof proof = extensions.proofOf(from, packet, pong, pingId);
             if (proof != null) {
-                evictWeakerHolder(pong.responderPeerId(), from, proof);
+                dropSupersededHolder(pong, from, proof);
                 onValidated(socket, from, packet, pong, ping, proof);
             }
             return;
@@ -426,10 +427,19 @@ final class PingHandler {
                 && current.isElsewhere(new Endpoint(address, port));
     }
 
-    /** Drops the peer that currently holds the id if its identity proof is weaker. */
-    private void evictWeakerHolder(Bytes id, Endpoint at, IdentityProof proof) {
-        KnownPeer holder = context.peers.get(id);
-        if (holder != null && holder.direct() && !holder.endpoint.equals(at) && holder.proof.compareTo(proof) < 0) {
+    /** Drops the peer that holds the responder's id at another endpoint, if its proof is weaker or if it is an earlier process. */
+    private void dropSupersededHolder(SrpBody.Pong pong, Endpoint at, IdentityProof proof) {
+        KnownPeer holder = context.peers.get(pong.responderPeerId());
+        if (holder == null || !holder.direct() || holder.endpoint.equals(at)) {
+            return;
+        }
+        Long uptimeMs = pong.uptime();
+        boolean restarted = uptimeMs != null && !holder.heardSince(context.now() - MILLISECONDS.toNanos(uptimeMs));
+        // The uptime is not signed. It is believed if nobody can have relayed the proof, or if the holder has said
+        // `bye` or is silent.
+        boolean credible = proof == IdentityProof.PLACED
+                || (proof == IdentityProof.SIGNED && holder.proof == proof && holder.unanswered >= SUSPECT_AFTER);
+        if (holder.proof.compareTo(proof) < 0 || (restarted && credible)) {
             drop(holder);
         }
     }

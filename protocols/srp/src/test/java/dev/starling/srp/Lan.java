@@ -43,13 +43,17 @@ final class Lan {
         long clockOffsetMs;
 
         Node(int number, boolean indexed, SrpConfig config) {
+            this(number, indexed, config, 9000);
+        }
+
+        Node(int number, boolean indexed, SrpConfig config, int port) {
             random = new SplittableRandom(seed * 1000 + number);
             identity = Identity.generate(random);
             machine = new SrpMachine(new SrpMachine.Setup(identity, KEYS.clusterId(), indexed), config);
-            main = new Endpoint(IpAddress.ofIpv4(0x0b000000 + number), 9000);
-            nextPort = 9002;
+            main = new Endpoint(IpAddress.ofIpv4(0x0b000000 + number), port);
+            nextPort = port + 2;
             open(SrpMachine.MAIN, main);
-            open(SrpMachine.PROBE, new Endpoint(main.ip(), 9001));
+            open(SrpMachine.PROBE, new Endpoint(main.ip(), port + 1));
         }
 
         Bytes id() {
@@ -191,9 +195,14 @@ final class Lan {
 
     /** Another life of a node: the same identity at the same address. */
     Node restart(Node before) {
+        return restart(before, before.main.port());
+    }
+
+    /** Restarts a node with the same identity at the given port. */
+    Node restart(Node before, int port) {
         before.dead = true;
         int place = nodes.indexOf(before);
-        Node node = new Node(place + 1, false, SrpConfig.DEFAULT);
+        Node node = new Node(place + 1, false, SrpConfig.DEFAULT, port);
         // Its chances are others than in the first life.
         node.random.nextLong();
         nodes.set(place, node);

@@ -29,7 +29,10 @@ public final class AddressMigrations {
 
     /** Records a newly validated endpoint of a peer. The caller must then ping the old endpoint. */
     public void start(KnownPeer peer, Endpoint endpoint, int socket, int natBits, IdentityProof proof, long now) {
-        candidates.put(peer.id, new Candidate(endpoint, socket, natBits, proof, now), now + EXPIRY_NS);
+        // Each heartbeat from the new endpoint validates it again, which must not prolong the wait.
+        Candidate earlier = candidates.get(peer.id, now);
+        long sinceNs = earlier != null && endpoint.equals(peer.newEndpoint) ? earlier.sinceNs() : now;
+        candidates.put(peer.id, new Candidate(endpoint, socket, natBits, proof, sinceNs), now + EXPIRY_NS);
         peer.newEndpoint = endpoint;
     }
 
