@@ -140,7 +140,9 @@ async function snapshotAndPlay(line) {
 /** On real sockets, delivery is too fast to see, so replay it slowly once it is complete or has timed out. */
 async function publishAndPlay(line) {
   const known = new Set(live.items.keys());
-  const item = () => [...live.items.values()].find(each => !known.has(each.id));
+  // Other peers and users publish too. Without a text, the testbed chooses one.
+  const text = line.replace(/^publish\s+(\d+(\s+|$))?/, '').trim();
+  const item = () => [...live.items.values()].find(each => !known.has(each.id) && (!text || each.text === text));
   const isThere = each => each && each.delivered >= each.of && live.timeNs > each.publishedNs + 1.1e6 * each.max;
   let refused = false;
   holdBack(true);
