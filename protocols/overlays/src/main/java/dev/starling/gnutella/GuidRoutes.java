@@ -88,10 +88,12 @@ final class GuidRoutes {
         return true;
     }
 
-    /** Adds a route, or replaces the neighbour of an existing one. */
+    /** Adds a route, or renews an existing one. A renewed route keeps its place in the order in which a full table evicts. */
     void put(Guid guid, int from, long nowNs) {
         if (!add(guid, from, nowNs)) {
-            peer[index[slot(guid.high(), guid.low())] - 1] = from;
+            int position = index[slot(guid.high(), guid.low())] - 1;
+            peer[position] = from;
+            sinceNs[position] = nowNs;
         }
     }
 

@@ -45,6 +45,15 @@ class GuidRoutesTest {
         assertThat(routes.find(guid(1), 0)).isEqualTo(2);
     }
 
+    @Test
+    void a_route_for_a_push_lasts_its_whole_age_after_the_latest_hit() {
+        GuidRoutes routes = new GuidRoutes(3, 1000);
+        routes.put(guid(1), 1, 0);
+        routes.put(guid(1), 1, 999);
+        assertThat(routes.find(guid(1), 1999)).isEqualTo(1);
+        assertThat(routes.find(guid(1), 2000)).isEqualTo(GuidRoutes.NONE);
+    }
+
     @Seeds(50)
     void it_does_what_a_map_in_order_does(RandomGenerator random) {
         int max = 1 + random.nextInt(100);

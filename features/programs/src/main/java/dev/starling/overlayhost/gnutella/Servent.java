@@ -494,6 +494,9 @@ public final class Servent implements AutoCloseable {
                 }
             }
             run.submit(new OverlayInput.Received<>(from, message));
+            if (message instanceof GnutellaMessage.Bye) {
+                sender.link().finish();
+            }
         }
 
         @Override

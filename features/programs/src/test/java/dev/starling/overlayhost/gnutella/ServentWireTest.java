@@ -52,6 +52,16 @@ class ServentWireTest {
                 assertThat(pong).startsWith(42).hasSize(37);
                 assertThat(pong[16]).as("PONG").isEqualTo((byte) 1);
                 assertThat((pong[23] & 0xff) | (pong[24] & 0xff) << 8).isEqualTo(port);
+                byte[] bye = new byte[26];
+                bye[16] = 2;
+                bye[17] = 1;
+                bye[19] = 3;
+                bye[23] = (byte) 200;
+                neighbour.getOutputStream().write(bye);
+                neighbour.setSoTimeout(10_000);
+                assertThat(neighbour.getInputStream().read())
+                        .as("the end of the connection after a Bye")
+                        .isEqualTo(-1);
             }
             try (Socket wanting = new Socket(InetAddress.getLoopbackAddress(), port)) {
                 wanting.getOutputStream()

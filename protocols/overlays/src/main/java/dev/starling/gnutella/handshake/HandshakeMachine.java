@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -30,6 +31,10 @@ public final class HandshakeMachine implements Machine<LayerInput, LayerOutput<A
     private static final String CONNECT_04 = "GNUTELLA CONNECT/0.4";
     private static final String OK_04 = "GNUTELLA OK";
     private static final String CONNECT_06 = "GNUTELLA CONNECT/0.6";
+    /** The specification asks a servent to respond to a later version with its own. */
+    private static final Pattern CONNECT_06_OR_LATER =
+            Pattern.compile("GNUTELLA CONNECT/(0\\.([6-9]|[1-9]\\d+)|[1-9]\\d*\\.\\d+)");
+
     private static final String OK_06 = "GNUTELLA/0.6 200 OK";
     private static final String STATUS_06 = "GNUTELLA/0.6 ";
 
@@ -213,7 +218,7 @@ public final class HandshakeMachine implements Machine<LayerInput, LayerOutput<A
             }
             send(new Head(OK_04), LineEnd.LF, env);
             done(Role.SERVENT, head, env);
-        } else if (head.line().equals(CONNECT_06) && self.role() != Role.SERVENT) {
+        } else if (CONNECT_06_OR_LATER.matcher(head.line()).matches() && self.role() != Role.SERVENT) {
             other = head.says("X-Ultrapeer") ? Role.ULTRAPEER : Role.LEAF;
             ultrapeerNeeded = self.needsUltrapeer();
             boolean asUltrapeer = other == Role.ULTRAPEER && self.hasPeerSlot();

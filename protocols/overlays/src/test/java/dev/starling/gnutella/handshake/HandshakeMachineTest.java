@@ -120,6 +120,14 @@ class HandshakeMachineTest {
     }
 
     @Test
+    void a_later_version_gets_a_response_of_version_0_6() {
+        Side ultrapeer = new Side(false, standing(Role.ULTRAPEER, 0, 3));
+        ultrapeer.machine.handle(new LayerInput.Begin(), ultrapeer);
+        ultrapeer.hears("GNUTELLA CONNECT/0.7\r\nX-Ultrapeer: False\r\n\r\n");
+        assertThat(ultrapeer.said.toString()).startsWith("GNUTELLA/0.6 200 OK\r\n");
+    }
+
+    @Test
     void what_both_can_inflate_is_deflated() {
         HandshakeMachine.Manners modern =
                 new HandshakeMachine.Manners(true, true, Optional.of(IpAddress.parse("81.2.3.4")));
