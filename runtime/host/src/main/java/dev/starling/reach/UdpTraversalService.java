@@ -311,18 +311,33 @@ final class UdpTraversalService implements HostProtocol {
         }
         UdpTraversalAttempt attempt =
                 new UdpTraversalAttempt(this, connection, /* chooses= */ false, /* eager= */ false);
-        host().eventLoop().execute(() -> {
-            if (connection.relayed() && connection.outbound() && shouldAttempt(connection)) {
-                attempts.put(connection.remote(), attempt);
-                attempt.begin();
-            } else {
-                attempt.refuse();
-                if (connection.relayed() && connection.isOpen()) {
-                    refused.put(connection.remote(), connection);
-                }
-            }
-        });
+        host().eventLoop().execute(() -> admit(attempt));
         return new StreamUse<>(new PathSignallingStream(), attempt);
+    }
+
+    /**
+     * Begins or refuses an attempt that the remote peer controls. After a mutual dial, both peers may control one. The attempt of the
+     * peer with the higher id then continues, and nobody is invited, because two invitations would make the attempts cross again.
+     */
+    private void admit(UdpTraversalAttempt attempt) {
+        HostConnection connection = attempt.connection();
+        PeerId peer = connection.remote();
+        boolean allowed = connection.relayed() && connection.outbound();
+        UdpTraversalAttempt own = attempts.get(peer);
+        boolean crossed = own != null && own.isControlling();
+        if (allowed && own != null && crossed && host().identity().peerId().compareTo(peer) < 0) {
+            attempts.remove(peer);
+            own.end("way-crossed");
+        }
+        if (allowed && shouldAttempt(connection)) {
+            attempts.put(peer, attempt);
+            attempt.begin();
+            return;
+        }
+        attempt.refuse();
+        if (!crossed && connection.relayed() && connection.isOpen()) {
+            refused.put(peer, connection);
+        }
     }
 
     /** Called when an attempt has ended. Retries with backoff while the connection is still relayed. */
