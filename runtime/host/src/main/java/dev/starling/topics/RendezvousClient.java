@@ -11,6 +11,7 @@ import dev.starling.identity.Hashes;
 import dev.starling.identity.SignedEnvelope;
 import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.bootstrap.BootstrapStatus;
+import dev.starling.peer.libp2p.cache.PeerRecordCache;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.listen.PartialDisconnectListener;
 import dev.starling.peer.problems.Limit;
@@ -23,7 +24,6 @@ import dev.starling.rendezvous.RendezvousCodec;
 import dev.starling.rendezvous.RendezvousLimits;
 import dev.starling.rendezvous.RendezvousMessage;
 import dev.starling.rendezvous.RendezvousStatus;
-import dev.starling.util.BoundedMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,8 +46,6 @@ final class RendezvousClient implements HostProtocol, Discovery, PartialDisconne
     private static final int BATCH_BYTES = RendezvousCodec.MESSAGE_BYTES_MAX / 2;
     /** The size of the two requests for one name, without the record. */
     private static final int NAME_BYTES = 800;
-
-    private static final int VERIFIED_MAX = 256;
 
     /** The host's topics, as far as this client needs them. */
     interface Listener {
@@ -96,7 +94,7 @@ final class RendezvousClient implements HostProtocol, Discovery, PartialDisconne
     /** The callback of each namespace. */
     private final Map<String, Consumer<? super PeerId>> callbacks = new HashMap<>();
     /** The members of several topics appear in many responses. */
-    private final Map<Bytes, PeerRecord> verified = BoundedMap.lru(VERIFIED_MAX);
+    private final PeerRecordCache verified = new PeerRecordCache();
 
     private boolean bootstrapPeerSeen;
     private boolean bootstrapPointSeen;
@@ -359,7 +357,7 @@ final class RendezvousClient implements HostProtocol, Discovery, PartialDisconne
             for (RendezvousMessage.Register peer : peers) {
                 try {
                     SignedEnvelope envelope = SignedEnvelope.of(peer.record());
-                    PeerRecord record = verified.computeIfAbsent(peer.record(), first -> PeerRecord.open(envelope));
+                    PeerRecord record = verified.open(envelope);
                     if (!record.peerId().equals(host.identity().peerId())) {
                         if (!book.certified(envelope, record, source, nowNs)) {
                             // The registration is current, so its lower sequence number may come from a corrected

@@ -67,7 +67,6 @@ public final class HandlerScheduler {
 
     /** Unwinds the handlers of a process at the current virtual time. */
     public void crash(SimProcess process) {
-
         alive.stream().filter(handler -> process.equals(handler.process())).forEach(this::wake);
         process.crash();
     }

@@ -27,6 +27,9 @@ public final class SimHandler {
     private final HandlerScheduler scheduler;
     private final @Nullable SimProcess process;
     private final Thread thread;
+    /** Cleared at the start, because timers refer to a handler long after it has ended. */
+    private Runnable body;
+
     private volatile boolean running;
     private volatile boolean ended;
     private volatile boolean overdue;
@@ -41,9 +44,10 @@ public final class SimHandler {
     SimHandler(HandlerScheduler scheduler, @Nullable SimProcess process, String name, Runnable body) {
         this.process = process;
         this.scheduler = scheduler;
+        this.body = body;
         Thread.Builder builder =
                 VIRTUAL_THREADS ? Thread.ofVirtual() : Thread.ofPlatform().daemon();
-        thread = builder.name(name).unstarted(() -> runBody(body));
+        thread = builder.name(name).unstarted(this::runBody);
     }
 
     /** Returns the calling thread's handler if it belongs to the given scheduler, or null. */
@@ -68,10 +72,12 @@ public final class SimHandler {
     }
 
     @SuppressWarnings("CatchingUnchecked") // Anything that the application throws fails the run.
-    private void runBody(Runnable body) {
+    private void runBody() {
+        Runnable task = body;
+        body = () -> {};
         try {
             CURRENT.set(this);
-            SimulationScope.run(body);
+            SimulationScope.run(task);
         } catch (Abandoned end) {
             // The handler has unwound.
         } catch (Throwable thrown) {

@@ -1,10 +1,11 @@
 package dev.starling.peer.libp2p.cache;
 
 import dev.starling.identify.PeerRecord;
+import dev.starling.identity.PublicKey;
 import dev.starling.identity.SignedEnvelope;
 
 /**
- * A cache of the last few hundred verified peer records. A peer that reconnects or pushes unchanged addresses sends the
+ * A cache of the latest verified record of a few hundred peers. A peer that reconnects or pushes unchanged addresses sends the
  * same bytes, and verifying them is a tenth of the cost of a connection. This class is thread-safe.
  */
 public final class PeerRecordCache {
@@ -12,7 +13,9 @@ public final class PeerRecordCache {
     /** Records with a longer payload are verified each time. */
     private static final int PAYLOAD_BYTES_MAX = 2048;
 
-    private final LruCache<SignedEnvelope, PeerRecord> opened = new LruCache<>(RECORDS_MAX);
+    private record Opened(SignedEnvelope envelope, PeerRecord record) {}
+
+    private final LruCache<PublicKey, Opened> opened = new LruCache<>(RECORDS_MAX);
 
     /**
      * Verifies an envelope and returns its record, like {@link PeerRecord#open}.
@@ -20,13 +23,13 @@ public final class PeerRecordCache {
      * @throws IllegalArgumentException if the record is malformed or its signature is invalid
      */
     public PeerRecord open(SignedEnvelope envelope) {
-        PeerRecord known = opened.get(envelope);
-        if (known != null) {
-            return known;
+        Opened known = opened.get(envelope.key());
+        if (known != null && known.envelope().equals(envelope)) {
+            return known.record();
         }
         PeerRecord record = PeerRecord.open(envelope);
         if (envelope.payload().length() <= PAYLOAD_BYTES_MAX) {
-            opened.put(envelope, record);
+            opened.put(envelope.key(), new Opened(envelope, record));
         }
         return record;
     }

@@ -8,6 +8,7 @@ import dev.starling.identify.PeerRecord;
 import dev.starling.identity.Identity;
 import dev.starling.identity.SignedEnvelope;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class PeerRecordCacheTest {
@@ -35,10 +36,19 @@ class PeerRecordCacheTest {
     }
 
     @Test
+    void a_new_record_of_a_peer_replaces_its_earlier_one() {
+        PeerRecord first = records.open(PeerRecord.seal(IDENTITY, 1, List.of()));
+        records.open(PeerRecord.seal(IDENTITY, 2, List.of()));
+        assertThat(records.open(PeerRecord.seal(IDENTITY, 1, List.of())))
+                .isEqualTo(first)
+                .isNotSameAs(first);
+    }
+
+    @Test
     void no_more_than_the_last_few_hundred_are_kept() {
         PeerRecord first = records.open(PeerRecord.seal(IDENTITY, 0, List.of()));
         for (int i = 1; i <= 256; i++) {
-            records.open(PeerRecord.seal(IDENTITY, i, List.of()));
+            records.open(PeerRecord.seal(Identity.generate(new SplittableRandom(i)), 0, List.of()));
         }
         assertThat(records.open(PeerRecord.seal(IDENTITY, 0, List.of())))
                 .isEqualTo(first)
