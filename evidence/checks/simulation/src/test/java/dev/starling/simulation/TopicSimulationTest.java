@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
@@ -47,27 +48,43 @@ class TopicSimulationTest {
         Baseline.check(simulation);
     }
 
-    /** The faults last longer than the cache of seen messages, after which only sequence numbers detect a replay. */
+    /**
+     * The faults last longer than the cache of seen messages, after which only sequence numbers detect a replay. A neighbour of the author
+     * recognizes its restart, so one member refuses the author's connections and gets only forwarded messages.
+     */
     @SimulationTest(
             seeds = 2,
             faults = {FaultKind.CLOCK_JUMP, FaultKind.KILL},
             regressions = "184,none")
     void a_restart_with_a_corrected_clock_does_not_silence_an_author(Simulation simulation) {
+        Variety variety = Variety.none(simulation);
         simulation.seedNode().excludeFaults(FaultKind.values());
-        simulation.node("ann", node -> join(simulation, Variety.none(simulation), node, 2));
+        Optional<PeerId> ann = Optional.of(simulation
+                .node("ann", node -> join(simulation, variety, node, 6))
+                .peerId());
         simulation
-                .node("ben", NatKind.OPEN, node -> join(simulation, Variety.none(simulation), node, 2))
+                .node("ben", NatKind.OPEN, node -> join(simulation, variety, node, 6))
+                .excludeFaults(FaultKind.values());
+        simulation
+                .node("cat", node -> {
+                    Peer peer =
+                            node.openPeer(options -> options.gate((address, remote, outbound) -> !remote.equals(ann)));
+                    join(simulation, variety, node, peer, 6);
+                })
                 .excludeFaults(FaultKind.values());
         simulation.runWithFaults(ofMinutes(3));
         simulation.eventually(
-                "each member hears the other",
+                "each member hears the others",
                 ofMinutes(3),
-                () -> assertThat(workingPaths).hasSize(2));
+                () -> assertThat(workingPaths).hasSize(6));
         Baseline.check(simulation);
     }
 
     private void join(Simulation simulation, Variety variety, Node node, int paths) {
-        Peer peer = variety.openPeer(node);
+        join(simulation, variety, node, variety.openPeer(node), paths);
+    }
+
+    private void join(Simulation simulation, Variety variety, Node node, Peer peer, int paths) {
         Gossip gossip = variety.chooses("no flood publishing at " + node)
                 ? Gossip.on(peer, GossipConfig.DEFAULT.floodPublish(false))
                 : Gossip.on(peer);
