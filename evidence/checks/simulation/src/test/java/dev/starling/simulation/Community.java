@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -35,6 +36,9 @@ import java.util.stream.Stream;
 
 /** Members with default options and state folders, who share topics, documents and groups. */
 final class Community {
+    /** With the default lifetime of group messages, caches would grow for half a day, which would hide a leak. */
+    static final Duration MESSAGE_LIFETIME = ofMinutes(15);
+
     private static final List<NatKind> NATS = List.of(
             NatKind.PRC,
             NatKind.SYM,
@@ -112,8 +116,7 @@ final class Community {
                 case GROUP -> {
                     PeerGroup group = peer.joinGroup(space.name, "secret");
                     group.subscribe(message -> received.add(message.text()));
-                    // Caches would grow for the default lifetime of a day, which would hide a leak.
-                    yield text -> group.publish(PublishOptions.DEFAULT.ttl(ofMinutes(30)), text.getBytes(UTF_8));
+                    yield text -> group.publish(PublishOptions.DEFAULT.ttl(MESSAGE_LIFETIME), text.getBytes(UTF_8));
                 }
             };
         }
@@ -127,13 +130,30 @@ final class Community {
                     : equals(write.author) || received.contains(write.text);
         }
 
-        long stateBytes() {
+        private List<Path> files() throws IOException {
             try (Stream<Path> files = Files.walk(host.folder())) {
+                return files.filter(Files::isRegularFile).toList();
+            }
+        }
+
+        long stateBytes() {
+            try {
                 long bytes = 0;
-                for (Path file : files.filter(Files::isRegularFile).toList()) {
+                for (Path file : files()) {
                     bytes += Files.size(file);
                 }
                 return bytes;
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        /** The simulated disk is in the heap. */
+        private void eraseDisk() {
+            try {
+                for (Path file : files()) {
+                    Files.delete(file);
+                }
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -216,6 +236,7 @@ final class Community {
         leaving.writers.clear();
         leaving.documents.clear();
         leaving.peer = null;
+        leaving.eraseDisk();
         world.nextNat(NATS.get(opened % NATS.size()));
         members.set(index, open(joined));
     }

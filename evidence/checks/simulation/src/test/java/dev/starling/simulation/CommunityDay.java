@@ -9,6 +9,7 @@ import dev.starling.sim.SimulatedWorld;
 import dev.starling.simulation.Community.Member;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.AfterEach;
@@ -42,7 +43,8 @@ class CommunityDay {
             Duration roundEnd = world.elapsed().plus(roundTime);
             rounds.run(levels.size(), ofMinutes(2L << (levels.size() % 3)));
             Duration rest = roundEnd.minus(world.elapsed()).minusMinutes(5);
-            world.run(rest.isNegative() ? Duration.ZERO : rest);
+            // Peers are not idle while messages expire, because each sends its copy once more.
+            world.run(Collections.max(List.of(rest, Community.MESSAGE_LIFETIME)));
             levels.add(measure(rounds.community));
             System.out.println(world.elapsed().toMinutes() + " min: " + levels.getLast());
         }

@@ -5,6 +5,7 @@ import static dev.starling.util.Nanos.SECOND;
 import dev.starling.core.Endpoint;
 import dev.starling.sim.time.VirtualTime;
 import dev.starling.util.CloseCode;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,7 +51,10 @@ public final class TcpConnection {
     /** The remote host, once a segment has arrived from it. */
     private @Nullable TcpNode other;
 
-    private @Nullable TcpConnection otherEnd;
+    private @Nullable Object otherEnd;
+    /** Stands for this end at the other one, which must not keep this host in memory. */
+    private final Object identity = new Object();
+
     private boolean allDelivered;
 
     public TcpConnection(TcpStack host, Endpoint local, Endpoint remote, @Nullable DialListener dialListener) {
@@ -126,16 +130,21 @@ public final class TcpConnection {
         }
     }
 
+    private static @Nullable Object identityOf(TcpSegment segment) {
+        TcpConnection sender = segment.owner;
+        return sender == null ? null : sender.identity;
+    }
+
     private void syn(TcpSegment segment) {
         switch (state) {
             case SYN_SENT, SYN_RECEIVED -> {
-                otherEnd = segment.owner;
+                otherEnd = identityOf(segment);
                 // In SYN_SENT, this is a simultaneous open (RFC 9293 §3.5).
                 state = State.SYN_RECEIVED;
                 sendControl(TcpSegment.Kind.SYN_ACK);
             }
             case ESTABLISHED, GONE -> {
-                if (segment.owner == otherEnd) {
+                if (Objects.equals(identityOf(segment), otherEnd)) {
                     return;
                 }
                 // The remote host has lost this connection and is opening a new one.
@@ -148,7 +157,7 @@ public final class TcpConnection {
     private void synAck(TcpSegment segment) {
         if (state == State.SYN_SENT) {
             state = State.ESTABLISHED;
-            otherEnd = segment.owner;
+            otherEnd = identityOf(segment);
             sendControl(TcpSegment.Kind.ACK);
             connected();
         } else {
