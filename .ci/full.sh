@@ -69,6 +69,7 @@ part system
 step nat-matrix 80 1200 evidence/system/nat/run
 step fuzzer 120 1200 evidence/checks/fuzz/run 4
 step ipv6 100 600 evidence/system/ipv6/run
+step quic-paths 100 600 evidence/system/quic/run
 step offline 60 900 evidence/system/offline/run
 step crash 100 600 evidence/system/crash/run 20 300
 # Workers run at a low priority, so other steps would starve them.

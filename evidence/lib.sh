@@ -19,6 +19,7 @@
 #   EVIDENCE_CACHE    the folder for foreign programs and built releases, which all checkouts share
 #   EVIDENCE_BUILT    if not empty, the program and the tests are up to date, and no script builds them
 #   EVIDENCE_STRICT   if not empty, a skipped check fails the script
+#   EVIDENCE_TCP_CONTROL   the congestion control of the kernel's TCP in network namespaces, such as bbr; the default is cubic
 #
 # Each file in lib/ documents its functions. The library owns the traps for EXIT, HUP, INT and TERM.
 

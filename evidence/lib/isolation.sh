@@ -46,4 +46,19 @@ prepare_namespaces() {
   for address in "$@"; do
     ip addr add "$address/32" dev lo || return
   done
+  set_tcp_control
+}
+
+# set_tcp_control [NAMESPACE]
+# Makes the kernel's TCP use CUBIC, as most systems do, or what EVIDENCE_TCP_CONTROL names. BBR is far faster under loss, and would hide
+# faults. A namespace may not be permitted to change its default, so this sets it on each route. Call it again after you add one.
+set_tcp_control() {
+  local control=${EVIDENCE_TCP_CONTROL:-cubic} family route
+  [[ $(</proc/sys/net/ipv4/tcp_congestion_control) != "$control" ]] || return 0
+  for family in -4 -6; do
+    while read -r route; do
+      # shellcheck disable=SC2086 # a route consists of several arguments
+      ip ${1:+-n "$1"} "$family" route change ${route/ linkdown/} congctl "$control" || return
+    done < <(ip ${1:+-n "$1"} "$family" route show table all 2>/dev/null | grep -vE '^(broadcast|multicast|anycast|fe80:|local [0-9a-f]*:)| congctl ')
+  done
 }

@@ -39,6 +39,7 @@ wan_attach() {
   ip link set "wan-$1" netns "$1" \
     && ip -n "$1" link set "wan-$1" name wan txqueuelen 20000 up \
     && ip -n "$1" addr add "$2/24" dev wan \
+    && set_tcp_control "$1" \
     && { [[ ! -e /proc/net/if_inet6 ]] || lab_ipv6 "$1" "$3"; }
 }
 

@@ -58,7 +58,8 @@ lab_routed() {
 # lab_outside NAMESPACE IP: its address on the internet
 lab_outside() {
   ip -n "$1" addr add "$2/$lab_prefix_bits" dev wan
-  [[ -z $lab_gateway ]] || ip -n "$1" route replace 11.0.0.0/17 via "$lab_gateway"
+  [[ -z $lab_gateway ]] || ip -n "$1" route replace 11.0.0.0/17 via "$lab_gateway" || return
+  set_tcp_control "$1"
 }
 
 lab_wide() { lab_prefix_bits=8; }
@@ -104,7 +105,7 @@ lab_inside() {
   lab_host "$1"
   lab_plug "$1" "$2" "p${3##*.}" "$4" lan
   ip -n "$1" addr add "$3/24" dev "$2"
-  ip -n "$1" route add default via "${3%.*}.1"
+  ip -n "$1" route add default via "${3%.*}.1" && set_tcp_control "$1"
 }
 
 lab_neighbour() {
@@ -115,7 +116,7 @@ lab_neighbour() {
 
 lab_ipv6() {
   ip -n "$1" link show wan >/dev/null 2>&1 || lab_plug "$1" wan "$1" inet br0
-  ip -n "$1" addr add "$2/64" dev wan nodad "${@:3}"
+  ip -n "$1" addr add "$2/64" dev wan nodad "${@:3}" && set_tcp_control "$1"
 }
 
 lab_drop() { lab_in "$1" nft "table inet blocked { chain at_$2 { type filter hook $2 priority -2; ${3:-} drop; }; }"; }

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -32,7 +33,7 @@ import tools.jackson.databind.JsonNode;
             "",
             "With --json one line each: {\"event\":\"status\",\"command\",\"pid\",\"uptimeS\",\"peerId\",\"libp2pPeerId\",\"addrs\",\"reached\","
                     + "\"nat\",\"natType\",\"links\",\"connections\":[{\"peerId\",\"address\",\"direction\",\"path\",\"method\","
-                    + "\"streams\"}],\"counters\"}. Then {\"event\":\"contact\",\"name\",\"path\":\"direct|relayed|none\",…} and"
+                    + "\"streams\",\"quic\"}],\"counters\"}. Then {\"event\":\"contact\",\"name\",\"path\":\"direct|relayed|none\",…} and"
                     + " {\"event\":\"tunnel\",\"name\",\"role\",…}, and the events \"problem\", \"removal\", \"inbox\", \"file\" and \"messages\"."
         },
         footer = {"  starling status", "  starling status --json", "  starling status --state /var/lib/starling"})
@@ -151,7 +152,21 @@ public final class StatusCommand extends CliCommand {
                     + connection.path("method").asString() + ", "
                     + connection.path("streams").asLong()
                     + (connection.path("streams").asLong() == 1 ? " stream" : " streams"));
+            if (connection.has("quic")) {
+                lines.add("       " + measurements(connection.path("quic")));
+            }
         }
         return String.join("\n", lines);
+    }
+
+    private static String measurements(JsonNode counters) {
+        return String.format(
+                Locale.ROOT,
+                "round trip %.1f ms, %d of %d packets lost, window %d KiB, MTU %d",
+                counters.path("rtt-us").asLong() / 1e3,
+                counters.path("packets-lost").asLong(),
+                counters.path("packets-sent").asLong(),
+                counters.path("window-bytes").asLong() >> 10,
+                counters.path("mtu-bytes").asLong());
     }
 }

@@ -11,6 +11,7 @@ import dev.starling.peer.World;
 import dev.starling.reach.Connectivity;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** Builds the JSON line with which a running command responds to {@code starling status}. */
@@ -94,5 +95,9 @@ public final class PeerStatusLine {
                 .with("path", connection.relayed() ? "relayed" : "direct")
                 .with("method", Connectivity.pathKind(peer, connection).code())
                 .with("streams", connection.streamCount());
+        Map<String, Long> measured = connection.counters();
+        if (!measured.isEmpty()) {
+            line.within("quic", counters -> measured.forEach(counters::with));
+        }
     }
 }

@@ -75,14 +75,13 @@ public final class Overview {
         return all().map(one -> paint.strong(TerminalText.inline(text(one, "name")))
                         + " ".repeat(width - text(one, "name").length() + 2)
                         + TerminalText.inline(String.join("; ", one.has("role") ? tunnel(one) : contact(one)))
-                        + whyRelayed(one, width + 2))
+                        + reason(one, width + 2))
                 .toList();
     }
 
-    /** Returns the reason for a relayed path on indented lines. A tunnel does not repeat that of its contact. */
-    private String whyRelayed(JsonNode event, int indent) {
-        if (!text(event, "path").equals("relayed")
-                || texts(event, "peers").stream().anyMatch(contacts::containsKey)) {
+    /** Returns the reason for the choice of a path on indented lines. A tunnel does not repeat that of its contact. */
+    private String reason(JsonNode event, int indent) {
+        if (text(event, "path").equals("none") || texts(event, "peers").stream().anyMatch(contacts::containsKey)) {
             return "";
         }
         return WRAPPED_LINE

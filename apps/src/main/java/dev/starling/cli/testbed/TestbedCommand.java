@@ -190,9 +190,8 @@ public final class TestbedCommand extends CliCommand {
     @Option(
             names = "--transport",
             paramLabel = "NAME",
-            description =
-                    "Transport between the peers: srp or udp (the Stream Relay Protocol over UDP), libp2p or tcp"
-                            + " (libp2p over TCP), or libp2p over ws (WebSocket) or quic. quic cannot be used with --simulated. Default: udp.")
+            description = "Transport between the peers: srp or udp (the Stream Relay Protocol over UDP), libp2p or tcp"
+                    + " (libp2p over TCP), or libp2p over ws (WebSocket) or quic. Default: udp.")
     private String transport = "udp";
 
     @Option(
@@ -489,8 +488,7 @@ public final class TestbedCommand extends CliCommand {
 
     private MainJob.Transport transport() {
         try {
-            MainJob.Transport wanted = MainJob.Transport.parse(transport);
-            return simulated || action.equals("compare") ? wanted.simulated() : wanted;
+            return MainJob.Transport.parse(transport);
         } catch (IllegalArgumentException e) {
             throw usage("--transport: " + e.getMessage());
         }

@@ -250,7 +250,6 @@ final class TestbedPage implements AutoCloseable, Runs {
     private void schedule(Recording file) {
         file.settings();
         if (file.simulated()) {
-            file.transport().simulated();
             ScenarioRun.world(file.seed(), file.links()).close();
         } else if (file.peers() > TestbedCommand.PEERS_MAX) {
             throw new IllegalArgumentException("a run on real sockets has at most " + TestbedCommand.PEERS_MAX

@@ -26,7 +26,6 @@ class TestbedPageTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
                     "world":"simulated","transport":"udp","peers":4,"nat":"srp30" | srp30
                     "world":"simulated","transport":"udp","peers":4,"loss":7      | 7
-                    "world":"simulated","transport":"quic","peers":4              | has no QUIC
                     "world":"real","transport":"udp","peers":9000                 | not 9000
                     """)
     void so_is_a_recording_that_cannot_run(String head, String why) {
@@ -37,21 +36,18 @@ class TestbedPageTest {
     }
 
     @Test
-    void a_switch_keeps_the_settings_and_refuses_a_transport_that_the_world_lacks() {
+    void a_switch_keeps_the_settings() {
         page.begins(Recording.parse(List.of("{\"starling\":\"recording\",\"version\":1,\"world\":\"simulated\","
                 + "\"transport\":\"udp\",\"peers\":7,\"topology\":\"ring\",\"seed\":4}")));
 
-        assertThat(page.switchTo(Transport.QUIC).orElseThrow()).contains("has no QUIC");
-        assertThat(page.wantsNext()).isFalse();
-        assertThat(page.switchTo(Transport.TCP)).isEmpty();
+        assertThat(page.switchTo(Transport.QUIC)).isEmpty();
         assertThat(page.next().orElseThrow().plan().command())
-                .endsWith("--simulated --seed 4 --peers 7 --topology ring --transport tcp");
+                .endsWith("--simulated --seed 4 --peers 7 --topology ring --transport quic");
     }
 
     @Test
-    void so_is_a_transport_that_is_not_simulated() {
-        assertThat(page.playFile("name: quick\ntransport: quic\n").orElseThrow())
-                .contains("has no QUIC");
-        assertThat(page.wantsNext()).isFalse();
+    void a_scenario_over_quic_is_accepted() {
+        assertThat(page.playFile("name: quick\ntransport: quic\n")).isEmpty();
+        assertThat(page.wantsNext()).isTrue();
     }
 }

@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.ToIntFunction;
 
 /**
  * The Bitswap server. It keeps a bounded wantlist for each peer, and serves the peers in turn. The driver reads blocks only when this
@@ -56,6 +57,9 @@ public final class ServeMachine implements Machine<ServeMachine.Input, ServeMach
 
         /** The stream of a peer was reset after {@link Output.ResetIfStalled}. */
         record Stalled(PeerId peer) implements Input {}
+
+        /** Later responses to a peer take another connection, and need not wait for those that the old one holds. */
+        record Moved(PeerId peer) implements Input {}
 
         /** The deadline has been reached. */
         record Tick() implements Input {}
@@ -101,6 +105,8 @@ public final class ServeMachine implements Machine<ServeMachine.Input, ServeMach
         boolean stale;
 
         boolean busy;
+        /** The part of the backlog that waits on a connection which the peer no longer uses. */
+        int strandedBytes;
         /** The time until which the peer gets nothing from the reserved memory. */
         long excludedUntilNs = Long.MIN_VALUE;
 
@@ -144,7 +150,12 @@ public final class ServeMachine implements Machine<ServeMachine.Input, ServeMach
         switch (input) {
             case Input.Wantlist list -> update(list, env);
             case Input.JobDone done -> finish(done);
-            case Input.Drained(PeerId peer, int bytes) -> addBacklog(peer, -bytes);
+            case Input.Drained(PeerId peer, int bytes) -> {
+                addBacklog(peer, -bytes);
+                strand(peer, ledger -> ledger.strandedBytes);
+            }
+            // The bound keeps a peer from growing its backlog by moving again and again.
+            case Input.Moved(PeerId peer) -> strand(peer, ledger -> 2 * config.backlogPerPeerBytes());
             case Input.Stalled(PeerId peer) -> {
                 Ledger ledger = ledgers.get(peer);
                 if (ledger != null) {
@@ -169,6 +180,13 @@ public final class ServeMachine implements Machine<ServeMachine.Input, ServeMach
             backlogs.keySet().stream()
                     .filter(peer -> !isExcluded(peer, env.nowNs()))
                     .forEach(peer -> env.out(new Output.ResetIfStalled(peer)));
+        }
+    }
+
+    private void strand(PeerId peer, ToIntFunction<Ledger> bytesMax) {
+        Ledger ledger = ledgers.get(peer);
+        if (ledger != null) {
+            ledger.strandedBytes = Math.min(bytesMax.applyAsInt(ledger), backlogs.getOrDefault(peer, 0));
         }
     }
 
@@ -295,7 +313,7 @@ public final class ServeMachine implements Machine<ServeMachine.Input, ServeMach
             }
             // A response counts only when its job is done, so several jobs of excluded peers could fill the reserved
             // half.
-            if (ownBytes >= config.backlogPerPeerBytes()
+            if (ownBytes - ledger.strandedBytes >= config.backlogPerPeerBytes()
                     || (excluded
                             && jobs.values().stream().anyMatch(job -> isExcluded(job.ledger().peer, env.nowNs())))) {
                 continue;

@@ -1,11 +1,14 @@
 package dev.starling.liveness;
 
+import static dev.starling.liveness.Timing.LONG_AGO;
+import static dev.starling.liveness.Timing.RETRANSMISSION_NS;
+import static dev.starling.liveness.Timing.SHORT_OUTAGE_NS;
 import static dev.starling.util.Nanos.MS;
 import static dev.starling.util.Nanos.SECOND;
 
 import dev.starling.core.Env;
 import dev.starling.liveness.DialSchedule.Pace;
-import dev.starling.liveness.LivenessInput.Survey;
+import dev.starling.liveness.LivenessInput.Snapshot;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -16,33 +19,33 @@ import java.util.function.Predicate;
 
 /** Decides when to dial one peer. All needs share one schedule for each route, and the most pressing need sets its pace. */
 final class DialBudget {
-    /** The time for which dials stay frequent after a reason to hurry. */
-    static final long HURRY_NS = 10 * SECOND;
+    /** The time for which dials stay frequent after a reset of the backoff. */
+    private static final long FREQUENT_NS = SHORT_OUTAGE_NS;
     /** A connection that ends sooner does not reset the backoff, so a peer that closes it at once is not dialed in a loop. */
-    private static final long STABLE_NS = 10 * SECOND;
+    private static final long STABLE_NS = SHORT_OUTAGE_NS;
 
-    private static final long URGENT_INTERVAL_NS = 750 * MS;
-    private static final long INTERVAL_MAX_NS = 180 * SECOND;
-    private static final long AWAITED_INTERVAL_MAX_NS = 600 * SECOND;
-    private static final long LIMITED_INTERVAL_NS = 15 * SECOND;
-    private static final Pace AWAIT_PACE = new Pace(5 * SECOND, INTERVAL_MAX_NS);
+    private static final long URGENT_INTERVAL_NS = 3 * RETRANSMISSION_NS;
+    private static final long INTERVAL_MAX_NS = 3 * Timing.BACKOFF_MAX_NS / 10;
+    private static final long LIMITED_INTERVAL_NS = 3 * SHORT_OUTAGE_NS / 2;
+    private static final Pace AWAIT_PACE = new Pace(SHORT_OUTAGE_NS / 2, INTERVAL_MAX_NS);
 
     /** Short dials overlap, because TCP and QUIC back off within each. One at a time is long, so that a slow link can complete it. */
-    private static final long TIMEOUT_NS = 2 * SECOND;
+    private static final long TIMEOUT_NS = 2 * Timing.HEARTBEAT_NS;
 
-    private static final long LONG_TIMEOUT_NS = 10 * SECOND;
+    private static final long LONG_TIMEOUT_NS = SHORT_OUTAGE_NS;
 
     /** The mean interval between searches for any absent contact: for the first search of each, and for the later ones. */
     private static final long FIRST_CONTACT_SEARCH_NS = 40 * MS;
 
-    private static final long CONTACT_SEARCH_NS = 3 * SECOND;
+    private static final long CONTACT_SEARCH_NS = Timing.DIAL_NS;
     /** A contact that was lost this recently is exempt from that rate. */
-    private static final long RECENT_NS = 60 * SECOND;
+    private static final long RECENT_NS = 6 * SHORT_OUTAGE_NS;
 
-    /** With many more connections to one peer, the swarm would close those in use. */
+    /** The limit on connections that have not been replaced. */
     private static final int CONNECTIONS_MAX = 4;
 
-    private static final long LONG_AGO = Long.MIN_VALUE / 2;
+    /** Replaced connections may stay until their transport's timeout. With more than this, the swarm would close those in use. */
+    private static final int ALL_CONNECTIONS_MAX = 7;
 
     private final Collection<PathState> paths;
     private final BooleanSupplier mayReplace;
@@ -62,7 +65,7 @@ final class DialBudget {
     private boolean onlyLimited;
     private long lostNs = LONG_AGO;
     private long outageNs = LONG_AGO;
-    private long hurriedNs = LONG_AGO;
+    private long resetNs = LONG_AGO;
     /** A number from 0 to 1, which keeps peers from searching in step. */
     private double phase;
 
@@ -73,8 +76,8 @@ final class DialBudget {
         this.mayReplace = mayReplace;
     }
 
-    void hurry(long nowNs) {
-        hurriedNs = nowNs;
+    void resetBackoff(long nowNs) {
+        resetNs = nowNs;
         direct.schedule.restart();
         circuits.schedule.restart();
         searches.restart();
@@ -86,32 +89,32 @@ final class DialBudget {
     }
 
     /** Starts the attempts that are due, and returns the time of the next one. */
-    long advance(Survey survey, Env<? super LivenessOutput> env) {
+    long advance(Snapshot snapshot, Env<? super LivenessOutput> env) {
         boolean polled = !Collections.disjoint(Need.POLLING, unmet.keySet());
-        updateNeeds(survey, polled, env);
+        updateNeeds(snapshot, polled, env);
         if (polled && Collections.disjoint(Need.POLLING, unmet.keySet())) {
             env.out(new LivenessOutput.Cancel());
         }
         deadlineNs = Env.NEVER;
         for (Need need : unmet.keySet()) {
             if (need.searchMinNs > 0 && (need == Need.REPLACEMENT || !any(PathState::isUsable))) {
-                search(need, survey, env);
+                search(need, snapshot, env);
             }
             if (Need.POLLING.contains(need)) {
-                poll(need, survey, env);
+                poll(need, snapshot, env);
             }
         }
         return deadlineNs;
     }
 
-    private void updateNeeds(Survey survey, boolean polled, Env<?> env) {
+    private void updateNeeds(Snapshot snapshot, boolean polled, Env<?> env) {
         long nowNs = env.nowNs();
         lostNs = connected ? nowNs : lostNs;
         connected = any(state -> state.path.open());
         onlyLimited = connected ? !any(state -> state.path.open() && !state.path.limited()) : onlyLimited;
         met.remove(Need.REPLACEMENT);
         for (Need need : Need.values()) {
-            if ((need != Need.REPLACEMENT && !survey.needs().contains(need)) || isMet(need)) {
+            if ((need != Need.REPLACEMENT && !snapshot.needs().contains(need)) || isMet(need)) {
                 if (unmet.remove(need) != null) {
                     met.put(need, nowNs);
                 }
@@ -120,13 +123,13 @@ final class DialBudget {
             }
         }
         // A relay that responds again shows that the network has returned.
-        if ((polled && survey.routes().relays() > relays && !survey.routes().awaited())
-                || (survey.urgent() && !urgent)) {
-            hurry(nowNs);
+        if ((polled && snapshot.routes().relays() > relays && !snapshot.routes().awaited())
+                || (snapshot.urgent() && !urgent)) {
+            resetBackoff(nowNs);
             awaits.restart();
         }
-        relays = survey.routes().relays();
-        urgent = survey.urgent();
+        relays = snapshot.routes().relays();
+        urgent = snapshot.urgent();
     }
 
     private boolean isMet(Need need) {
@@ -149,33 +152,36 @@ final class DialBudget {
             if (Need.POLLING.contains(need)) {
                 outageNs = nowNs;
                 awaits.restart();
-                hurry(nowNs);
+                resetBackoff(nowNs);
             }
         }
     }
 
-    private void search(Need need, Survey survey, Env<? super LivenessOutput> env) {
+    private void search(Need need, Snapshot snapshot, Env<? super LivenessOutput> env) {
         long nowNs = env.nowNs();
         long earliestNs = Objects.requireNonNull(unmet.get(need));
         Pace pace = new Pace(need.searchMinNs, need.searchMaxNs);
         if (need == Need.CONTACT && nowNs - lostNs > RECENT_NS) {
-            long others = Math.max(0, survey.absentContacts() - 1);
+            long others = Math.max(0, snapshot.absentContacts() - 1);
             earliestNs += (long) (phase * others * FIRST_CONTACT_SEARCH_NS);
             pace = atLeast(pace, others * CONTACT_SEARCH_NS);
         } else if (Need.POLLING.contains(need)) {
-            pace = backedOff(pace, survey, nowNs);
+            pace = backedOff(pace, snapshot, nowNs);
         }
         // A search asks the relays too, so it takes the turn of a circuit, but leaves most turns to them.
-        boolean takesTurn = survey.routes().limitedRelays() && need != Need.REPLACEMENT;
+        boolean takesTurn = snapshot.routes().limitedRelays() && need != Need.REPLACEMENT;
         if (takesTurn) {
             pace = atLeast(pace, 3 * LIMITED_INTERVAL_NS);
             earliestNs = Math.max(earliestNs, circuits.schedule.dueNs(limitedPace(nowNs)));
         }
+        long current = paths.stream().filter(state -> !state.wasReplaced).count();
         boolean full = connected
-                ? runningSearches > 1 || paths.size() + runningSearches >= CONNECTIONS_MAX
+                ? runningSearches > 1
+                        || current + runningSearches >= CONNECTIONS_MAX
+                        || paths.size() + runningSearches >= ALL_CONNECTIONS_MAX
                 : runningSearches > 0;
         if (full
-                || !isDue(Math.max(earliestNs, searches.dueNs(pace)), nowNs)
+                || !reachOrSchedule(Math.max(earliestNs, searches.dueNs(pace)), nowNs)
                 || (connected && !mayReplace.getAsBoolean())) {
             return;
         }
@@ -187,38 +193,38 @@ final class DialBudget {
         env.out(new LivenessOutput.Search(connected));
     }
 
-    private void poll(Need need, Survey survey, Env<? super LivenessOutput> env) {
+    private void poll(Need need, Snapshot snapshot, Env<? super LivenessOutput> env) {
         long nowNs = env.nowNs();
-        long intervalNs = nowNs - hurriedNs < HURRY_NS ? need.pollNs : Math.max(need.pollNs, URGENT_INTERVAL_NS);
-        Pace usual = backedOff(new Pace(intervalNs, intervalNs), survey, nowNs);
-        Pace limited = backedOff(limitedPace(nowNs), survey, nowNs);
+        long intervalNs = nowNs - resetNs < FREQUENT_NS ? need.pollNs : Math.max(need.pollNs, URGENT_INTERVAL_NS);
+        Pace usual = backedOff(new Pace(intervalNs, intervalNs), snapshot, nowNs);
+        Pace limited = backedOff(limitedPace(nowNs), snapshot, nowNs);
         if (need != Need.ACCEPTED_STREAM) {
-            direct.dial(survey.routes().limitedPeer() ? limited : usual, env);
+            direct.dial(snapshot.routes().limitedPeer() ? limited : usual, env);
         }
         // A limited circuit serves only for hole punching, for which one is enough.
         if (relays == 0 || any(PathState::isUsable)) {
             return;
         }
         if (need == Need.ACCEPTED_STREAM) {
-            if (isDue(outageNs + HURRY_NS, nowNs)) {
+            if (reachOrSchedule(outageNs + FREQUENT_NS, nowNs)) {
                 circuits.dial(new Pace(limited.minNs(), INTERVAL_MAX_NS), env);
             }
             return;
         }
-        circuits.dial(survey.routes().limitedRelays() ? limited : usual, env);
-        if (!survey.routes().awaited()
-                && isDue(Math.max(hurriedNs + AWAIT_PACE.minNs(), awaits.dueNs(AWAIT_PACE)), nowNs)) {
+        circuits.dial(snapshot.routes().limitedRelays() ? limited : usual, env);
+        if (!snapshot.routes().awaited()
+                && reachOrSchedule(Math.max(resetNs + AWAIT_PACE.minNs(), awaits.dueNs(AWAIT_PACE)), nowNs)) {
             awaits.attempted(AWAIT_PACE, nowNs, env.random());
             env.out(new LivenessOutput.AwaitReturn());
         }
     }
 
     /** Lets a pace grow, unless success is likely, or is urgent and cannot be learned in another way. */
-    private Pace backedOff(Pace pace, Survey survey, long nowNs) {
-        if (survey.routes().awaited()) {
-            return new Pace(pace.minNs(), AWAITED_INTERVAL_MAX_NS);
+    private Pace backedOff(Pace pace, Snapshot snapshot, long nowNs) {
+        if (snapshot.routes().awaited()) {
+            return new Pace(pace.minNs(), Timing.BACKOFF_MAX_NS);
         }
-        return urgent || nowNs - hurriedNs < HURRY_NS ? pace : new Pace(pace.minNs(), INTERVAL_MAX_NS);
+        return urgent || nowNs - resetNs < FREQUENT_NS ? pace : new Pace(pace.minNs(), INTERVAL_MAX_NS);
     }
 
     /** Returns the fastest pace for a public service. It changes in whole seconds, so that a deadline does not keep moving. */
@@ -231,7 +237,8 @@ final class DialBudget {
         return new Pace(Math.max(pace.minNs(), minNs), Math.max(pace.maxNs(), 2 * minNs));
     }
 
-    private boolean isDue(long dueNs, long nowNs) {
+    /** Returns whether a time has come, and otherwise makes the machine wake up for it. */
+    private boolean reachOrSchedule(long dueNs, long nowNs) {
         deadlineNs = dueNs > nowNs ? Math.min(deadlineNs, dueNs) : deadlineNs;
         return dueNs <= nowNs;
     }
@@ -256,7 +263,7 @@ final class DialBudget {
 
         void dial(Pace pace, Env<? super LivenessOutput> env) {
             long nowNs = env.nowNs();
-            while (isDue(schedule.dueNs(pace), nowNs)) {
+            while (reachOrSchedule(schedule.dueNs(pace), nowNs)) {
                 boolean isLong = nowNs - outageNs >= TIMEOUT_NS && nowNs - longDialNs >= LONG_TIMEOUT_NS;
                 longDialNs = isLong ? nowNs : longDialNs;
                 schedule.attempted(pace, nowNs, env.random());

@@ -1,18 +1,16 @@
 package dev.starling.liveness;
 
-import static dev.starling.util.Nanos.MS;
-
 import java.util.random.RandomGenerator;
 
 /** Spaces the attempts on one route. The interval doubles within the bounds of a {@link Pace}, with a jitter of 25 %. */
 public final class DialSchedule {
     /** Even a restart keeps this distance from the last attempt. */
-    private static final long RESTART_NS = 500 * MS;
+    private static final long RESTART_NS = 2 * Timing.RETRANSMISSION_NS;
 
     /** The bounds of the interval. Equal bounds suspend the backoff without resetting it. */
     public record Pace(long minNs, long maxNs) {}
 
-    private long attemptNs = Long.MIN_VALUE / 2;
+    private long attemptNs = Timing.LONG_AGO;
     private long backoffNs;
     private double jitter;
 

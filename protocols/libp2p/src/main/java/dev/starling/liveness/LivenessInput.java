@@ -3,7 +3,7 @@ package dev.starling.liveness;
 import java.util.List;
 import java.util.Set;
 
-/** An input of a {@link LivenessMachine}. A {@link Survey} precedes each other input, and serves as the tick. */
+/** An input of a {@link LivenessMachine}. A {@link Snapshot} precedes each other input, and serves as the tick. */
 public sealed interface LivenessInput {
     /**
      * A connection.
@@ -12,19 +12,21 @@ public sealed interface LivenessInput {
      * @param heartbeats whether the peer sends something each second
      * @param receivedBytes the data that its streams have received so far
      * @param probeTimeoutNs three round trips, or a guess unless {@code measured} is true
-     * @param drainedNs the time by which even a slow uplink has sent the last probe. It is {@code Env.NEVER} before the probe has been
-     *     written, and for a peer that cannot confirm a failure
+     * @param addressGone whether its local address or NAT mapping is known to be gone
      */
     record Path(
             long id,
+            Medium medium,
+            boolean outbound,
             boolean open,
+            boolean identified,
             boolean limited,
             boolean heartbeats,
             long receiveCount,
             long receivedBytes,
             boolean measured,
             long probeTimeoutNs,
-            long drainedNs) {}
+            boolean addressGone) {}
 
     /**
      * The routes to the peer.
@@ -40,20 +42,39 @@ public sealed interface LivenessInput {
      * @param urgent whether an application is waiting for the peer
      * @param absentContacts the number of the host's contacts without a connection, which share one rate of searches
      */
-    record Survey(List<Path> paths, Set<Need> needs, boolean urgent, Routes routes, int absentContacts)
+    record Snapshot(List<Path> paths, Set<Need> needs, boolean urgent, Routes routes, int absentContacts)
             implements LivenessInput {}
 
     /** @param roundTrip whether only a response ends the suspicion, because other data may have been queued before a failure */
     record Suspect(long path, boolean roundTrip) implements LivenessInput {}
 
-    /** The result of {@link LivenessOutput.Probe}. */
-    record Probed(long path, boolean answered) implements LivenessInput {}
+    /**
+     * The result of {@link LivenessOutput.Probe}.
+     *
+     * @param connections the number of connections that the peer has with this host, or {@link #UNKNOWN}
+     * @param lostOne whether one of the peer's connections with this host has failed
+     */
+    record Probed(long path, boolean answered, int connections, boolean lostOne) implements LivenessInput {
+        public static final int UNKNOWN = Integer.MAX_VALUE;
+    }
 
-    /** The result of {@link LivenessOutput.Confirm}. */
-    record Confirmed(long path, boolean answered) implements LivenessInput {}
+    /** The peer reports that one of its connections with this host has failed. */
+    record PeerLostOne() implements LivenessInput {}
+
+    /** A measurement of a {@link BacklogMeter}. */
+    record Backlog(long path, long bytesPerSecond) implements LivenessInput {}
+
+    /** The peer has sent {@link LivenessOutput.RequestAlternative}, or a circuit's connection to its relay is slow. */
+    record AlternativeWanted(long path, boolean circuits) implements LivenessInput {}
+
+    /** The result of {@link LivenessOutput.Trial}. */
+    record TrialEnded(boolean won) implements LivenessInput {}
+
+    /** A connection has won a trial of either side. */
+    record Prefer(long path, Medium over) implements LivenessInput {}
 
     record SearchEnded() implements LivenessInput {}
 
     /** A dial has become likely to succeed: the local network has changed, or the peer has returned. */
-    record Hurry() implements LivenessInput {}
+    record ResetBackoff() implements LivenessInput {}
 }

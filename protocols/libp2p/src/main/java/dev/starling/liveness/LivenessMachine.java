@@ -1,13 +1,11 @@
 package dev.starling.liveness;
 
-import static dev.starling.util.Nanos.MS;
-import static dev.starling.util.Nanos.SECOND;
-
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
 import dev.starling.liveness.LivenessInput.Path;
-import dev.starling.liveness.LivenessInput.Survey;
+import dev.starling.liveness.LivenessInput.Snapshot;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -16,71 +14,89 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Owns the verdicts on the connections to one peer, and the budget for dialing it.
+ * Makes three decisions about one peer: which connection to prefer, which to close, and when to dial.
  *
  * <pre>
- *   LIVE --suspicion--> SUSPECT --timeout--> SILENT --response on another connection--> REPLACED --proof--> aborted
+ *   LIVE --suspicion--> SUSPECT --timeout--> SILENT --response on another connection--> REPLACED --evidence--> aborted
  * </pre>
  *
- * <p>Input from the peer leads back to LIVE from each state. Without a second connection, the machine closes nothing and leaves that to the
- * transport's timeouts.
+ * <p>A preference is reversible, and input from the peer leads back to LIVE from each state. No timeout closes a connection: that needs
+ * {@link Evidence}, and is otherwise left to the transport. A connection that responds but delivers little is the subject of {@link Trials}.
  */
 public final class LivenessMachine implements Machine<LivenessInput, LivenessOutput> {
-    /** The silence after which the driver suspects a connection with heartbeats. */
-    public static final long HEARTBEAT_LATE_NS = 1250 * MS;
-
-    /** The same for an idle connection on which this host must be reachable. */
-    public static final long KEEP_ALIVE_NS = 20 * SECOND;
-
-    /** A slower confirmation may have been delayed by a busy event loop. */
-    private static final long SLOW_NS = 250 * MS;
-
     private final Map<Long, PathState> paths = new LinkedHashMap<>(2);
+    private final Census census = new Census(paths.values());
+    private final Trials trials;
     private final DialBudget dials;
-    private @Nullable Survey survey;
+    private @Nullable Snapshot snapshot;
     /** The time since which data has been waiting for a path. */
     private long waitingNs = Env.NEVER;
 
-    private long slowConfirmationNs = Env.NEVER;
+    private long opened;
     private long deadlineNs = Env.NEVER;
 
-    /** @param mayReplace takes a turn from the host's limit for second connections, and returns false if there is none */
-    public LivenessMachine(BooleanSupplier mayReplace) {
+    /**
+     * @param mayReplace takes a token from the host's limit for second connections, and returns false if there is none
+     * @param mayTry the same for trials
+     */
+    public LivenessMachine(BooleanSupplier mayReplace, BooleanSupplier mayTry) {
         dials = new DialBudget(paths.values(), mayReplace);
+        trials = new Trials(paths.values(), mayTry);
     }
 
     @Override
     public void handle(LivenessInput input, Env<? super LivenessOutput> env) {
-        switch (input) {
-            case Survey next -> update(next, env.nowNs());
-            case LivenessInput.Suspect(long id, boolean roundTrip) ->
-                path(id).ifPresent(one -> one.suspect(roundTrip, env));
-            case LivenessInput.Probed(long id, boolean answered) -> path(id).ifPresent(one -> one.onProbed(answered));
-            case LivenessInput.Confirmed(long id, boolean answered) ->
-                path(id).ifPresent(one -> onConfirmed(one, answered, env));
-            case LivenessInput.SearchEnded() -> dials.onSearchEnded();
-            case LivenessInput.Hurry() -> dials.hurry(env.nowNs());
-        }
-        Survey present = Objects.requireNonNull(survey);
+        apply(input, env);
+        Snapshot present = Objects.requireNonNull(snapshot);
         deadlineNs = Env.NEVER;
         for (PathState state : paths.values()) {
             test(state, present, env);
+            state.advance(env);
+        }
+        paths.values().forEach(state -> leaveIfStalled(state, env));
+        paths.values().forEach(state -> decide(state, env));
+        deadlineNs = Math.min(deadlineNs, census.advance(env));
+        for (PathState state : paths.values()) {
+            // The census may have sent a probe.
             deadlineNs = Math.min(deadlineNs, state.advance(env));
         }
-        confirm(env);
-        paths.values().forEach(state -> state.report(env));
+        trials.advance(env);
         deadlineNs = Math.min(deadlineNs, dials.advance(present, env));
+    }
+
+    private void apply(LivenessInput input, Env<? super LivenessOutput> env) {
+        switch (input) {
+            case Snapshot next -> update(next, env.nowNs());
+            case LivenessInput.Suspect(long id, boolean roundTrip) ->
+                path(id).ifPresent(one -> one.suspect(roundTrip, env));
+            case LivenessInput.Probed result ->
+                path(result.path()).ifPresent(one -> {
+                    one.onProbed(result.answered());
+                    census.onProbed(one, result);
+                });
+            case LivenessInput.PeerLostOne() -> census.request();
+            case LivenessInput.Backlog(long id, long bytesPerSecond) ->
+                path(id).ifPresent(one -> trials.onBacklog(one, bytesPerSecond, env));
+            case LivenessInput.AlternativeWanted(long id, boolean circuits) ->
+                path(id).ifPresent(one -> trials.dialAlternative(one, circuits, env));
+            case LivenessInput.TrialEnded(boolean won) -> trials.onEnded(won, env.nowNs());
+            case LivenessInput.Prefer(long id, Medium over) ->
+                path(id).ifPresent(one -> prefer(one, over, Preference.SLOW));
+            case LivenessInput.SearchEnded() -> dials.onSearchEnded();
+            case LivenessInput.ResetBackoff() -> dials.resetBackoff(env.nowNs());
+        }
     }
 
     private Optional<PathState> path(long id) {
         return Optional.ofNullable(paths.get(id));
     }
 
-    private void update(Survey next, long nowNs) {
-        survey = next;
+    private void update(Snapshot next, long nowNs) {
+        snapshot = next;
         waitingNs = Collections.disjoint(Need.POLLING, next.needs()) ? Env.NEVER : Math.min(waitingNs, nowNs);
         for (Path path : next.paths()) {
-            paths.computeIfAbsent(path.id(), id -> new PathState(path)).update(path, nowNs);
+            paths.computeIfAbsent(path.id(), id -> new PathState(path, opened++))
+                    .update(path, nowNs);
         }
         if (paths.size() > next.paths().size()) {
             paths.values().removeIf(state -> !next.paths().contains(state.path));
@@ -88,13 +104,14 @@ public final class LivenessMachine implements Machine<LivenessInput, LivenessOut
     }
 
     /** While data waits for a path, the connections without heartbeats are probed periodically. */
-    private void test(PathState state, Survey present, Env<? super LivenessOutput> env) {
+    private void test(PathState state, Snapshot present, Env<? super LivenessOutput> env) {
         if (waitingNs == Env.NEVER || state.path.heartbeats() || !state.path.open()) {
             return;
         }
-        boolean often = env.nowNs() - waitingNs < DialBudget.HURRY_NS
+        boolean often = env.nowNs() - waitingNs < Timing.SHORT_OUTAGE_NS
                 || (present.urgent() && !present.routes().limitedPeer() && !state.path.limited());
-        long dueNs = state.probedNs < waitingNs ? waitingNs : state.probedNs + (often ? SECOND : KEEP_ALIVE_NS);
+        long intervalNs = often ? Timing.HEARTBEAT_NS : Timing.KEEP_ALIVE_NS;
+        long dueNs = state.probedNs < waitingNs ? waitingNs : state.probedNs + intervalNs;
         if (env.nowNs() >= dueNs || state.verdict != Verdict.LIVE) {
             state.suspect(/* roundTrip= */ true, env);
         } else {
@@ -102,45 +119,56 @@ public final class LivenessMachine implements Machine<LivenessInput, LivenessOut
         }
     }
 
-    /** Asks for a response on the other connections when a path has fallen silent, and again when its silence is long enough. */
-    private void confirm(Env<? super LivenessOutput> env) {
-        boolean wanted = false;
-        for (PathState state : paths.values()) {
-            if (state.verdict == Verdict.REPLACED && paths.values().stream().noneMatch(PathState::isUsable)) {
-                state.verdict = Verdict.SILENT;
-            }
-            wanted |= state.verdict == Verdict.SILENT
-                    || (state.verdict == Verdict.REPLACED && env.nowNs() >= state.proofNs());
+    /** Another QUIC connection would stall too, so the peer is dialed in another way, and QUIC stays demoted after it has responded. */
+    private void leaveIfStalled(PathState state, Env<? super LivenessOutput> env) {
+        if (!state.stalled || !state.verdict.isSilent() || state.better != null) {
+            return;
         }
-        slowConfirmationNs = wanted ? slowConfirmationNs : Env.NEVER;
-        for (PathState other : paths.values()) {
-            if (wanted && other.isUsable() && other.confirmingNs == Env.NEVER && env.nowNs() >= other.nextConfirmNs) {
-                other.confirmingNs = env.nowNs();
-                other.suspect(/* roundTrip= */ false, env);
-                env.out(new LivenessOutput.Confirm(other.path.id()));
+        Optional<PathState> other = paths.values().stream()
+                .filter(one -> one.competesWith(state) && hasRespondedSince(one, state))
+                .min(Comparator.comparing(one -> one.path.medium()));
+        if (other.isPresent()) {
+            prefer(other.get(), state.path.medium(), Preference.STALLED);
+        } else if (state.path.open() && paths.values().stream().noneMatch(one -> one.competesWith(state))) {
+            trials.dialAlternative(state, /* circuits= */ true, env);
+        }
+    }
+
+    private static boolean hasRespondedSince(PathState other, PathState silent) {
+        return other.isUsable() && other.answeredProbeNs >= silent.quietNs;
+    }
+
+    private void prefer(PathState winner, Medium over, Preference reason) {
+        winner.better = null;
+        for (PathState state : paths.values()) {
+            if (state.path.medium() == over && winner.competesWith(state)) {
+                state.better = winner;
+                state.reason = reason;
             }
         }
     }
 
-    private void onConfirmed(PathState other, boolean answered, Env<? super LivenessOutput> env) {
-        long nowNs = env.nowNs();
-        long sentNs = other.confirmingNs;
-        other.confirmingNs = Env.NEVER;
-        other.nextConfirmNs = answered ? nowNs : nowNs + SECOND;
-        // A peer that has just woken up responds on all connections at once, so the other response may still be in
-        // flight.
-        boolean repeated = nowNs - sentNs > SLOW_NS && sentNs < slowConfirmationNs;
-        slowConfirmationNs = repeated ? Math.min(slowConfirmationNs, nowNs) : slowConfirmationNs;
-        for (PathState state : paths.values()) {
-            if (answered && !state.equals(other) && state.verdict.isSilent()) {
-                state.verdict = Verdict.REPLACED;
-                state.report(env);
-                if (sentNs >= state.proofNs() && !repeated) {
-                    other.nextConfirmNs = nowNs + SECOND;
-                    env.out(new LivenessOutput.Abort(state.path.id(), state.path.receiveCount()));
-                }
+    private void decide(PathState state, Env<? super LivenessOutput> env) {
+        PathState better = state.better;
+        if (better != null && !(better.isUsable() && paths.containsKey(better.path.id()))) {
+            state.better = null;
+        }
+        PathState replacement = null;
+        if (state.verdict.isSilent()) {
+            boolean replaced = state.verdict == Verdict.REPLACED;
+            replacement = paths.values().stream()
+                    .filter(other -> replaced ? other.isUsable() : hasRespondedSince(other, state))
+                    .min(Comparator.comparing(other -> other.path.medium() == Medium.CIRCUIT))
+                    .orElse(null);
+            state.verdict = replacement == null ? Verdict.SILENT : Verdict.REPLACED;
+        }
+        if (state.report(replacement, env)) {
+            trials.restart(env.nowNs());
+            if (state.verdict.isSilent()) {
+                census.request();
             }
         }
+        state.abortIfDead(env);
     }
 
     @Override

@@ -4,14 +4,27 @@ package dev.starling.liveness;
 public sealed interface LivenessOutput {
     record Judged(long path, Verdict verdict) implements LivenessOutput {}
 
-    /** Requests a response. An earlier probe that is still unanswered serves this purpose too. */
+    /** New streams go to another connection, and so do the open ones that can move. */
+    record Superseded(long path, long by, Preference reason) implements LivenessOutput {}
+
+    /** Revokes {@link Superseded}. */
+    record Restored(long path) implements LivenessOutput {}
+
+    /** Requests a response. A connection has one probe at a time. */
     record Probe(long path) implements LivenessOutput {}
 
-    /** Asks the peer to respond after all its event loops have run. */
-    record Confirm(long path) implements LivenessOutput {}
+    /** Closes a connection, unless it has received more than it had so far. */
+    record Abort(long path, long receiveCount, Evidence evidence) implements LivenessOutput {}
 
-    /** The path has failed, unless its relay or its local event loop is late, or it receives more than it has so far. */
-    record Abort(long path, long receiveCount) implements LivenessOutput {}
+    /** Dials the peer of a connection in another {@link Medium}. */
+    record DialAlternative(long path, boolean circuits) implements LivenessOutput {}
+
+    /** Asks the peer for a {@link DialAlternative}. */
+    record RequestAlternative(long path, boolean circuits) implements LivenessOutput {}
+
+    /** Tests whether a candidate delivers this rate times the margin, for {@link Timing#trialNs}. */
+    record Trial(long path, long candidate, long bytesPerSecond, double margin, long leastNs)
+            implements LivenessOutput {}
 
     /**
      * Connects by peer id.

@@ -1,51 +1,63 @@
 package dev.starling.liveness;
 
-import static dev.starling.util.Nanos.MS;
-import static dev.starling.util.Nanos.SECOND;
+import static dev.starling.liveness.Timing.HEARTBEAT_LATE_NS;
+import static dev.starling.liveness.Timing.HEARTBEAT_NS;
+import static dev.starling.liveness.Timing.LONG_AGO;
+import static dev.starling.liveness.Timing.RETRANSMISSION_NS;
+import static dev.starling.liveness.Timing.ROUND_TRIPS;
 
 import dev.starling.core.Env;
 import dev.starling.liveness.LivenessInput.Path;
+import org.jspecify.annotations.Nullable;
 
 /** The verdict on one connection. */
 final class PathState {
-    /** The interval at which a doubtful path is surveyed. */
-    private static final long SURVEY_NS = 250 * MS;
-
-    private static final long RETRANSMISSION_NS = 250 * MS;
-    private static final long UNMEASURED_TIMEOUT_NS = 500 * MS;
-    /** A measured round trip may have included an outage. */
-    private static final long TIMEOUT_MAX_NS = 2 * SECOND;
-    /** The silence that proves a failure. A lost packet is retransmitted after 200 ms, and again after another 400 ms. */
-    private static final long PROOF_NS = 850 * MS;
-
     private static final int BULK_BYTES = 8 << 10;
-    private static final int SPARSE_SURVEYS_MAX = 3;
-    private static final long SLACK_MAX_NS = 15 * SECOND;
-    private static final long SLACK_LIFETIME_NS = 30 * SECOND;
-    private static final long LONG_AGO = Long.MIN_VALUE / 2;
+    private static final int SPARSE_SNAPSHOTS_MAX = 3;
+
+    /** The order in which the connections have opened, which their ids do not show. */
+    final long sequence;
 
     Path path;
     Verdict verdict = Verdict.LIVE;
+    boolean probing;
     long probedNs = LONG_AGO;
-    /** The time of the request for a confirmation that is in flight on this path, or {@link Env#NEVER}. */
-    long confirmingNs = Env.NEVER;
-    /** The earliest time for the next such request. */
-    long nextConfirmNs = LONG_AGO;
+    /** The time at which the last probe with a response was sent. */
+    long answeredProbeNs = LONG_AGO;
+    /** The beginning of the suspicion, or the time of later data. */
+    long quietNs;
+    /** The last time at which the connection was silent. */
+    long silentNs = LONG_AGO;
+    /** Whether packets without stream data have arrived since a response became overdue. */
+    boolean stalled;
+    /** Whether the connection has been replaced during its current silence. */
+    boolean wasReplaced;
+    /** Whether the connection has taken part in a trial. */
+    boolean tried;
+    /** The connection that has taken over because it delivers more, and the reason. */
+    @Nullable
+    PathState better;
+
+    Preference reason = Preference.SILENT;
 
     private Verdict reported = Verdict.LIVE;
-    private boolean probing;
+    private @Nullable PathState reportedSuccessor;
     private boolean needsRoundTrip;
-    /** The beginning of the suspicion, or the time of later data. */
-    private long quietNs;
+    /** The time of the last probe, or of later stream data. */
+    private long dataNs;
+    /** The number of snapshots with little data after which a verdict that bulk data has revoked holds again. */
+    private int sparseSnapshotsLeft;
 
-    private long heardNs = LONG_AGO;
-    /** The number of surveys with little data after which a verdict that bulk data has revoked holds again. */
-    private int sparseSurveysLeft;
+    /** The addition to the timeouts of a path on which bulk data arrives with long gaps. */
+    private long gapAllowanceNs;
 
-    private long slackNs;
-    private long slackEndNs;
+    private long gapAllowanceEndNs;
+    private @Nullable Evidence unknownToPeer;
+    private long timeoutMaxNs = Env.NEVER;
+    private long abortedAtCount = -1;
 
-    PathState(Path path) {
+    PathState(Path path, long sequence) {
+        this.sequence = sequence;
         this.path = path;
     }
 
@@ -53,30 +65,49 @@ final class PathState {
         return path.open() && !verdict.isSilent();
     }
 
+    boolean isPreferable() {
+        return isUsable() && better == null;
+    }
+
+    /** Returns whether the network may treat this connection better than another. A newer circuit may use another connection to the relay. */
+    boolean competesWith(PathState other) {
+        return !path.limited()
+                && (path.medium() != other.path.medium()
+                        || (path.medium() == Medium.CIRCUIT && sequence > other.sequence));
+    }
+
     /** Takes received data as evidence that the path works. */
     void update(Path next, long nowNs) {
         boolean received = next.receiveCount() != path.receiveCount();
         long bytes = next.receivedBytes() - path.receivedBytes();
         path = next;
-        slackNs = nowNs < slackEndNs ? slackNs : 0;
+        gapAllowanceNs = nowNs < gapAllowanceEndNs ? gapAllowanceNs : 0;
         if (!received) {
             return;
         }
-        if (verdict != Verdict.LIVE && bytes >= BULK_BYTES && path.heartbeats() && nowNs - quietNs > SURVEY_NS) {
+        unknownToPeer = null;
+        timeoutMaxNs = Env.NEVER;
+        stalled = needsRoundTrip && path.medium() == Medium.QUIC && bytes == 0;
+        if (stalled) {
+            // QUIC's acknowledgements are small, and pass where its data does not.
+            return;
+        }
+        if (verdict != Verdict.LIVE && bytes >= BULK_BYTES && nowNs - quietNs > RETRANSMISSION_NS) {
             // On a slow uplink, bulk data arrives with long gaps. Moving the streams after each would stop all
             // progress.
-            slackNs = Math.clamp(3 * (LivenessMachine.HEARTBEAT_LATE_NS + nowNs - quietNs), slackNs, SLACK_MAX_NS);
-            slackEndNs = nowNs + SLACK_LIFETIME_NS;
+            long gapNs = (path.heartbeats() ? HEARTBEAT_LATE_NS : RETRANSMISSION_NS) + nowNs - quietNs;
+            gapAllowanceNs = Math.clamp(ROUND_TRIPS * gapNs, gapAllowanceNs, ROUND_TRIPS * Timing.SHORT_OUTAGE_NS / 2);
+            gapAllowanceEndNs = nowNs + ROUND_TRIPS * Timing.SHORT_OUTAGE_NS;
         }
         quietNs = nowNs;
-        heardNs = nowNs;
+        dataNs = bytes > 0 || path.medium() != Medium.QUIC ? nowNs : dataNs;
         if (!needsRoundTrip) {
             verdict = Verdict.LIVE;
         } else if (bytes >= BULK_BYTES) {
             // The response waits behind this data.
-            sparseSurveysLeft = verdict.isSilent() || sparseSurveysLeft > 0 ? SPARSE_SURVEYS_MAX : 0;
+            sparseSnapshotsLeft = verdict.isSilent() || sparseSnapshotsLeft > 0 ? SPARSE_SNAPSHOTS_MAX : 0;
             verdict = Verdict.SUSPECT;
-        } else if (bytes > 0 && --sparseSurveysLeft == 0) {
+        } else if (bytes > 0 && --sparseSnapshotsLeft == 0) {
             verdict = Verdict.SILENT;
         }
     }
@@ -86,25 +117,42 @@ final class PathState {
         if (verdict == Verdict.LIVE) {
             verdict = Verdict.SUSPECT;
             quietNs = env.nowNs();
-            heardNs = LONG_AGO;
             probe(env);
         }
     }
 
+    void probeNow(Env<? super LivenessOutput> env) {
+        suspect(/* roundTrip= */ false, env);
+        probe(env);
+    }
+
     private void probe(Env<? super LivenessOutput> env) {
-        probing = true;
-        probedNs = env.nowNs();
-        env.out(new LivenessOutput.Probe(path.id()));
+        if (!probing) {
+            probing = true;
+            probedNs = env.nowNs();
+            dataNs = probedNs;
+            env.out(new LivenessOutput.Probe(path.id()));
+        }
     }
 
     /** A probe that fails, as at a limit on streams, says nothing about the path. */
     void onProbed(boolean answered) {
         probing = false;
+        answeredProbeNs = answered ? probedNs : answeredProbeNs;
         if (answered || !verdict.isSilent()) {
             verdict = Verdict.LIVE;
             needsRoundTrip = false;
-            sparseSurveysLeft = 0;
+            stalled = false;
+            sparseSnapshotsLeft = 0;
+            unknownToPeer = null;
+            timeoutMaxNs = Env.NEVER;
         }
+    }
+
+    /** Records the result of a census. The connection then gets no more time than the one on which the peer has responded. */
+    void onUnknownToPeer(Evidence evidence, long timeoutNs) {
+        unknownToPeer = evidence;
+        timeoutMaxNs = timeoutNs;
     }
 
     /** Applies the timeouts, and returns the time of the next one. */
@@ -112,47 +160,67 @@ final class PathState {
         long nowNs = env.nowNs();
         if (verdict == Verdict.LIVE) {
             // The path may have failed just after the data that ended the last suspicion.
-            long againNs = probing && !path.heartbeats() ? quietNs + LivenessMachine.HEARTBEAT_LATE_NS : Env.NEVER;
+            long againNs = probing && !path.heartbeats() ? dataNs + HEARTBEAT_LATE_NS : Env.NEVER;
             if (nowNs < againNs) {
                 return againNs;
             }
-            suspect(/* roundTrip= */ false, env);
+            suspect(/* roundTrip= */ path.medium() == Medium.QUIC, env);
         }
         if (verdict == Verdict.SUSPECT) {
-            long timeoutNs = quietNs + slackNs + probeTimeoutNs();
+            long timeoutNs = quietNs + Math.min(gapAllowanceNs + probeTimeoutNs(), timeoutMaxNs);
             if (nowNs < timeoutNs) {
-                return Math.min(timeoutNs, nowNs + SURVEY_NS);
+                return Math.min(timeoutNs, nowNs + RETRANSMISSION_NS);
             }
             verdict = Verdict.SILENT;
             // After an outage, heartbeats may arrive while the opposite direction is still in its backoff.
             needsRoundTrip |= path.heartbeats();
         }
-        if (!probing && nowNs - probedNs >= SECOND) {
+        silentNs = nowNs;
+        if (nowNs - probedNs >= HEARTBEAT_NS) {
             probe(env);
         }
-        return Math.min(nowNs + SURVEY_NS, proofNs() > nowNs ? proofNs() : Env.NEVER);
+        return nowNs + RETRANSMISSION_NS;
     }
 
     private long probeTimeoutNs() {
         if (!needsRoundTrip && !path.heartbeats()) {
             return path.probeTimeoutNs();
         }
+        // A measured round trip may have included an outage.
         return RETRANSMISSION_NS
-                + (path.measured() ? Math.min(path.probeTimeoutNs(), TIMEOUT_MAX_NS) : UNMEASURED_TIMEOUT_NS);
+                + (path.measured() ? Math.min(path.probeTimeoutNs(), Timing.SAMPLE_NS) : 2 * RETRANSMISSION_NS);
     }
 
-    /** Returns the time from which silence proves a failure. */
-    long proofNs() {
-        return path.drainedNs() == Env.NEVER
-                ? Env.NEVER
-                : Math.max(path.drainedNs(), heardNs + LivenessMachine.HEARTBEAT_LATE_NS) + PROOF_NS + slackNs;
+    /** Closes a replaced connection if there is evidence that it cannot work again. */
+    void abortIfDead(Env<? super LivenessOutput> env) {
+        Evidence evidence = path.addressGone() ? Evidence.ADDRESS_GONE : unknownToPeer;
+        if (verdict == Verdict.REPLACED
+                && evidence != null
+                && (evidence != Evidence.RESTART || env.nowNs() - quietNs >= Timing.RESTART_NS)
+                && abortedAtCount != path.receiveCount()) {
+            abortedAtCount = path.receiveCount();
+            env.out(new LivenessOutput.Abort(path.id(), path.receiveCount(), evidence));
+        }
     }
 
-    void report(Env<? super LivenessOutput> env) {
-        Verdict shown = verdict == Verdict.SUSPECT && env.nowNs() < quietNs + slackNs ? Verdict.LIVE : verdict;
+    /** Reports changes, and returns whether the connection has just fallen silent or recovered. */
+    boolean report(@Nullable PathState replacement, Env<? super LivenessOutput> env) {
+        PathState successor = better != null ? better : replacement;
+        if (successor == null ? reportedSuccessor != null : !successor.equals(reportedSuccessor)) {
+            reportedSuccessor = successor;
+            env.out(
+                    successor == null
+                            ? new LivenessOutput.Restored(path.id())
+                            : new LivenessOutput.Superseded(
+                                    path.id(), successor.path.id(), better != null ? reason : Preference.SILENT));
+        }
+        wasReplaced = replacement != null || (wasReplaced && verdict.isSilent());
+        Verdict shown = verdict == Verdict.SUSPECT && env.nowNs() < quietNs + gapAllowanceNs ? Verdict.LIVE : verdict;
+        boolean changed = shown.isSilent() != reported.isSilent();
         if (shown != reported) {
             reported = shown;
             env.out(new LivenessOutput.Judged(path.id(), shown));
         }
+        return changed;
     }
 }

@@ -42,6 +42,12 @@ public record Closure(Cause cause, long code, String reason, Optional<String> tl
         return cause == Cause.REMOTE_ERROR && code == TransportError.CONNECTION_REFUSED.code();
     }
 
+    /** Returns whether either side has found that the path does not carry QUIC's minimum size. */
+    public boolean isPathTooSmall() {
+        return (cause == Cause.LOCAL_ERROR || cause == Cause.REMOTE_ERROR)
+                && code == TransportError.NO_VIABLE_PATH.code();
+    }
+
     /** Writes CONNECTION_CLOSE without a reason phrase. An application's code appears only in 1-RTT packets (RFC 9000 §10.2.3). */
     void write(WireWriter out, Space space) {
         boolean application = cause == Cause.LOCAL_APPLICATION;

@@ -2,6 +2,7 @@ package dev.starling.quic;
 
 import static dev.starling.util.Nanos.MS;
 
+import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.PublicKey;
@@ -26,12 +27,19 @@ import dev.starling.secure.handshake.TlsHandshakeMessages;
 import dev.starling.secure.handshake.TlsServer;
 import java.nio.ByteBuffer;
 import java.util.EnumMap;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Runs TLS over CRYPTO frames, and installs and discards the keys of each encryption level (RFC 9001 §4). */
 final class Handshake implements FrameOwner {
+    /** The random of a ClientHello follows the type, the length and the version (RFC 8446 §4.1.2). */
+    private static final int RANDOM_OFFSET = 6;
+
+    private static final int RANDOM_BYTES = 32;
+
     private final QuicConnection connection;
     private final Map<Space, CryptoStream> streams = new EnumMap<>(Space.class);
     private final TlsHandshakeMessages messages = new TlsHandshakeMessages(CryptoStream.WINDOW_BYTES);
@@ -116,6 +124,7 @@ final class Handshake implements FrameOwner {
             onLateMessage(message);
             return;
         }
+        running.notice(message);
         running.role.message(message, env);
         byte[] parameters = running.common.takeTransportParameters();
         if (parameters != null) {
@@ -187,25 +196,46 @@ final class Handshake implements FrameOwner {
         final TlsHandshake common;
         final TlsHandshake.Role role;
 
+        private final @Nullable Consumer<String> keyLog = connection.endpoint.driver.keyLog();
+        private @Nullable Bytes clientRandom;
+
         Tls(HandshakeSetup setup, QuicExtension extension) {
             common = new TlsHandshake(setup, this, extension);
             role = setup.initiator() ? new TlsClient(common) : new TlsServer(common);
         }
 
+        /** Keeps the random of the first message in either direction, the ClientHello, by which a key log names the connection. */
+        void notice(byte[] message) {
+            if (keyLog != null && clientRandom == null && message.length >= RANDOM_OFFSET + RANDOM_BYTES) {
+                clientRandom = Bytes.of(message, RANDOM_OFFSET, RANDOM_BYTES);
+            }
+        }
+
+        private void log(boolean ofClient, Space level, byte[] secret) {
+            if (keyLog != null && clientRandom != null) {
+                keyLog.accept((ofClient ? "CLIENT_" : "SERVER_")
+                        + (level == Space.HANDSHAKE ? "HANDSHAKE_TRAFFIC_SECRET " : "TRAFFIC_SECRET_0 ")
+                        + clientRandom.hex() + " " + HexFormat.of().formatHex(secret));
+            }
+        }
+
         @Override
         public void send(byte[] message) {
+            notice(message);
             stream(writeLevel).send(message);
         }
 
         @Override
         public void setWriteSecret(byte[] secret) {
             writeLevel = Space.ALL.get(writeLevel.ordinal() + 1);
+            log(connection.client, writeLevel, secret);
             connection.keys.installWrite(writeLevel, new PacketKeys(common.suite(), secret));
         }
 
         @Override
         public void setReadSecret(byte[] secret) {
             readLevel = Space.ALL.get(readLevel.ordinal() + 1);
+            log(!connection.client, readLevel, secret);
             connection.keys.installRead(readLevel, new PacketKeys(common.suite(), secret));
         }
 

@@ -20,6 +20,9 @@ final class HandshakeIds {
     /** A longer token would leave too little of an Initial packet for its frames. */
     private static final int TOKEN_BYTES_MAX = 1024;
 
+    /** The Destination Connection ID of the client's first packet. */
+    final Bytes originalId;
+
     /** The token for this side's Initial packets. */
     Bytes token = Bytes.EMPTY;
 
@@ -27,7 +30,6 @@ final class HandshakeIds {
     @Nullable
     Bytes remoteId;
 
-    private final Bytes originalId;
     private @Nullable Bytes retryId;
 
     private HandshakeIds(Bytes originalId) {

@@ -84,6 +84,14 @@ final class PacketBuilder {
         end();
     }
 
+    /** Logs the packet, which must have ended and must not be protected yet. */
+    void log(@Nullable Qlog qlog) {
+        if (qlog != null) {
+            int bytes = payloadEnd + PayloadCipher.TAG_BYTES - start;
+            qlog.packet(true, space, number, bytes, out.array(), numberOffset + numberBytes, payloadEnd);
+        }
+    }
+
     /** Protects the packet, and returns its size. */
     int protect(ConnectionKeys keys) {
         int end = payloadEnd + PayloadCipher.TAG_BYTES;

@@ -117,6 +117,10 @@ final class PacketReceiver {
         if (received.isDuplicate(number)) {
             return drop(QuicCounter.DROPPED_DUPLICATE);
         }
+        if (connection.qlog != null) {
+            connection.qlog.packet(
+                    false, space, number, header.end - header.start, connection.endpoint.plaintext, 0, length);
+        }
         if (remoteId == null) {
             connection.ids.remoteId = header.sourceId;
             connection.remoteIds.first.bytes = header.sourceId;
@@ -135,6 +139,9 @@ final class PacketReceiver {
     }
 
     private void process(Space space, long number, int length, Path path, Env<?> env) throws TransportException {
+        if (path.local == null && !connection.client) {
+            path.local = connection.endpoint.destination;
+        }
         frames.receive(space, length, path, env);
         connection
                 .received(space)
@@ -150,6 +157,9 @@ final class PacketReceiver {
 
     private boolean drop(QuicCounter reason) {
         connection.endpoint.driver.count(reason);
+        if (connection.qlog != null) {
+            connection.qlog.dropped(reason);
+        }
         return false;
     }
 }

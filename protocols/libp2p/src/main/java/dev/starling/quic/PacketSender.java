@@ -79,7 +79,7 @@ final class PacketSender {
         WireWriter out = batch.begin(bytesMax);
         int start = out.position();
         PacketBuilder last = null;
-        int bytesMin = 0;
+        int bytesMin = connection.closure() == null && recovery.sizeTest() == Recovery.SizeTest.FULL ? bytesMax : 0;
         for (int i = 0;
                 i < Space.ALL.size() && out.remaining() > PacketBuilder.OVERHEAD_BYTES_MAX + AckFrame.BYTES_MIN;
                 i++) {
@@ -102,7 +102,7 @@ final class PacketSender {
             return false;
         }
         last.padTo(start + bytesMin);
-        commit(path, env);
+        commit(path, recovery.batchDatagramsMax(env.nowNs()), env);
         return true;
     }
 
@@ -128,9 +128,14 @@ final class PacketSender {
             closure.write(out, space);
             return true;
         }
+        boolean application = space == Space.APPLICATION;
+        if (application && recovery.sizeTest() == Recovery.SizeTest.SMALL) {
+            out.u8(FrameType.PING);
+            packet.markAckEliciting();
+            return true;
+        }
         ReceivedPackets received = connection.received(space);
         boolean probe = recovery.needsProbe(space);
-        boolean application = space == Space.APPLICATION;
         // An ACK frame could keep a large datagram out of every packet. It therefore leaves early, or is omitted
         // if no packet has elicited it (RFC 9000 §13.2.1).
         boolean datagramWaits = application && allowed && connection.datagrams.unsent() > 0;
@@ -173,7 +178,8 @@ final class PacketSender {
     }
 
     /** Protects and records the pending packets, and ends their datagram. */
-    private void commit(Path path, Env<?> env) {
+    private void commit(Path path, int batchDatagramsMax, Env<?> env) {
+        int position = batch.position(path);
         for (int i = 0; i < Space.ALL.size(); i++) {
             PacketBuilder builder = batch.builder(Space.ALL.get(i));
             SentPacket packet = builder.pending;
@@ -181,6 +187,8 @@ final class PacketSender {
                 continue;
             }
             builder.pending = null;
+            packet.setBatchPosition(position);
+            builder.log(connection.qlog);
             recovery.onSent(builder.space, packet, builder.protect(connection.keys), env);
             bareAcks = packet.isAckEliciting() ? 0 : bareAcks + 1;
             if (packet.isAckEliciting()) {
@@ -191,7 +199,7 @@ final class PacketSender {
                 connection.handshake.discard(Space.INITIAL);
             }
         }
-        path.onSent(batch.commit(path.address));
+        path.onSent(batch.commit(path.local, path.address, batchDatagramsMax));
     }
 
     private void sendMtuProbe(Path path, int bytes, Env<?> env) {
@@ -203,9 +211,8 @@ final class PacketSender {
         out.padTo(out.position() + out.remaining());
         builder.end();
         builder.pending = packet;
-        commit(path, env);
         // The kernel refuses a whole batch whose segments exceed the interface's MTU.
-        batch.flush();
+        commit(path, 1, env);
     }
 
     private void sendValidation(Path path, Env<?> env) {
@@ -216,7 +223,8 @@ final class PacketSender {
             out.padTo(out.position() + out.remaining());
         }
         builder.end();
+        builder.log(connection.qlog);
         builder.protect(connection.keys);
-        path.onSent(batch.commit(path.address));
+        path.onSent(batch.commit(path.local, path.address, 1));
     }
 }

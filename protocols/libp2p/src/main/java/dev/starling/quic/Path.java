@@ -4,11 +4,13 @@ import static dev.starling.util.Nanos.SECOND;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
+import dev.starling.core.IpAddress;
 import dev.starling.quic.wire.FrameType;
 import dev.starling.quic.wire.PacketHeader;
 import dev.starling.quic.wire.WireWriter;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** One address of the remote peer, with its amplification limit and its validation (RFC 9000 §8). */
 final class Path {
@@ -24,6 +26,10 @@ final class Path {
 
     final Endpoint address;
     RemoteIds.Id remoteId;
+
+    /** The address to which a client sends on this path. It is null on a client, and while the driver does not know it. */
+    @Nullable
+    IpAddress local;
 
     /** Whether the remote peer has proven that it receives at this address. */
     boolean validated;

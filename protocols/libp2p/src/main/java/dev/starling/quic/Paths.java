@@ -28,6 +28,9 @@ final class Paths {
     /** The IP address that the congestion state describes. */
     private IpAddress measured;
 
+    /** The local address of a client that the congestion state describes, if the driver knows it. */
+    private @Nullable IpAddress source;
+
     private long lastLocalId;
     private boolean migrationDisabled;
 
@@ -37,6 +40,7 @@ final class Paths {
         active = first;
         fallback = first;
         measured = first.address.ip();
+        source = connection.client ? connection.endpoint.driver.sourceFor(first.address) : null;
     }
 
     void onParameters(TransportParameters remote) {
@@ -95,6 +99,25 @@ final class Paths {
     void onChallenge(Path path, long data, long nowNs) {
         if (rate.take(1, nowNs)) {
             path.onChallenge(data);
+            if (connection.client) {
+                followLocalAddress();
+            }
+        }
+    }
+
+    /**
+     * Forgets the old path if the system has moved a client to another address (RFC 9000 §9.2 and §9.4). A server challenges each new
+     * address. If only a NAT has changed it, the path is likely the same.
+     */
+    private void followLocalAddress() {
+        IpAddress current = connection.endpoint.driver.sourceFor(active.address);
+        if (current == null || current.equals(source)) {
+            return;
+        }
+        source = current;
+        connection.endpoint.driver.count(QuicCounter.MIGRATIONS);
+        if (!connection.migrate()) {
+            connection.recovery.restart();
         }
     }
 

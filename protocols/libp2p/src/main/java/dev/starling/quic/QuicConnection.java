@@ -6,6 +6,7 @@ import static dev.starling.util.Nanos.SECOND;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
+import dev.starling.core.IpAddress;
 import dev.starling.identity.PublicKey;
 import dev.starling.quic.crypto.ConnectionKeys;
 import dev.starling.quic.recovery.ReceivedPackets;
@@ -33,7 +34,14 @@ public final class QuicConnection {
 
     /** A snapshot of a connection's sending state. */
     public record Statistics(
-            long rttNs, long windowBytes, long bytesInFlight, int datagramBytes, long lostPackets, long keyUpdates) {}
+            long rttNs,
+            long minRttNs,
+            long windowBytes,
+            long bytesInFlight,
+            int datagramBytes,
+            long sentPackets,
+            long lostPackets,
+            long keyUpdates) {}
 
     /** Further discarded connections skip their closing period. Stateless resets then answer their late packets. */
     private static final int DISCARDED_MAX = 256;
@@ -63,6 +71,7 @@ public final class QuicConnection {
     final PacketSender sender;
     final Handshake handshake;
     final ChunkPool.Account sendMemory;
+    final @Nullable Qlog qlog;
 
     private final ChunkPool.Account receiveMemory;
     private final PacketReceiver receiver;
@@ -92,10 +101,12 @@ public final class QuicConnection {
         client = setup.initiator();
         firstAddress = remote;
         stateEndNs = env.nowNs() + config.handshakes.timeoutNs();
+        Qlog.Sink sink = endpoint.driver.qlog(ids.originalId, client);
+        qlog = sink == null ? null : new Qlog(sink, ids.originalId, client, remote, env);
         entry = endpoint.scheduler.register(this);
         keys = new ConnectionKeys(config.aead);
         keys.installInitial(ids.initialId(), client);
-        recovery = new Recovery(client, env.nowNs());
+        recovery = new Recovery(client, new RecoveryEvents(), env.nowNs());
         sendMemory = endpoint.budget.sendPool.openAccount();
         receiveMemory = endpoint.budget.receivePool.openAccount();
         streams = new Streams(client, config.streams, sendMemory, receiveMemory, this::wake);
@@ -146,6 +157,11 @@ public final class QuicConnection {
 
     public Endpoint remoteAddress() {
         return paths.active.address;
+    }
+
+    /** Returns the local address that the remote peer has dialed, or null if this is a client or the driver has not reported it. */
+    public @Nullable IpAddress dialedAddress() {
+        return paths.active.local;
     }
 
     /** Opens a stream. Returns null if the connection is not open, the remote peer allows no more, or {@code outboundMax} are open. */
@@ -241,9 +257,11 @@ public final class QuicConnection {
     public Statistics statistics() {
         return new Statistics(
                 recovery.smoothedRttNs(),
+                recovery.minRttNs(),
                 recovery.windowBytes(),
                 recovery.bytesInFlight(),
                 recovery.datagramBytes(),
+                recovery.sentPackets(),
                 recovery.lostPackets(),
                 keys.updates());
     }
@@ -308,6 +326,9 @@ public final class QuicConnection {
 
     /** Handles the datagram whose first header the endpoint has parsed, and returns whether it had an authentic packet. */
     boolean receive(Endpoint from, int end, Env<?> env) {
+        if (qlog != null) {
+            qlog.at(env.nowNs());
+        }
         Path path = paths.find(from);
         if (path != null) {
             path.onReceived(end - endpoint.header.start);
@@ -363,6 +384,9 @@ public final class QuicConnection {
     }
 
     private boolean advance(Env<?> env) {
+        if (qlog != null) {
+            qlog.at(env.nowNs());
+        }
         runTimers(env.nowNs());
         if (changed) {
             changed = false;
@@ -384,6 +408,9 @@ public final class QuicConnection {
             sendMemory.setOverhead(recovery.memoryBytes() + streams.overheadBytes());
         }
         endpoint.batch.flush();
+        if (qlog != null) {
+            qlog.update(this);
+        }
         return more || changed;
     }
 
@@ -397,6 +424,8 @@ public final class QuicConnection {
             end(new Closure(Closure.Cause.HANDSHAKE_TIMEOUT, 0, "the handshake timed out"));
         } else if (nowNs >= idle.timeoutAtNs(expiryProbeTimeoutNs())) {
             end(new Closure(Closure.Cause.IDLE_TIMEOUT, 0, "no packet arrived within the idle timeout"));
+        } else if (recovery.isPathTooSmall()) {
+            fail(TransportError.NO_VIABLE_PATH.exception("the path carries no packets of the base size"));
         } else if (holdUntilNs == NOT_HELD) {
             if (nowNs - lastTurnNs > TRIM_AFTER_NS) {
                 recovery.trim();
@@ -467,12 +496,37 @@ public final class QuicConnection {
         Space.ALL.forEach(keys::discard);
         localIds.release();
         remoteIds.release();
+        if (qlog != null) {
+            qlog.close();
+        }
         if (!client) {
             endpoint.routes.removeInitialId(firstAddress, ids.initialId());
             if (remoteKey == null) {
                 endpoint.driver.count(QuicCounter.HANDSHAKES_REFUSED);
                 endpoint.acceptor.onHandshakeEnded(firstAddress);
             }
+        }
+    }
+
+    private final class RecoveryEvents implements Recovery.Listener {
+        @Override
+        public void onPacketLost(Space space, long number) {
+            if (qlog != null) {
+                qlog.lost(space, number);
+            }
+        }
+
+        @Override
+        public void onProbeTimeout() {
+            if (qlog != null) {
+                qlog.probeTimeout();
+            }
+            endpoint.driver.count(QuicCounter.PROBE_TIMEOUTS);
+        }
+
+        @Override
+        public void onBatchesLimited() {
+            endpoint.driver.count(QuicCounter.OFFLOAD_FAILURES);
         }
     }
 }

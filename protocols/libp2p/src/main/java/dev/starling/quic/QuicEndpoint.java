@@ -3,6 +3,7 @@ package dev.starling.quic;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
+import dev.starling.core.IpAddress;
 import dev.starling.quic.crypto.Tokens;
 import dev.starling.quic.wire.AckFrame;
 import dev.starling.quic.wire.PacketHeader;
@@ -11,6 +12,7 @@ import dev.starling.secure.handshake.HandshakeSetup;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +30,16 @@ public final class QuicEndpoint {
          */
         void send(Endpoint to, byte[] batch, int length, int segmentBytes);
 
+        /** Sends from the local address at which a datagram was received, or from any if that is null. */
+        default void send(@Nullable IpAddress from, Endpoint to, byte[] batch, int length, int segmentBytes) {
+            send(to, batch, length, segmentBytes);
+        }
+
+        /** Returns the local address that the system now selects for a destination, or null if that is unknown. */
+        default @Nullable IpAddress sourceFor(Endpoint to) {
+            return null;
+        }
+
         /**
          * Reports that the state, the streams or the datagrams of a connection may have changed. An inbound connection first appears when its
          * handshake is complete. The driver may use any connection during this call.
@@ -38,6 +50,16 @@ public final class QuicEndpoint {
 
         /** Reports that a client was refused because of these limits. This call must not use the endpoint. */
         default void reached(HandshakeLimits limits) {}
+
+        /** Returns where the events of a new connection go, or null if they are not logged. */
+        default Qlog.@Nullable Sink qlog(Bytes originalId, boolean client) {
+            return null;
+        }
+
+        /** Returns what takes the TLS secrets of a new connection as lines of a key log (RFC 9850), or null. */
+        default @Nullable Consumer<String> keyLog() {
+            return null;
+        }
 
         /** Reports that a poll has become due. This call must not use the endpoint. */
         default void woken() {}
@@ -68,6 +90,10 @@ public final class QuicEndpoint {
     final AckFrame ack = new AckFrame();
     final byte[] plaintext = new byte[QuicConfig.RECEIVE_BYTES_MAX];
 
+    /** The local address of the datagram that is being received, if the driver knows it. */
+    @Nullable
+    IpAddress destination;
+
     private final StatelessResponder responder;
     private final Set<QuicConnection> connections = new LinkedHashSet<>();
 
@@ -84,7 +110,7 @@ public final class QuicEndpoint {
         this.budget = budget;
         scheduler = new Scheduler(driver::woken);
         batch = new Batch(driver);
-        responder = new StatelessResponder(batch, tokens, driver);
+        responder = new StatelessResponder(this);
         acceptor = new Acceptor(this, responder);
     }
 
@@ -114,8 +140,18 @@ public final class QuicEndpoint {
         return connections.size();
     }
 
-    /** Handles a datagram, whose bytes it overwrites. No content makes this method throw. */
+    /** Handles a datagram of a socket that has only one address. */
     public void receive(Endpoint from, byte[] datagram, int offset, int length, Env<?> env) {
+        receive(from, null, datagram, offset, length, env);
+    }
+
+    /**
+     * Handles a datagram, whose bytes it overwrites. No content makes this method throw.
+     *
+     * @param to the local address at which it has arrived, and from which a server responds, or null if that is unknown
+     */
+    public void receive(Endpoint from, @Nullable IpAddress to, byte[] datagram, int offset, int length, Env<?> env) {
+        destination = to;
         int end = offset + length;
         boolean valid =
                 length <= QuicConfig.RECEIVE_BYTES_MAX && from.port() != 0 && header.parse(datagram, offset, end);

@@ -25,15 +25,17 @@ final class StatelessResponder {
     private static final int RESPONSES_PER_SECOND = 2000;
     private static final int RESPONSES_BURST = 200;
 
+    private final QuicEndpoint endpoint;
     private final Batch batch;
     private final Tokens tokens;
     private final QuicEndpoint.Driver driver;
     private final TokenBucket rate = TokenBucket.perSecond(RESPONSES_PER_SECOND, RESPONSES_BURST);
 
-    StatelessResponder(Batch batch, Tokens tokens, QuicEndpoint.Driver driver) {
-        this.batch = batch;
-        this.tokens = tokens;
-        this.driver = driver;
+    StatelessResponder(QuicEndpoint endpoint) {
+        this.endpoint = endpoint;
+        batch = endpoint.batch;
+        tokens = endpoint.tokens;
+        driver = endpoint.driver;
     }
 
     /** Sends a Retry. It has no rate limit, which a flood would use up at the expense of real clients. */
@@ -89,8 +91,7 @@ final class StatelessResponder {
     }
 
     private void send(Endpoint to, QuicCounter counter) {
-        batch.commit(to);
-        batch.flush();
+        batch.commit(endpoint.destination, to, 1);
         driver.count(counter);
     }
 }

@@ -25,6 +25,8 @@ final class ConnectionEntry extends TimerQueue.Timer {
     private final ConnectionTable connections;
     /** Whether it is shutting down: it accepts no new streams and ends after the existing ones. */
     boolean leaving;
+    /** Whether the host prefers another connection, which this one therefore does not make redundant. */
+    boolean superseded;
 
     private int streams;
     private long idleSinceNs;

@@ -318,6 +318,13 @@ final class ConnectionTable {
         }
     }
 
+    void setSuperseded(long link, boolean superseded) {
+        ConnectionEntry entry = byLink.get(link);
+        if (entry != null) {
+            entry.superseded = superseded;
+        }
+    }
+
     void markLeaving(long link) {
         ConnectionEntry entry = byLink.get(link);
         if (entry != null && !entry.leaving) {
@@ -332,7 +339,7 @@ final class ConnectionTable {
         boolean hasPreferred = false;
         boolean direct = false;
         for (ConnectionEntry entry : existing) {
-            if (!entry.relayed && !entry.leaving) {
+            if (!entry.relayed && !entry.leaving && !entry.superseded) {
                 direct = true;
                 hasPreferred |= dialedBySmaller(entry);
             }

@@ -150,6 +150,14 @@ public final class SwarmMachine implements Machine<SwarmInput, SwarmOutput> {
     }
 
     /**
+     * Sets whether the host prefers another connection to this one, whose path is silent or slow. No other connection is then closed as its
+     * duplicate. This takes effect with the next {@link SwarmInput.Streams} of the link.
+     */
+    public void setSuperseded(long link, boolean superseded) {
+        connections.setSuperseded(link, superseded);
+    }
+
+    /**
      * Sets the test for spare links, which the application has no use for, such as those that a DHT lookup leaves behind. Unless their
      * peers are tagged, they are trimmed at the watermarks of {@link SwarmConfig#DEFAULT}, however high the configured ones are. By
      * default, no link is spare.

@@ -69,7 +69,7 @@ final class DialBudgetTest {
         peer.needs = Set.of(Need.OPENED_STREAM);
         peer.routes = new Routes(1, false, false, false);
         observe(HOUR_MS, 0);
-        peer.give(new LivenessInput.Hurry());
+        peer.give(new LivenessInput.ResetBackoff());
         peer.run(500);
         assertThat(peer.timesMs(Dial.class)).containsExactly(0L, 0L, 500L, 500L);
         assertThat(peer.timesMs(Search.class)).containsExactly(0L);

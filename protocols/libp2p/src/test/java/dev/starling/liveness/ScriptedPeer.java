@@ -3,7 +3,6 @@ package dev.starling.liveness;
 import static dev.starling.util.Nanos.MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.core.Env;
 import dev.starling.liveness.LivenessInput.Routes;
 import dev.starling.testing.TestEnv;
 import java.util.ArrayDeque;
@@ -22,10 +21,11 @@ final class ScriptedPeer {
         boolean responds = true;
         boolean heartbeats;
         boolean limited;
-        long backlogMs;
+        boolean addressGone;
+        boolean superseded;
+        Medium medium = Medium.TCP;
         private long receiveCount;
         private long receivedBytes;
-        private long drainedNs = Env.NEVER;
 
         void receive(int bytes) {
             receiveCount++;
@@ -38,7 +38,18 @@ final class ScriptedPeer {
 
         private LivenessInput.Path describe() {
             return new LivenessInput.Path(
-                    id, true, limited, heartbeats, receiveCount, receivedBytes, true, 250 * MS, drainedNs);
+                    id,
+                    medium,
+                    true,
+                    true,
+                    true,
+                    limited,
+                    heartbeats,
+                    receiveCount,
+                    receivedBytes,
+                    true,
+                    250 * MS,
+                    addressGone);
         }
     }
 
@@ -50,8 +61,10 @@ final class ScriptedPeer {
     boolean urgent;
     boolean mayReplace = true;
     int absentContacts;
+    int remoteConnections = LivenessInput.Probed.UNKNOWN;
+    boolean remoteLostOne;
 
-    private final LivenessMachine machine = new LivenessMachine(() -> mayReplace);
+    private final LivenessMachine machine = new LivenessMachine(() -> mayReplace, () -> true);
     private final List<Timed> outputs = new ArrayList<>();
     private final Deque<LivenessInput> inputs = new ArrayDeque<>();
     private final Random random;
@@ -86,7 +99,7 @@ final class ScriptedPeer {
     private void step() {
         TestEnv<LivenessOutput> env = new TestEnv<>(nowNs, this::perform, random);
         machine.handle(
-                new LivenessInput.Survey(
+                new LivenessInput.Snapshot(
                         paths.stream().map(Path::describe).toList(), needs, urgent, routes, absentContacts),
                 env);
         if (!inputs.isEmpty()) {
@@ -103,13 +116,12 @@ final class ScriptedPeer {
         for (Path path : paths) {
             if (output instanceof LivenessOutput.Judged judged && judged.path() == path.id) {
                 path.verdict = judged.verdict();
-            } else if (output.equals(new LivenessOutput.Confirm(path.id)) && path.responds) {
-                inputs.add(new LivenessInput.Confirmed(path.id, true));
-            } else if (output.equals(new LivenessOutput.Probe(path.id))) {
-                path.drainedNs = nowNs + path.backlogMs * MS;
-                if (path.responds) {
-                    inputs.add(new LivenessInput.Probed(path.id, true));
-                }
+            } else if (output instanceof LivenessOutput.Superseded superseded && superseded.path() == path.id) {
+                path.superseded = true;
+            } else if (output.equals(new LivenessOutput.Restored(path.id))) {
+                path.superseded = false;
+            } else if (output.equals(new LivenessOutput.Probe(path.id)) && path.responds) {
+                inputs.add(new LivenessInput.Probed(path.id, true, remoteConnections, remoteLostOne));
             }
         }
     }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.liveness.LivenessOutput.Abort;
 import dev.starling.liveness.LivenessOutput.Probe;
 import dev.starling.liveness.LivenessOutput.Search;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class VerdictTest {
@@ -34,41 +34,76 @@ final class VerdictTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {0, 5000})
-    void a_replaced_connection_is_aborted_only_after_its_backlog_and_two_retransmissions(long backlogMs) {
+    @ValueSource(ints = {2, LivenessInput.Probed.UNKNOWN})
+    void silence_supersedes_a_connection_but_never_closes_it(int remoteConnections) {
+        peer.remoteConnections = remoteConnections;
+        peer.remoteLostOne = true;
         peer.connect();
-        path.backlogMs = backlogMs;
         path.suspect(false);
-        assertThat(after(backlogMs + 1000)).isEqualTo(Verdict.REPLACED);
-        assertThat(peer.timesMs(Abort.class)).containsExactly(backlogMs + 850);
-    }
-
-    @Test
-    void a_late_response_to_an_early_request_proves_nothing() {
-        ScriptedPeer.Path other = peer.connect();
-        other.responds = false;
-        path.suspect(false);
-        peer.run(2000);
-        other.receive(2);
-        peer.give(new LivenessInput.Confirmed(other.id, true));
+        assertThat(after(250)).isEqualTo(Verdict.REPLACED);
+        assertThat(path.superseded).isTrue();
+        peer.run(60_000);
         assertThat(peer.timesMs(Abort.class)).isEmpty();
-        peer.give(new LivenessInput.Confirmed(other.id, true));
-        assertThat(peer.timesMs(Abort.class)).hasSize(1);
+        assertThat(peer.timesMs(Probe.class)).hasSizeLessThan(12);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 250", "false, 3000"})
+    void a_connection_is_closed_if_the_peer_has_lost_it_or_has_restarted(boolean lost, long closedMs) {
+        peer.remoteConnections = 1;
+        peer.remoteLostOne = lost;
+        peer.connect();
+        path.suspect(false);
+        peer.run(5000);
+        assertThat(peer.timesMs(Abort.class)).containsExactly(closedMs);
     }
 
     @Test
-    void a_slow_confirmation_is_repeated_once() {
+    void a_report_of_a_failure_finds_the_connection_that_the_peer_has_lost() {
+        peer.remoteConnections = 2;
+        peer.remoteLostOne = true;
+        ScriptedPeer.Path second = peer.connect();
+        ScriptedPeer.Path third = peer.connect();
+        peer.give(new LivenessInput.PeerLostOne());
+        peer.run(1000);
+        assertThat(peer.timesMs(Abort.class)).containsExactly(250L);
+        assertThat(peer.timesMs(new Abort(path.id, 0, Evidence.RESET)::equals)).hasSize(1);
+        assertThat(second.superseded || third.superseded).isFalse();
+    }
+
+    @Test
+    void a_count_that_fits_either_of_two_silent_connections_closes_neither() {
+        peer.remoteConnections = 2;
+        peer.remoteLostOne = true;
+        peer.connect().responds = false;
+        peer.connect();
+        path.suspect(false);
+        peer.run(60_000);
+        assertThat(peer.timesMs(Abort.class)).isEmpty();
+    }
+
+    @Test
+    void a_connection_whose_address_is_gone_is_closed_when_it_has_been_replaced() {
+        path.addressGone = true;
         path.suspect(false);
         peer.run(2000);
-        ScriptedPeer.Path other = peer.new Path();
-        other.responds = false;
-        peer.paths.add(other);
-        for (int aborts = 0; aborts <= 1; aborts++) {
-            peer.run(300);
-            other.receive(2);
-            peer.give(new LivenessInput.Confirmed(other.id, true));
-            assertThat(peer.timesMs(Abort.class)).hasSize(aborts);
+        peer.connect();
+        assertThat(peer.timesMs(Abort.class)).containsExactly(2000L);
+    }
+
+    @Test
+    void quic_that_receives_only_acknowledgements_is_left_for_another_medium() {
+        path.medium = Medium.QUIC;
+        path.suspect(false);
+        for (int packet = 0; packet < 10; packet++) {
+            path.receive(0);
+            peer.run(200);
         }
+        assertThat(peer.timesMs(LivenessOutput.DialAlternative.class)).hasSize(1);
+        peer.connect();
+        peer.give(new LivenessInput.Probed(path.id, true, 2, false));
+        assertThat(path.verdict).isEqualTo(Verdict.LIVE);
+        assertThat(path.superseded).isTrue();
     }
 
     @Test
@@ -103,7 +138,7 @@ final class VerdictTest {
     }
 
     @Test
-    void heartbeats_prevent_an_abort_but_only_a_response_revokes_the_verdict() {
+    void with_heartbeats_only_a_response_revokes_the_verdict() {
         path.heartbeats = true;
         peer.connect();
         path.suspect(false);
@@ -113,7 +148,7 @@ final class VerdictTest {
             assertThat(after(1000)).isEqualTo(Verdict.REPLACED);
         }
         assertThat(peer.timesMs(Abort.class)).isEmpty();
-        peer.give(new LivenessInput.Probed(path.id, true));
+        peer.give(new LivenessInput.Probed(path.id, true, 2, false));
         assertThat(path.verdict).isEqualTo(Verdict.LIVE);
     }
 
@@ -134,11 +169,11 @@ final class VerdictTest {
     @Test
     void a_failed_probe_neither_causes_nor_revokes_a_verdict() {
         path.suspect(false);
-        peer.give(new LivenessInput.Probed(path.id, false));
+        peer.give(new LivenessInput.Probed(path.id, false, 2, false));
         assertThat(after(1000)).isEqualTo(Verdict.LIVE);
         path.suspect(false);
         peer.run(500);
-        peer.give(new LivenessInput.Probed(path.id, false));
+        peer.give(new LivenessInput.Probed(path.id, false, 2, false));
         assertThat(after(1000)).isEqualTo(Verdict.SILENT);
         assertThat(peer.timesMs(Probe.class)).hasSize(3);
     }
@@ -154,7 +189,7 @@ final class VerdictTest {
     }
 
     @Test
-    void a_second_connection_that_does_not_confirm_falls_silent_too() {
+    void a_second_connection_that_does_not_respond_falls_silent_too() {
         ScriptedPeer.Path other = peer.connect();
         other.responds = false;
         path.suspect(false);

@@ -40,6 +40,17 @@ final class Network {
     double duplication;
     double corruption;
 
+    /** A batch with more datagrams vanishes, as on a device with faulty offload. */
+    int batchDatagramsMax = Integer.MAX_VALUE;
+
+    /** The link holds packets back for a random time up to this, and then delivers them together. */
+    long holdNs;
+
+    /** This share of the packets arrives {@link #lateNs} after the others. */
+    double late;
+
+    long lateNs;
+
     /** Sees each datagram that is sent, and drops it by returning false. */
     Predicate<Datagram> filter = datagram -> true;
 
@@ -108,8 +119,14 @@ final class Network {
         if (random.nextDouble() < corruption) {
             bytes[random.nextInt(Math.min(bytes.length, 60))] ^= (byte) random.nextInt(2, 256);
         }
+        long dueNs = sender.linkFreeNs + delayNs;
+        if (holdNs > 0) {
+            sender.releaseNs = dueNs > sender.releaseNs ? dueNs + random.nextLong(holdNs) : sender.releaseNs;
+            dueNs = sender.releaseNs;
+        }
+        dueNs += late > 0 && random.nextDouble() < late ? lateNs : 0;
         do {
-            arrivals.add(new Arrival(sender.linkFreeNs + delayNs + random.nextLong(jitterNs + 1), order++, datagram));
+            arrivals.add(new Arrival(dueNs + random.nextLong(jitterNs + 1), order++, datagram));
         } while (random.nextDouble() < duplication);
     }
 

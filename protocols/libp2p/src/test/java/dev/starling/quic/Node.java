@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
+import dev.starling.core.IpAddress;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.HostCertificates;
 import dev.starling.identity.Identity;
@@ -39,6 +40,12 @@ final class Node implements QuicEndpoint.Driver {
 
     Consumer<QuicConnection> application = changed -> {};
     long linkFreeNs;
+    long releaseNs;
+    Qlog.Sink qlog;
+    Consumer<String> keyLog;
+
+    /** The source address that the endpoint has asked for with each batch. */
+    final Set<Optional<IpAddress>> sources = new HashSet<>();
 
     private final Network network;
     private final boolean client;
@@ -76,7 +83,7 @@ final class Node implements QuicEndpoint.Driver {
     void receive(Endpoint from, byte[] datagram) {
         byte[] buffer = new byte[datagram.length + 6];
         System.arraycopy(datagram, 0, buffer, 3, datagram.length);
-        endpoint.receive(from, buffer, 3, datagram.length, network.env());
+        endpoint.receive(from, address.ip(), buffer, 3, datagram.length, network.env());
     }
 
     void assertClosed(Closure.Cause cause, long code) {
@@ -91,6 +98,29 @@ final class Node implements QuicEndpoint.Driver {
         assertThat(endpoint.budget.sendPool.usedBytes()).isZero();
         assertThat(endpoint.budget.receivePool.usedBytes()).isZero();
         assertThat(endpoint.deadlineNs()).isEqualTo(Env.NEVER);
+    }
+
+    @Override
+    public IpAddress sourceFor(Endpoint to) {
+        return address.ip();
+    }
+
+    @Override
+    public Qlog.Sink qlog(Bytes originalId, boolean isClient) {
+        return qlog;
+    }
+
+    @Override
+    public Consumer<String> keyLog() {
+        return keyLog;
+    }
+
+    @Override
+    public void send(IpAddress from, Endpoint to, byte[] batch, int length, int segmentBytes) {
+        sources.add(Optional.ofNullable(from));
+        if (Math.ceilDiv(length, segmentBytes) <= network.batchDatagramsMax) {
+            send(to, batch, length, segmentBytes);
+        }
     }
 
     @Override

@@ -8,6 +8,7 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** The addresses and connection IDs that a client cannot impose on a server. */
@@ -17,6 +18,22 @@ final class QuicAddressesTest {
 
     private final Network network = new Network();
     private final Node server = network.server;
+
+    @Test
+    void a_server_responds_from_the_dialed_address_and_a_client_leaves_its_source_to_the_system() {
+        network.connect();
+        IpAddress other = IpAddress.parse("198.51.100.2");
+        byte[] copied = Forger.packet(network.client.connection, 0, Forger.hex("01"));
+        server.endpoint.receive(network.client.address, other, copied, 0, copied.length, network.env());
+        network.run(SECOND);
+        assertThat(server.sources).containsExactly(Optional.of(server.address.ip()));
+        assertThat(network.client.sources).containsExactly(Optional.empty());
+
+        server.sources.clear();
+        byte[] unknown = Forger.hex("40" + "ab".repeat(60)).toArray();
+        server.endpoint.receive(network.client.address, other, unknown, 0, unknown.length, network.env());
+        assertThat(server.sources).containsExactly(Optional.of(other));
+    }
 
     @Test
     void source_port_zero_gets_no_response() {

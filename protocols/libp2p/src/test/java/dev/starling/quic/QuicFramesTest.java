@@ -21,6 +21,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends authentic packets with unusual frames. The limits are 4 streams, 32 bytes for each, and 48 bytes in total. */
 final class QuicFramesTest {
@@ -132,6 +133,31 @@ final class QuicFramesTest {
         WireWriter out = new WireWriter(100);
         client.streams.write(out, client.recovery.draft(Space.APPLICATION));
         assertThat(out.toBytes()).isEqualTo(Forger.frame(FrameType.RESET_STREAM, 0, 5, 32));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_stream_whose_end_is_acknowledged_sends_nothing(boolean reset) {
+        QuicConnection client = network.client.connection;
+        QuicStream stream = client.openStream(1);
+        List<Network.Datagram> inFlight = network.intercept();
+        stream.out.write(ByteBuffer.allocate(20));
+        network.run(0);
+        assertThat(inFlight).isNotEmpty();
+        network.restore();
+        if (reset) {
+            stream.out.reset(5);
+        } else {
+            stream.out.finish();
+        }
+        network.run(SECOND);
+        stream.out.finish();
+        stream.out.reset(6);
+        Forger.inject(network.server, network.client, Forger.frame(FrameType.STOP_SENDING, 0, 7));
+        client.recovery.restart();
+        WireWriter out = new WireWriter(100);
+        client.streams.write(out, client.recovery.draft(Space.APPLICATION));
+        assertThat(out.toBytes()).isEqualTo(Bytes.EMPTY);
     }
 
     @Test

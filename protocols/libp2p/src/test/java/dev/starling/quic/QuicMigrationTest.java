@@ -42,6 +42,22 @@ final class QuicMigrationTest {
         assertThat(network.runUntil(() -> download.completed == 1)).isLessThan(SECOND);
     }
 
+    @ParameterizedTest
+    @CsvSource({"192.0.2.1:5001, false", "203.0.113.9:9, true"})
+    void a_client_forgets_its_path_only_if_its_own_ip_changes(String address, boolean reset) {
+        Workload upload = Workload.upload(network, 1 << 20);
+        network.runUntil(() -> upload.receivedBytes > 300_000);
+        Bytes id = client.paths.active.remoteId.bytes;
+        network.client.address = Endpoint.parse(address);
+        network.runUntil(() -> server.remoteAddress().equals(network.client.address));
+        network.run(network.delayNs + MS);
+        QuicConnection.Statistics path = client.statistics();
+        assertThat(path.rttNs() == 333 * MS && path.windowBytes() == 12_000 && path.datagramBytes() == 1200)
+                .isEqualTo(reset);
+        assertThat(client.paths.active.remoteId.bytes.equals(id)).isNotEqualTo(reset);
+        assertThat(network.runUntil(() -> upload.completed == 1)).isLessThan(SECOND);
+    }
+
     @Test
     void each_deliberate_migration_uses_new_ids_in_both_directions() {
         Set<Bytes> ids = new HashSet<>();

@@ -54,6 +54,14 @@ final class Workload {
         return new Workload(network.client, id -> 0, id -> bytes);
     }
 
+    /** Starts an upload on an established connection, and returns the server's side. */
+    static Workload upload(Network network, long bytes) {
+        Workload source = new Workload(network.client, id -> bytes, id -> 0);
+        source.toOpen = 1;
+        source.advance(network.client.connection);
+        return new Workload(network.server, id -> 0, id -> bytes);
+    }
+
     private void advance(QuicConnection connection) {
         QuicStream stream;
         while (toOpen > 0 && (stream = connection.openStream(100)) != null) {

@@ -116,6 +116,24 @@ public final class Addresses {
         }
     }
 
+    /** Parses an address that other peers are to dial. */
+    static Multiaddr parseAnnounced(String address) {
+        Multiaddr parsed = parseLibp2p(address);
+        boolean anyPort = parsed.first(MultiaddrProtocol.TCP)
+                .or(() -> parsed.first(MultiaddrProtocol.UDP))
+                .map(Component::text)
+                .filter("0"::equals)
+                .isPresent();
+        if (anyPort || parsed.endpoint().filter(at -> at.ip().isWildcard()).isPresent()) {
+            throw new PeerException(
+                    PeerException.Code.BAD_ADDRESS,
+                    "cannot announce " + address
+                            + ": a wildcard address or port 0 cannot be dialed;"
+                            + " give the address and port that other peers use");
+        }
+        return parsed;
+    }
+
     private static Component withAsciiName(Component component) {
         return switch (component.protocol()) {
             case DNS, DNS4, DNS6, DNSADDR, SNI ->

@@ -5,7 +5,9 @@ import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.identify.IdentifyMessage;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Optional;
+import java.util.SortedMap;
 
 /**
  * An authenticated and encrypted libp2p connection to another peer, which multiplexes {@link Stream}s. This type is
@@ -105,6 +107,14 @@ public interface Connection {
      *     support ping or echoes other bytes, {@code RESET} or {@code CLOSED}
      */
     Duration ping(Duration timeout);
+
+    /**
+     * Returns a snapshot of what the transport has measured: the round-trip time, the lost packets, the congestion window and the MTU.
+     * Only a direct QUIC connection has these values, and the map is empty for the others. The names are in docs/reference/counters.md.
+     */
+    default SortedMap<String, Long> counters() {
+        return Collections.emptySortedMap();
+    }
 
     /** Returns the number of streams that are in use on this connection. */
     default int streamCount() {

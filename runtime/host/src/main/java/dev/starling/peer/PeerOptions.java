@@ -5,8 +5,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.Tracing;
 import dev.starling.doors.DoorConfig;
 import dev.starling.encoding.Multiaddr;
-import dev.starling.encoding.Multiaddr.Component;
-import dev.starling.encoding.MultiaddrProtocol;
+import dev.starling.liveness.Timing;
 import dev.starling.mux.YamuxConfig;
 import dev.starling.peer.flow.DefaultResourceLimits;
 import dev.starling.peer.flow.DefaultSwarmConfig;
@@ -52,6 +51,7 @@ public final class PeerOptions {
     private boolean listensByDefault = true;
     private boolean reservesRelays = true;
     private boolean outboundOnly;
+    private Duration keepAliveInterval = Duration.ofNanos(Timing.KEEP_ALIVE_NS);
     private int bootstrapBelow = 4;
     private boolean mdns;
     private boolean mdnsDials;
@@ -148,26 +148,33 @@ public final class PeerOptions {
     }
 
     /**
+     * Sets the silence after which a peer behind a NAT probes its relays. The default is 20 seconds. After its router has restarted, an
+     * idle peer is unreachable for about this long. A shorter interval costs more packets.
+     *
+     * @throws IllegalArgumentException if the interval is shorter than a second or longer than an hour
+     */
+    public PeerOptions keepAliveInterval(Duration value) {
+        if (value.compareTo(Duration.ofSeconds(1)) < 0 || value.compareTo(Duration.ofHours(1)) > 0) {
+            throw new IllegalArgumentException(
+                    "keepAliveInterval must be between a second and an hour, but is " + value);
+        }
+        keepAliveInterval = value;
+        return this;
+    }
+
+    /** Returns the value of {@link #keepAliveInterval(Duration)}. */
+    public Duration keepAliveInterval() {
+        return keepAliveInterval;
+    }
+
+    /**
      * Adds an external libp2p address to advertise in addition to the listen addresses. Use this behind a port
      * forwarding, a reverse proxy or a container's NAT.
      *
      * @throws PeerException with {@code BAD_ADDRESS} if the address is malformed or has a wildcard IP address or port 0
      */
     public PeerOptions announce(String address) {
-        Multiaddr parsed = Addresses.parseLibp2p(address);
-        boolean anyPort = parsed.first(MultiaddrProtocol.TCP)
-                .or(() -> parsed.first(MultiaddrProtocol.UDP))
-                .map(Component::text)
-                .filter("0"::equals)
-                .isPresent();
-        if (anyPort || parsed.endpoint().filter(at -> at.ip().isWildcard()).isPresent()) {
-            throw new PeerException(
-                    PeerException.Code.BAD_ADDRESS,
-                    "cannot announce " + address
-                            + ": a wildcard address or port 0 cannot be dialed;"
-                            + " give the address and port that other peers use");
-        }
-        streamAnnounced.add(parsed);
+        streamAnnounced.add(Addresses.parseAnnounced(address));
         return this;
     }
 
@@ -194,8 +201,7 @@ public final class PeerOptions {
      * the external address or the reason for a failure. The listener runs on the host's event loop and must not block.
      */
     public PeerOptions onPortMapping(Consumer<? super String> listener) {
-        Objects.requireNonNull(listener, "listener");
-        portMappingListener = listener;
+        portMappingListener = Objects.requireNonNull(listener, "listener");
         return this;
     }
 
@@ -204,8 +210,7 @@ public final class PeerOptions {
      * address. It is called once for each such address, on the host's event loop, and must not block.
      */
     public PeerOptions onWrongBootstrap(Consumer<? super String> listener) {
-        Objects.requireNonNull(listener, "listener");
-        wrongBootstrapListener = listener;
+        wrongBootstrapListener = Objects.requireNonNull(listener, "listener");
         return this;
     }
 
@@ -219,9 +224,7 @@ public final class PeerOptions {
         return this;
     }
 
-    /**
-     * Modifies the window sizes and stream limits of the yamux multiplexer. The function receives the current settings.
-     */
+    /** Modifies the window sizes and stream limits of the yamux multiplexer. The function receives the current settings. */
     public PeerOptions yamux(UnaryOperator<YamuxConfig> change) {
         yamux = change.apply(yamux);
         return this;
@@ -349,10 +352,7 @@ public final class PeerOptions {
         return this;
     }
 
-    /**
-     * Sets the application's 32-byte cluster id, which the peer includes in its SRP pings. The default is empty bytes,
-     * for no id.
-     */
+    /** Sets the application's 32-byte cluster id, which the peer includes in its SRP pings. The default is empty bytes, for no id. */
     public PeerOptions clusterId(Bytes value) {
         clusterId = value;
         return this;
@@ -439,10 +439,7 @@ public final class PeerOptions {
         return List.copyOf(all);
     }
 
-    /**
-     * Returns whether these options require libp2p at startup. Otherwise the peer starts libp2p when the application
-     * first uses it.
-     */
+    /** Returns whether these options require libp2p at startup. Otherwise the peer starts libp2p when the application first uses it. */
     public boolean startsLibp2p() {
         return !libp2pListenAddresses().isEmpty()
                 || !streamBootstrap.isEmpty()

@@ -3,6 +3,7 @@ package dev.starling.reach;
 import static dev.starling.util.Nanos.SECOND;
 
 import dev.starling.encoding.PeerId;
+import dev.starling.peer.libp2p.stream.Supersedable;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -23,7 +24,7 @@ final class ClientConnections {
     private static final long LASTING_NS = 5 * SECOND;
 
     private final Supplier<ProtocolHost> host;
-    /** The number of each peer's newest lasting connection, which is one that is old enough or has made a reservation. */
+    /** The number of each peer's lasting connection: that of its latest reservation, or a newer one that has become old enough since. */
     private final Map<PeerId, Long> lasting = new HashMap<>();
 
     ClientConnections(Supplier<ProtocolHost> host) {
@@ -36,7 +37,14 @@ final class ClientConnections {
         home.execute(() -> home.timer(() -> markLasting(connection)).at(home.nowNs() + LASTING_NS));
     }
 
-    void markLasting(HostConnection connection) {
+    /** A client reserves again on an older connection if a newer one has failed. */
+    void onReserved(HostConnection connection) {
+        if (connection.isOpen()) {
+            lasting.put(connection.remote(), connection.number());
+        }
+    }
+
+    private void markLasting(HostConnection connection) {
         if (connection.isOpen() && !connection.relayed()) {
             lasting.merge(connection.remote(), connection.number(), Math::max);
         }
@@ -58,11 +66,14 @@ final class ClientConnections {
         return !connection.outbound() && connection.number() < lasting.getOrDefault(connection.remote(), -1L);
     }
 
-    /** Returns the newest lasting connection to a peer. If the peer has reconnected, the path of an older one may have failed. */
+    /** Returns the lasting connection to a peer, unless the host has superseded it. If the peer has reconnected, an older one may have failed. */
     Optional<HostConnection> preferred(PeerId peer) {
         return all(peer).stream()
                 .filter(HostConnection::isOpen)
                 .max(Comparator.comparing(ClientConnections::mayAcceptCircuits)
+                        .thenComparing(one -> Supersedable.successorOf(one)
+                                .filter(next -> !next.relayed())
+                                .isEmpty())
                         .thenComparing(one -> one.outbound() || one.number() <= lasting.getOrDefault(peer, -1L))
                         .thenComparingLong(HostConnection::number));
     }

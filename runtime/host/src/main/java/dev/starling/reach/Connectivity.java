@@ -5,6 +5,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
+import dev.starling.peer.libp2p.stream.Supersedable;
 import dev.starling.peer.liveness.Liveness;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -50,7 +51,7 @@ public final class Connectivity {
                     paths,
                     new MappedPortNotifier(paths, mapped),
                     assistedPunch,
-                    new Liveness(puncher::restart),
+                    new Liveness(puncher, options.keepAliveInterval()),
                     puncher,
                     new UdpTraversalService(paths, diagnostics)));
             if (options.outboundOnly()) {
@@ -159,5 +160,16 @@ public final class Connectivity {
                 .findProtocol(PathTracker.class)
                 .filter(paths -> connection.relayed())
                 .map(paths -> paths.obstacle(connection.remote()));
+    }
+
+    /**
+     * Returns a human-readable explanation of why the host has left another connection to the same peer for this one.
+     *
+     * @return empty if this connection has not replaced another
+     */
+    public static Optional<String> whyPreferred(Connection connection) {
+        return connection instanceof Supersedable own
+                ? Optional.ofNullable(own.progress().whyPreferred())
+                : Optional.empty();
     }
 }

@@ -5,6 +5,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.dcutr.HolePunchPlan;
 import dev.starling.dcutr.HolePunchStream;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.PeerException;
@@ -17,6 +18,7 @@ import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.protocol.StreamUse;
+import dev.starling.peer.serving.StarlingPeers;
 import dev.starling.peerstore.PeerBook;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * Upgrades relayed connections to direct ones with DCUtR. Both peers dial each other at the same time, so each NAT
  * treats the other peer's packets as responses. Runs on the host's event loop unless a method states otherwise.
  */
-final class HolePuncher implements HostProtocol, PartialDisconnectListener {
+final class HolePuncher implements HostProtocol, PartialDisconnectListener, Liveness.Punching {
     /** In field measurements, 97.6 % of successful hole punches succeed at the first attempt (arXiv 2510.27500). */
     private static final int ATTEMPTS = 3;
 
@@ -105,19 +107,25 @@ final class HolePuncher implements HostProtocol, PartialDisconnectListener {
     /** Serves a DCUtR stream. Runs on the connection's event loop. */
     private StreamUse<?> respond(HostConnection connection) {
         PeerId peer = connection.remote();
-        boolean allowed = connection.relayed() && connection.outbound();
+        boolean allowed = connection.relayed() ? connection.outbound() : StarlingPeers.isStarling(connection);
         return new StreamUse<>(
-                HolePunchStream.responder(allowed ? offered : List.of()), new StreamUse.Result<HolePunchPlan>() {
+                HolePunchStream.responder(allowed ? missingFrom(connection, offered) : List.of()),
+                new StreamUse.Result<HolePunchPlan>() {
                     @Override
                     public void ready(HolePunchPlan plan) {
                         if (!allowed || !responding.add(peer)) {
                             return;
                         }
-                        List<Multiaddr> to = toBeDialed(plan.addresses(), connection);
+                        List<Multiaddr> to = toBeDialed(missingFrom(connection, plan.addresses()), connection);
                         if (to.isEmpty()) {
                             responding.remove(peer);
                         } else {
-                            host().eventLoop().execute(() -> paths.punchStarted(peer, /* sprayed= */ false));
+                            host().eventLoop().execute(() -> {
+                                paths.punchStarted(peer, /* sprayed= */ false);
+                                if (!connection.relayed()) {
+                                    Liveness.of(host()).onDialingBeside(connection);
+                                }
+                            });
                             host().connectDirectly(peer, to, true, PUNCH_TIMEOUT, new ResponderDial(peer));
                         }
                     }
@@ -127,6 +135,14 @@ final class HolePuncher implements HostProtocol, PartialDisconnectListener {
                         host().incrementCounter(code.equals(StreamUse.DONE) ? "punch-answered" : code);
                     }
                 });
+    }
+
+    /** Returns the addresses that would add a path: all for a circuit, and those of the other transport for a direct connection. */
+    private static List<Multiaddr> missingFrom(HostConnection connection, List<Multiaddr> addresses) {
+        boolean udp = connection.remoteAddress().has(MultiaddrProtocol.UDP);
+        return addresses.stream()
+                .filter(address -> connection.relayed() || address.has(MultiaddrProtocol.UDP) != udp)
+                .toList();
     }
 
     /**
@@ -210,7 +226,8 @@ final class HolePuncher implements HostProtocol, PartialDisconnectListener {
     }
 
     /** Restarts hole punching because the direct connection to this peer has failed. */
-    void restart(PeerId peer) {
+    @Override
+    public void restart(PeerId peer) {
         host().connections().stream()
                 .filter(one -> one.remote().equals(peer) && one.relayed() && !one.outbound() && one.isOpen())
                 .max(Comparator.comparingLong(HostConnection::number))
@@ -218,6 +235,15 @@ final class HolePuncher implements HostProtocol, PartialDisconnectListener {
                     replaceUpgrade(relayed).punch(1);
                     host().findProtocol(UdpTraversalService.class).ifPresent(traversal -> traversal.begin(relayed));
                 });
+    }
+
+    /** Makes one attempt. Only Starling accepts DCUtR on a direct connection. */
+    @Override
+    public void punchBeside(HostConnection direct) {
+        List<Multiaddr> own = missingFrom(direct, candidateAddresses());
+        if (!own.isEmpty() && StarlingPeers.isStarling(direct)) {
+            new Upgrade(direct).open(own, /* attempt= */ 1);
+        }
     }
 
     /**
@@ -333,12 +359,7 @@ final class HolePuncher implements HostProtocol, PartialDisconnectListener {
             }
             interrupted = false;
             if (attempt <= ATTEMPTS && !isDone() && connection.supportsProtocol(HolePunchStream.PROTOCOL)) {
-                HolePunchStream talk = HolePunchStream.initiator(candidateAddresses());
-                connection
-                        .loop()
-                        .execute(() -> connection.open(
-                                List.of(HolePunchStream.PROTOCOL),
-                                new StreamUse<>(talk, new PunchAttempt(this, attempt))));
+                open(candidateAddresses(), attempt);
                 return;
             }
             paths.punchEnded(connection.remote());
@@ -350,6 +371,12 @@ final class HolePuncher implements HostProtocol, PartialDisconnectListener {
             } else {
                 interrupted = !connection.identified().isDone();
             }
+        }
+
+        void open(List<Multiaddr> own, int attempt) {
+            StreamUse<HolePunchPlan> use =
+                    new StreamUse<>(HolePunchStream.initiator(own), new PunchAttempt(this, attempt));
+            connection.loop().execute(() -> connection.open(List.of(HolePunchStream.PROTOCOL), use));
         }
 
         /** An outage may have ended the stream, and no identify push need follow. */
@@ -392,6 +419,9 @@ final class HolePuncher implements HostProtocol, PartialDisconnectListener {
             }
             upgrade.after(addresses.isEmpty() ? 0 : PUNCH_TIMEOUT.toNanos(), () -> {
                 dials.forEach(Dialing::cancel);
+                if (!upgrade.connection.relayed()) {
+                    paths.punchEnded(upgrade.connection.remote());
+                }
                 upgrade.punch(attempt + 1);
             });
         }

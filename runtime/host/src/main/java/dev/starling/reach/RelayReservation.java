@@ -130,7 +130,7 @@ final class RelayReservation implements Claim.Holder {
 
     private Optional<HostConnection> best() {
         return claim.usable().reversed().stream()
-                .min(Comparator.comparing(HostConnection::relayed).thenComparing(one -> !one.outbound()));
+                .min(Comparator.comparingInt(claim::rank).thenComparing(one -> !one.outbound()));
     }
 
     /** Moves a reservation or request whose connection has failed. The other one may lead to a relay that has restarted meanwhile. */
@@ -138,9 +138,18 @@ final class RelayReservation implements Claim.Holder {
     public void onChange() {
         boolean settled = (requestedOn != null || !addresses.isEmpty())
                 && triedOn != null
-                && claim.usable().contains(triedOn);
+                && claim.usable().contains(triedOn)
+                && !liveness.isSuperseded(triedOn);
         if (!settled) {
             best().filter(one -> !one.equals(triedOn)).ifPresent(this::requestReservation);
+        }
+    }
+
+    /** The relay calls this host on the connection of the latest request, and may be using the failed one. */
+    @Override
+    public void onConnectionFailed() {
+        if (!addresses.isEmpty()) {
+            begin();
         }
     }
 

@@ -318,7 +318,7 @@ public final class RelayService implements HostProtocol {
             monitor.add("responses.reservation.ok", 1);
             monitor.add(renews ? "reservations.renewed" : "reservations.opened", 1);
             monitor.debug(() -> (renews ? "renewed the" : "granted a") + " reservation for " + connection.remote());
-            clients.markLasting(connection);
+            clients.onReserved(connection);
             returns.onReturn(connection.remote());
             circuitsByDestination
                     .getOrDefault(connection.remote(), List.of())
@@ -382,7 +382,7 @@ public final class RelayService implements HostProtocol {
             StopStream before = stop;
             HostConnection to =
                     answered || hasEnded() ? null : clients.preferred(wanted.to).orElse(null);
-            if (to == null || (before != null && to.number() <= before.connection.number())) {
+            if (to == null || (before != null && to.equals(before.connection))) {
                 return false;
             }
             StopStream other = new StopStream(to, this, wanted);

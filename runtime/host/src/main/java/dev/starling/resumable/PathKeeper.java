@@ -1,9 +1,8 @@
 package dev.starling.resumable;
 
-import static dev.starling.util.Nanos.MS;
-
 import dev.starling.core.Env;
 import dev.starling.encoding.PeerId;
+import dev.starling.liveness.Timing;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.liveness.Liveness;
 import dev.starling.peer.protocol.HostConnection;
@@ -20,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs the {@link PeerPath}s of a host in rounds, while there are streams. Runs on the host's event loop unless a method states otherwise. */
 final class PathKeeper {
-    private static final long ROUND_NS = 250 * MS;
+    static final long ROUND_NS = Timing.RETRANSMISSION_NS;
 
     final ProtocolHost host;
     final Liveness liveness;

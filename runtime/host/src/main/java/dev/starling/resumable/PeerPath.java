@@ -1,22 +1,23 @@
 package dev.starling.resumable;
 
-import static dev.starling.util.Nanos.MS;
-import static dev.starling.util.Nanos.SECOND;
-
 import dev.starling.core.Env;
+import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.liveness.Need;
+import dev.starling.liveness.Timing;
 import dev.starling.liveness.Verdict;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.libp2p.stream.CarrierHost;
+import dev.starling.peer.libp2p.stream.Supersedable;
 import dev.starling.peer.liveness.Claim;
 import dev.starling.peer.liveness.Claim.Urgency;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.resumable.StreamDriver.Attachment;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -28,22 +29,25 @@ final class PeerPath implements Claim.Holder {
     private static final String TAG = "resumable";
 
     /** Rounds are up to a quarter of a second apart, so this yields a heartbeat in each second. */
-    private static final long HEARTBEAT_NS = 800 * MS;
+    private static final long HEARTBEAT_NS = Timing.HEARTBEAT_NS - 4 * PathKeeper.ROUND_NS / 5;
 
-    private static final long CANDIDATE_WAIT_NS = 250 * MS;
+    private static final long CANDIDATE_WAIT_NS = Timing.RETRANSMISSION_NS;
 
     /** A stream is in use if it has had data this shortly before an outage was noticed, or since then. */
-    private static final long IN_USE_NS = 10 * SECOND;
+    private static final long IN_USE_NS = Timing.SHORT_OUTAGE_NS;
 
     /** The time before a stream's expiry in which it is urgent, so that it does not expire during a backoff. */
-    private static final long LAST_CHANCE_NS = 5 * SECOND;
+    private static final long LAST_CHANCE_NS = Timing.SHORT_OUTAGE_NS / 2;
+
+    private record Reception(long totalBytes, long atNs) {}
 
     private final PathKeeper keeper;
     private final PeerId peer;
     private final Claim opened;
     private final Claim accepted;
-    private final BulkPath bulk;
-    private Set<HostConnection> carrying = Set.of();
+    /** The connections that carry streams, each with its last received data. */
+    private final Map<HostConnection, Reception> carrying = new LinkedHashMap<>(2);
+
     private long heartbeatNs;
     private long attachedNs;
     private long usedNs = Long.MIN_VALUE / 2;
@@ -55,7 +59,6 @@ final class PeerPath implements Claim.Holder {
         this.peer = peer;
         opened = keeper.liveness.claim(peer, Need.OPENED_STREAM, this);
         accepted = keeper.liveness.claim(peer, Need.ACCEPTED_STREAM, this);
-        bulk = new BulkPath((CarrierHost) keeper.host, nowNs);
         heartbeatNs = nowNs + HEARTBEAT_NS;
         workingNs = nowNs;
         keeper.host.protect(peer, TAG, true);
@@ -72,7 +75,6 @@ final class PeerPath implements Claim.Holder {
     }
 
     void check(List<ResumingStream> streams, long nowNs) {
-        bulk.measure(streams, nowNs);
         Set<HostConnection> carriers = new LinkedHashSet<>();
         List<ResumingStream> doubtful = new ArrayList<>();
         for (ResumingStream stream : streams) {
@@ -82,6 +84,7 @@ final class PeerPath implements Claim.Holder {
         }
         heartbeatNs = nowNs >= heartbeatNs ? nowNs + HEARTBEAT_NS : heartbeatNs;
         setCarrying(carriers);
+        carrying.replaceAll((connection, last) -> checkHeartbeats(connection, last, nowNs));
         workingNs = doubtful.isEmpty() ? nowNs : workingNs;
         boolean urgent =
                 workingNs - usedNs < IN_USE_NS || doubtful.stream().anyMatch(stream -> expiresSoon(stream, nowNs));
@@ -91,13 +94,29 @@ final class PeerPath implements Claim.Holder {
     }
 
     private void setCarrying(Set<HostConnection> next) {
-        carrying.stream()
-                .filter(one -> !next.contains(one))
-                .forEach(one -> keeper.liveness.expectHeartbeats(one, false));
-        next.stream()
-                .filter(one -> !carrying.contains(one))
-                .forEach(one -> keeper.liveness.expectHeartbeats(one, true));
-        carrying = next;
+        for (HostConnection one : List.copyOf(carrying.keySet())) {
+            if (!next.contains(one)) {
+                carrying.remove(one);
+                keeper.liveness.expectHeartbeats(one, false);
+            }
+        }
+        for (HostConnection one : next) {
+            if (carrying.putIfAbsent(one, new Reception(-1, 0)) == null) {
+                keeper.liveness.expectHeartbeats(one, true);
+            }
+        }
+    }
+
+    /** The host notices by itself if nothing arrives. QUIC may still receive acknowledgements while all its data is lost. */
+    private Reception checkHeartbeats(HostConnection connection, Reception last, long nowNs) {
+        long totalBytes = ((Supersedable) connection).progress().receivedBytes();
+        if (totalBytes == last.totalBytes && nowNs - last.atNs < Timing.SAMPLE_NS) {
+            return last;
+        }
+        if (totalBytes == last.totalBytes && connection.remoteAddress().has(MultiaddrProtocol.QUIC_V1)) {
+            keeper.liveness.onHeartbeatsLate(connection);
+        }
+        return new Reception(totalBytes, nowNs);
     }
 
     private static boolean expiresSoon(ResumingStream stream, long nowNs) {
@@ -130,22 +149,19 @@ final class PeerPath implements Claim.Holder {
     /** Moves a stream if there is a better connection than its working one. */
     private void choose(ResumingStream stream, Attachment attachment, @Nullable HostConnection working, long nowNs) {
         // A RESUME frame that overtook the OPEN frame would end the stream.
-        if (working != null && (!attachment.accepted() || (!working.relayed() && !bulk.wantsTcp(working, nowNs)))) {
+        if (working != null && (!attachment.accepted() || opened.rank(working) == 0)) {
             return;
         }
         // A stream never moves to a limited circuit, which would get around the limit.
         opened.usable().reversed().stream()
                 .filter(one -> one.relayLimit().isEmpty())
-                .filter(one -> working == null || (rank(one) < rank(working) && !stream.driver.wasRefusedOn(one)))
-                .min(Comparator.comparingInt(this::rank))
+                .filter(one -> working == null
+                        || (opened.rank(one) < opened.rank(working) && !stream.driver.wasRefusedOn(one)))
+                .min(Comparator.comparingInt(opened::rank))
                 .ifPresent(best -> {
                     attachedNs = nowNs;
                     keeper.resume.accept(stream, best);
                 });
-    }
-
-    private int rank(HostConnection connection) {
-        return connection.relayed() ? 2 : bulk.isLimitedBy(connection) ? 1 : 0;
     }
 
     void close() {

@@ -8,6 +8,7 @@ import dev.starling.peer.Stream;
 import dev.starling.peer.StreamHandler;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.libp2p.StreamExceptions;
+import dev.starling.peer.libp2p.stream.Supersedable;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -141,7 +142,8 @@ public final class ResumableStreams {
         return host.connections().stream()
                 .filter(one -> one.remote().equals(given.remote()))
                 .filter(one -> one.number() == given.number() || (given.relayed() && !one.relayed() && one.isOpen()))
-                .reduce((older, newer) -> newer.relayed() ? older : newer);
+                .reduce((older, newer) -> newer.relayed() ? older : newer)
+                .map(one -> Supersedable.successorOf(one).orElse(one));
     }
 
     private static Optional<ResumingStream> await(

@@ -7,11 +7,13 @@ import dev.starling.peer.Connection;
 import dev.starling.peer.Pending;
 import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.libp2p.stream.BackgroundStream;
+import dev.starling.peer.libp2p.stream.ConnectionProgress;
 import dev.starling.peer.libp2p.stream.Supersedable;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.OpenedStream;
 import dev.starling.peer.protocol.StreamUse;
 import dev.starling.peer.protocol.Traffic;
+import dev.starling.swarm.ConnectionStack;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -36,6 +38,8 @@ final class ScriptedConnection {
         traffic.onSilence(() -> {});
         Pending<Connection.Identified> identified = new Pending<>(new NoWaiting());
         identified.complete(new Connection.Identified(identify, /* recordVerified= */ false));
+        ConnectionProgress progress = new ConnectionProgress(
+                loop, (ConnectionStack) ScriptedHost.inert(ConnectionStack.class), false, () -> 0);
         api = (HostConnection) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {HostConnection.class, Supersedable.class},
@@ -53,7 +57,7 @@ final class ScriptedConnection {
                     }
                     case "relayLimit" -> Optional.empty();
                     case "muxer" -> "/yamux/1.0.0";
-                    case "receivedBytes" -> 0L;
+                    case "progress" -> progress;
                     case "setSuperseded" -> null;
                     case "streamCount" -> streams.size();
                     case "loop" -> loop;
@@ -80,7 +84,7 @@ final class ScriptedConnection {
     /** Responds on the newest probe stream. */
     void answerProbe() {
         api.activityMonitor().recordReceive();
-        probes.getLast().result().received(ByteBuffer.allocate(2));
+        probes.getLast().result().received(ByteBuffer.wrap(new byte[] {1, 1}));
         loop.runDue();
     }
 

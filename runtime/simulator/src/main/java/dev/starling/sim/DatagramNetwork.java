@@ -192,15 +192,17 @@ final class DatagramNetwork {
         if (faults.isEmpty()) {
             scheduleArrival(node, from, to, data, arrivesNs);
         } else {
-            FaultInjector.Outcome outcome = faults.apply(new Rule.Passing(
-                    simulator.nowNs(),
-                    here.number,
-                    there.number,
-                    from,
-                    to,
-                    data,
-                    socket.quic != null,
-                    faults.random()));
+            FaultInjector.Outcome outcome = faults.apply(
+                    new Rule.Passing(
+                            simulator.nowNs(),
+                            here.number,
+                            there.number,
+                            from,
+                            to,
+                            data,
+                            socket.quic != null,
+                            faults.random()),
+                    /* udp= */ true);
             if (outcome.dropped() || outcome.reset()) {
                 lose(node, to, data, Drop.RULE);
                 return;

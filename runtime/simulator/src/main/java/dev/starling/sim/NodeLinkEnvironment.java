@@ -41,11 +41,6 @@ record NodeLinkEnvironment(Simulator simulator, SimNode<?, ?> node) implements L
     }
 
     @Override
-    public @Nullable TcpStack quic() {
-        return simulator.hasQuic() ? node.host.quic(simulator.wire()) : null;
-    }
-
-    @Override
     public @Nullable Socket bind(Endpoint local, BiConsumer<Endpoint, byte[]> receiver) {
         SimSocket socket = node.host.bind(node, 0, local.ip(), local.port());
         if (socket == null) {
@@ -70,11 +65,6 @@ record NodeLinkEnvironment(Simulator simulator, SimNode<?, ?> node) implements L
         public void unbind() {
             socket.node.host.unbind(socket);
         }
-    }
-
-    @Override
-    public void sendDummy(int port, Endpoint to) {
-        node.sendDummy(port, to);
     }
 
     @Override

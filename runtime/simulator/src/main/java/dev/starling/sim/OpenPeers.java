@@ -41,8 +41,8 @@ final class OpenPeers {
         Connectivity.install(set);
         Peer[] opened = new Peer[1];
         SimulatedPeerDriver driver = new SimulatedPeerDriver(simulator, place, handlers, () -> peers.remove(opened[0]));
-        if (simulator.strict) {
-            driver.enableQuic(identity, set);
+        if (simulator.hasQuic()) {
+            driver.enableQuic(identity, set, simulator.strict);
         }
         PeerHost host = new PeerHost(identity, set, driver);
         opened[0] = host.peer();

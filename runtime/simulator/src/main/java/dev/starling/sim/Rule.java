@@ -128,6 +128,22 @@ public interface Rule {
         return passing -> passing.stream() ? judge(passing) : Verdict.PASS;
     }
 
+    /** Returns a rule that silently drops the packets with a larger payload. It is meant for {@link SimulatedHost#impairUdp}. */
+    static Rule dropLargerThan(int bytes) {
+        return passing -> passing.data().length > bytes ? Verdict.DROP : Verdict.PASS;
+    }
+
+    /**
+     * Returns a rule that limits the rate from each site to each other one. It has state, so use it in one simulation only.
+     *
+     * @param burstBytes the bytes that pass at once after a pause
+     * @param queue the longest wait of a packet above the rate. With zero, such packets are dropped at once, as by a policer
+     * @throws IllegalArgumentException if the rate is not positive, or another value is negative
+     */
+    static Rule throttle(long bytesPerSecond, int burstBytes, Duration queue) {
+        return new FaultInjector.Throttle(bytesPerSecond, burstBytes, queue);
+    }
+
     /** Returns a rule that gives the same verdict for every packet. */
     static Rule always(Verdict verdict) {
         return datagram -> verdict;

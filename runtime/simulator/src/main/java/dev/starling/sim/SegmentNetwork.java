@@ -38,7 +38,7 @@ final class SegmentNetwork implements TcpNetwork {
 
     /** Returns the host of a connection endpoint, which is always a host of this network. */
     private static SimHost host(TcpNode place) {
-        return place instanceof SimHost.Quic(SimHost host) ? host : (SimHost) place;
+        return (SimHost) place;
     }
 
     @Override
@@ -170,15 +170,17 @@ final class SegmentNetwork implements TcpNetwork {
     private void applyRules(TcpSegment segment, NetworkSite here, NetworkSite there, Endpoint from, long arrivesNs) {
         byte[] data = segment.copy();
         FaultInjector.Outcome outcome = network.faults()
-                .apply(new Rule.Passing(
-                        simulator.nowNs(),
-                        here.number,
-                        there.number,
-                        from,
-                        segment.remote,
-                        data,
-                        true,
-                        network.faults().random()));
+                .apply(
+                        new Rule.Passing(
+                                simulator.nowNs(),
+                                here.number,
+                                there.number,
+                                from,
+                                segment.remote,
+                                data,
+                                true,
+                                network.faults().random()),
+                        /* udp= */ false);
         TcpConnection owner = segment.owner;
         if (outcome.reset() && owner != null && segment.kind != TcpSegment.Kind.RST) {
             owner.tornDown();
@@ -304,14 +306,11 @@ final class SegmentNetwork implements TcpNetwork {
                         segment.length,
                         from.ip().low(),
                         from.port());
-        (segment.host.datagrams() ? host.quic(this) : host.tcp(this)).receive(segment, from, to);
+        host.tcp(this).receive(segment, from, to);
         host.report(Step.RECEIVE);
     }
 
     private static PacketType packetType(TcpSegment segment) {
-        if (segment.host.datagrams()) {
-            return PacketType.DATAGRAM;
-        }
         return switch (segment.kind) {
             case SYN, SYN_ACK -> PacketType.SYN;
             case ACK -> PacketType.SEGMENT;

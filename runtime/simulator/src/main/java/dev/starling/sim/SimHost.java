@@ -29,21 +29,7 @@ final class SimHost implements AddressOwner, TcpNode {
     /** The number of running nodes on this host. */
     private int nodes;
 
-    /** The endpoint of this host's simulated QUIC connections. */
-    record Quic(SimHost host) implements TcpNode {
-        @Override
-        public IpAddress ip() {
-            return host.ip;
-        }
-
-        @Override
-        public boolean datagrams() {
-            return true;
-        }
-    }
-
     private @Nullable TcpStack tcp;
-    private @Nullable TcpStack quic;
     /** An optional second address, used only for datagrams. */
     private @Nullable IpAddress second;
 
@@ -82,10 +68,8 @@ final class SimHost implements AddressOwner, TcpNode {
     /** Unregisters a node. After the last one, the host is down and its connections are dropped silently. */
     void nodeStopped() {
         nodes--;
-        for (TcpStack left : new TcpStack[] {tcp, quic}) {
-            if (nodes == 0 && left != null) {
-                left.crash();
-            }
+        if (nodes == 0 && tcp != null) {
+            tcp.crash();
         }
     }
 
@@ -130,24 +114,12 @@ final class SimHost implements AddressOwner, TcpNode {
         return made;
     }
 
-    /** Returns this host's simulated QUIC stack, which is created on first use. */
-    TcpStack quic(SegmentNetwork wire) {
-        TcpStack made = quic;
-        if (made == null) {
-            made = new TcpStack(new Quic(this), wire);
-            quic = made;
-        }
-        return made;
-    }
-
     private int find(IpAddress at, int port) {
         for (int i = 0; i < count; i++) {
             SimSocket socket = sockets[i];
             if (socket != null
                     && socket.local.port() == port
-                    && (socket.local.ip().equals(at)
-                            || (socket.wildcard && at.isLoopback())
-                            || (strict && at.isWildcard()))) {
+                    && (socket.local.ip().equals(at) || (socket.wildcard && at.isLoopback()) || at.isWildcard())) {
                 return i;
             }
         }

@@ -403,13 +403,6 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
         }
     }
 
-    /** Sends a dummy datagram from any port, even one without a socket. */
-    void sendDummy(int port, Endpoint to) {
-        if (!dead) {
-            simulator.network().send(this, new SimSocket(this, 0, new Endpoint(host.ip, port), null), to, new byte[64]);
-        }
-    }
-
     /** Delivers a datagram to the other group members behind the same NAT. It never leaves their network. */
     private void multicast(SimSocket from, byte[] data) {
         for (SimSocket other : host.site.listeners()) {

@@ -221,11 +221,22 @@ public final class SimulatedHost {
 
     /** Applies a rule, such as loss or delay, to the packets that enter or leave this host's network. */
     public void impair(Rule rule, Duration duration) {
+        addFor(duration, onOwnPaths(rule));
+    }
+
+    /** Like {@link #impair}, but only for UDP, which includes QUIC. Many networks block, throttle or limit UDP while TCP works. */
+    public void impairUdp(Rule rule, Duration duration) {
+        addFor(duration, new FaultInjector.UdpOnly(onOwnPaths(rule)));
+    }
+
+    private Rule onOwnPaths(Rule rule) {
         int site = host.site.outermost().number;
-        Rule own =
-                packet -> packet.fromSite() == site || packet.toSite() == site ? rule.judge(packet) : Rule.Verdict.PASS;
-        after(duration, () -> simulator.remove(own));
-        simulator.add(own);
+        return packet -> packet.fromSite() == site || packet.toSite() == site ? rule.judge(packet) : Rule.Verdict.PASS;
+    }
+
+    private void addFor(Duration duration, Rule rule) {
+        after(duration, () -> simulator.remove(rule));
+        simulator.add(rule);
     }
 
     /** Resets this host's TCP connections at both ends, as a middlebox may. */

@@ -43,9 +43,9 @@ final class SimulatedPeerDriver implements WorldDriver {
         datagrams = new SimDatagramDriver(simulator, simHost);
     }
 
-    /** Gives the peer of a strict world the real world's QUIC and default listeners. */
-    void enableQuic(Identity identity, PeerOptions options) {
-        setup = links -> links.enableQuic(identity, options.yamux().streams().inboundMax());
+    /** Gives the peer QUIC, and with {@code byDefault} also the real world's default listeners. */
+    void enableQuic(Identity identity, PeerOptions options, boolean byDefault) {
+        setup = links -> links.enableQuic(identity, options.yamux().streams().inboundMax(), byDefault);
     }
 
     void attach(PeerHost peer) {

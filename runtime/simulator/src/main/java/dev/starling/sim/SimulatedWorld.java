@@ -126,9 +126,8 @@ public final class SimulatedWorld implements World {
     }
 
     /**
-     * Enables {@code /udp/…/quic-v1} addresses for peers that are opened from now on. QUIC is only modelled: NATs and
-     * paths see datagrams, but the connection is established, secured and multiplexed as over TCP. This takes two more
-     * round trips than real QUIC. {@link #strict} runs the real protocol.
+     * Enables {@code /udp/…/quic-v1} addresses for peers that are opened from now on. They run the same QUIC as on real sockets,
+     * but listen only on the addresses that they are given. {@link #strict} also adds QUIC to the default listeners.
      */
     public SimulatedWorld quic() {
         simulator.quic(true);

@@ -193,7 +193,7 @@ public final class Simulator {
         return network;
     }
 
-    /** Returns whether new peers support simulated QUIC. */
+    /** Returns whether new peers support QUIC. */
     boolean hasQuic() {
         return quic;
     }

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A connection is replaced when its way has gone, and never because somebody is late (docs/protocol/liveness.md). */
 class LostWaysTest {
@@ -32,7 +31,14 @@ class LostWaysTest {
         final Peer one;
         final Peer other;
 
+        private final Duration keepAlive;
+
         Homes(long seed, Duration lag, double loss) {
+            this(seed, lag, loss, Duration.ofSeconds(20));
+        }
+
+        Homes(long seed, Duration lag, double loss, Duration keepAlive) {
+            this.keepAlive = keepAlive;
             world = SimulatedWorld.seeded(seed)
                     .latency(Duration.ofMillis(10), Duration.ofMillis(40))
                     .loss(loss)
@@ -54,6 +60,7 @@ class LostWaysTest {
             world.nextNat(NatKind.parse("prc").orElseThrow());
             return world.peer(options -> options.srp(false)
                     .listen("/ip4/0.0.0.0/tcp/4001")
+                    .keepAliveInterval(keepAlive)
                     .bootstrap(relay.addresses().getFirst().toString()));
         }
 
@@ -73,7 +80,7 @@ class LostWaysTest {
 
     /** Four loops are between a question and its answer: together they stay below the ten seconds after which the muxer gives up. */
     @ParameterizedTest
-    @CsvSource({"0, 0.02", "1000, 0", "2000, 0", "2000, 0.01"})
+    @CsvSource({"0, 0.02", "1000, 0", "2000, 0", "2000, 0.01", "0, 0.05", "500, 0.1"})
     @Tag("slow")
     void whoever_is_late_keeps_his_streams(int lagMs, double loss) {
         long doubts = 0;
@@ -118,17 +125,19 @@ class LostWaysTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void an_idle_host_is_called_again_soon_after_its_routers_restart(boolean elsewhere) {
+    @CsvSource({"false, 5, 8, 10", "true, 5, 8, 10", "false, 20, 23, 30", "true, 20, 23, 30"})
+    void an_idle_host_is_called_again_soon_after_its_routers_restart(
+            boolean elsewhere, int keepAliveS, int boundS, int timeoutS) {
         for (int seed = 1; seed <= Tier.seeds(5); seed++) {
-            try (Homes homes = new Homes(seed, Duration.ZERO, 0)) {
+            try (Homes homes = new Homes(seed, Duration.ZERO, 0, Duration.ofSeconds(keepAliveS))) {
                 homes.world.run(Duration.ofSeconds(seed));
                 homes.world.simulator().rebootNat(homes.world.node(homes.other), elsewhere);
                 Duration gone = homes.world.elapsed();
-                homes.one.connect(List.of(Multiaddr.parse("/p2p/" + homes.other.peerId())), Duration.ofSeconds(30));
+                homes.one.connect(
+                        List.of(Multiaddr.parse("/p2p/" + homes.other.peerId())), Duration.ofSeconds(timeoutS));
                 assertThat(homes.world.elapsed().minus(gone))
                         .as("seed %d", seed)
-                        .isLessThan(Duration.ofSeconds(25));
+                        .isLessThan(Duration.ofSeconds(boundS));
             }
         }
     }

@@ -8,8 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.starling.core.Bytes;
-import dev.starling.encoding.Multiaddr;
-import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -389,31 +387,6 @@ class ResumableStreamsTest {
         world.run(ofMinutes(10));
         stream.timeout(ofSeconds(3));
         assertThat(stream.readExactly(1)).containsExactly(7);
-    }
-
-    @Test
-    void bulk_data_moves_from_quic_to_tcp_but_a_quiet_stream_does_not() {
-        world.quic().latency(ofMillis(2), ofMillis(3));
-        Peer server = serving(
-                world.peer(options ->
-                        options.srp(false).listen("/ip4/0.0.0.0/tcp/4001").listen("/ip4/0.0.0.0/udp/4001/quic-v1")),
-                ofHours(1));
-        Multiaddr quic = server.addresses().stream()
-                .filter(address -> address.has(MultiaddrProtocol.QUIC_V1))
-                .findFirst()
-                .orElseThrow();
-        Peer client = publicPeer();
-        Stream stream = open(client, client.connect(quic));
-        world.run(ofSeconds(10));
-        assertThat(stream.connection().remoteAddress().has(MultiaddrProtocol.QUIC_V1))
-                .isTrue();
-        for (int block = 0; block < 40; block++) {
-            stream.write(new byte[100_000]);
-            accepted.getFirst().readExactly(100_000);
-        }
-        world.run(ofSeconds(1));
-        assertThat(stream.connection().remoteAddress().has(MultiaddrProtocol.TCP))
-                .isTrue();
     }
 
     @Test

@@ -24,7 +24,7 @@ public sealed interface MainJob extends AutoCloseable permits SrpJob, StreamJob 
         TCP,
         /** libp2p over WebSocket. */
         WS,
-        /** libp2p over QUIC, which is available only on real sockets. */
+        /** libp2p over QUIC. */
         QUIC;
 
         /**
@@ -45,16 +45,9 @@ public sealed interface MainJob extends AutoCloseable permits SrpJob, StreamJob 
             };
         }
 
-        /**
-         * Returns this transport if the simulator supports it.
-         *
-         * @throws IllegalArgumentException otherwise, naming an alternative
-         */
+        /** @deprecated The simulator supports every transport, so this returns the transport itself. */
+        @Deprecated
         public Transport simulated() {
-            if (this == QUIC) {
-                throw new IllegalArgumentException(
-                        "the simulated world has no QUIC; use --transport tcp, or leave out --simulated");
-            }
             return this;
         }
 

@@ -93,12 +93,11 @@ final class FaultCases {
         return replaced ? timed(pair.world, 0, 5, pair::openEcho) : outcome;
     }
 
-    /** In both worlds, a retransmission races with the host's replacement of the connection, so the stream may fail. */
     private static String shortOutageInUse(PeerPair pair) {
         Stream stream = settled(pair);
         pair.clientHost.disconnect(ofSeconds(2));
         return timed(pair.world, 0, 12, () -> {
-            outcome(() -> PeerPair.echo(stream));
+            PeerPair.echo(stream);
             pair.openEcho();
         });
     }

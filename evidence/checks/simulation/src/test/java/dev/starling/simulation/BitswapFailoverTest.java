@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A download continues when one of two connections to its provider ends. */
@@ -46,13 +47,16 @@ class BitswapFailoverTest {
 
     /** Returns the duration of a download, during which a fault occurs. */
     private Duration download(Peer client, Peer provider, Runnable fault) throws IOException {
+        return download(client, provider, ofMillis(200), fault);
+    }
+
+    private Duration download(Peer client, Peer provider, Duration faultAfter, Runnable fault) throws IOException {
         byte[] content = new byte[3 << 20];
         new Random(1).nextBytes(content);
         Cid root = Ipfs.on(provider).add(new ByteArrayInputStream(content), ImportProfile.UNIXFS_V1_2025);
         Ipfs ipfs = Ipfs.on(client);
         world.run(ofSeconds(2));
         Duration began = world.elapsed();
-        Duration faultAfter = ofMillis(200);
         world.at(began.plus(faultAfter), fault);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ipfs.copyRange(IpfsPath.of(root), 0, content.length, out);
@@ -92,8 +96,9 @@ class BitswapFailoverTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void a_download_continues_when_either_side_reconnects_from_a_new_address(boolean clientMoves) throws IOException {
+    @CsvSource({"true, 110", "true, 200", "false, 200", "false, 230", "false, 250"})
+    void a_download_continues_when_either_side_reconnects_from_a_new_address(boolean clientMoves, int afterMs)
+            throws IOException {
         Peer fixed = newPeer();
         world.nextNat(NatKind.PRC);
         Peer moving = newPeer();
@@ -102,8 +107,7 @@ class BitswapFailoverTest {
             world.host(moving).changePublicAddress();
             world.spawn("dial", () -> moving.dialNewConnection(fixed.addresses(), TIMEOUT));
         };
-        assertThat(download(clientMoves ? moving : fixed, clientMoves ? fixed : moving, move))
-                .as("a sender's backlog delays the proof")
-                .isLessThan(ofSeconds(clientMoves ? 25 : 3));
+        assertThat(download(clientMoves ? moving : fixed, clientMoves ? fixed : moving, ofMillis(afterMs), move))
+                .isLessThan(ofSeconds(3));
     }
 }

@@ -106,7 +106,7 @@ class IpfsSimulationTest {
                 simulation.world().sleep(ofSeconds(61));
             }
         });
-        simulation.runWithFaults(ofSeconds(70));
+        variety.runWithFaults(ofSeconds(70));
         simulation.eventually("the file is read", ofMinutes(5), () -> verified);
         Baseline.check(simulation);
     }

@@ -34,13 +34,14 @@ class ResumeSimulationTest {
             seeds = 3,
             excludedFaults = {FaultKind.CRASH, FaultKind.CRASH_DURING_WRITE, FaultKind.KILL})
     void no_byte_is_lost_or_repeated_and_no_stream_fails_while_both_processes_run(Simulation simulation) {
-        start(simulation, new Variety(simulation), /* bulk= */ true, /* mayFail= */ false);
+        Variety variety = new Variety(simulation);
+        start(simulation, variety, /* bulk= */ true, /* mayFail= */ false);
         simulation.world().at(simulation.now().plusSeconds(20), () -> {
             if (simulation.seed() % 2 == 0) {
                 simulation.seedNode().crash(ofSeconds(5));
             }
         });
-        simulation.runWithFaults(ofMinutes(1));
+        variety.runWithFaults(ofMinutes(1));
         finishing = true;
         simulation.eventually(
                 "both sides have read everything",

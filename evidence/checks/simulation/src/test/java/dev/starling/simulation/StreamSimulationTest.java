@@ -48,7 +48,7 @@ class StreamSimulationTest {
                 operations.pause(ofSeconds(1));
             }
         });
-        simulation.runWithFaults(ofMinutes(1));
+        variety.runWithFaults(ofMinutes(1));
         simulation.eventually("a new upload is confirmed", ofSeconds(90), () -> recovered);
         simulation.eventually(
                 "no handler waits for a stream that the client has abandoned", ofMinutes(2), () -> handlers == 0);

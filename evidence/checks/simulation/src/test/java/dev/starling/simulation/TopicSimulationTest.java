@@ -39,7 +39,7 @@ class TopicSimulationTest {
         int paths = members * (members - 1);
         NAMES.subList(0, members)
                 .forEach(name -> simulation.node(name, node -> join(simulation, variety, node, paths)));
-        simulation.runWithFaults(ofMinutes(1));
+        variety.runWithFaults(ofMinutes(1));
         simulation.eventually(
                 "each member hears the others",
                 ofMinutes(2),

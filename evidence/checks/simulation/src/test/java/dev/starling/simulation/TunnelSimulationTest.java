@@ -43,7 +43,7 @@ class TunnelSimulationTest {
         Variety variety = new Variety(simulation);
         int users = variety.between("users", 1, 4);
         start(simulation, variety, users);
-        simulation.runWithFaults(ofSeconds(45));
+        variety.runWithFaults(ofSeconds(45));
         simulation.eventually("all tasks have a working connection", ofMinutes(2), () -> recovered.size() == users);
         Baseline.check(simulation);
         assertThat(Objects.requireNonNull(exposure).connections()).isZero();

@@ -5,6 +5,9 @@ import dev.starling.junit.Simulation;
 import dev.starling.mux.YamuxConfig;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
+import dev.starling.sim.Rule;
+import dev.starling.sim.SimulatedHost;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -55,6 +58,31 @@ final class Variety {
         return IntStream.rangeClosed(1, between(prefix + " nodes", min, max))
                 .mapToObj(number -> simulation.node(prefix + number, program))
                 .toList();
+    }
+
+    /** Runs a period of faults, during a part of which the networks of some nodes half work. */
+    void runWithFaults(Duration period) {
+        for (Node node : simulation.nodes()) {
+            String kind = oneOf(
+                    "network of " + node,
+                    List.of("sound", "sound", "sound", "size limit", "throttled UDP", "no UDP", "deep queue"));
+            Duration start = period.multipliedBy(between("percent before the impairment of " + node, 0, 50))
+                    .dividedBy(100);
+            Duration length = period.multipliedBy(between("percent with the impairment of " + node, 10, 40))
+                    .dividedBy(100);
+            SimulatedHost host = node.host();
+            Runnable impair = switch (kind) {
+                case "size limit" -> () -> host.impairUdp(Rule.dropLargerThan(1100), length);
+                case "throttled UDP" -> () -> host.impairUdp(Rule.throttle(16_000, 8_000, Duration.ZERO), length);
+                case "no UDP" -> () -> host.impairUdp(Rule.always(Rule.Verdict.DROP), length);
+                case "deep queue" -> () -> host.impair(Rule.throttle(50_000, 1500, Duration.ofSeconds(3)), length);
+                default -> null;
+            };
+            if (impair != null) {
+                simulation.world().at(simulation.now().plus(start), impair);
+            }
+        }
+        simulation.runWithFaults(period);
     }
 
     Peer openPeer(Node node) {

@@ -55,7 +55,7 @@ final class NumbersTest {
         return List.of(System.getProperty(property, otherwise).split(","));
     }
 
-    /** QUIC is not simulated. The world and the transport are the server's, so Firefox gets one run by default. */
+    /** QUIC runs on real sockets only. The world and the transport are the server's, so Firefox gets one run by default. */
     static Stream<Arguments> runs() {
         List<Arguments> runs = new ArrayList<>();
         for (String peers : asked("peers", "20")) {

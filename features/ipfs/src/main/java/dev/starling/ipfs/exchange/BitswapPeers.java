@@ -4,6 +4,7 @@ import dev.starling.bitswap.BitswapVersion;
 import dev.starling.core.Env;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.listen.PathChoice;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The connected peers, and the connection on which each gets its Bitswap messages. Confined to the host's event loop. */
@@ -32,6 +34,7 @@ final class BitswapPeers {
 
         boolean active;
 
+        /** The connections, oldest first. */
         final List<HostConnection> connections = new ArrayList<>(1);
 
         @Nullable
@@ -42,14 +45,27 @@ final class BitswapPeers {
 
         @Nullable
         OutboundStreams streams;
+
+        /** The connection of the peer's latest wantlist. */
+        @Nullable
+        HostConnection requestedOn;
+
+        /** The connection from which the peer has moved its wantlists. */
+        @Nullable
+        HostConnection leftByPeer;
     }
 
     private final ProtocolHost host;
     private final Map<PeerId, State> peers = new LinkedHashMap<>();
     private final BiConsumer<PeerId, Boolean> availability;
+    private final Consumer<PeerId> moved;
 
-    /** Creates an instance that reports when a peer becomes usable or unusable. Both are reported if its connection is replaced. */
-    BitswapPeers(ProtocolHost host, BiConsumer<PeerId, Boolean> availability) {
+    /**
+     * @param availability learns when a peer becomes usable or unusable. Both are reported if its connection is replaced
+     * @param moved learns when a peer's messages leave a connection that is still open
+     */
+    BitswapPeers(ProtocolHost host, BiConsumer<PeerId, Boolean> availability, Consumer<PeerId> moved) {
+        this.moved = moved;
         this.host = host;
         this.availability = availability;
     }
@@ -148,6 +164,54 @@ final class BitswapPeers {
         }
     }
 
+    /** Follows the host to another connection. The old one may still deliver what it holds, but the wants do not wait for that. */
+    void onSuperseded(HostConnection old) {
+        PeerId peer = old.remote();
+        State state = peers.get(peer);
+        if (state != null && state.streams != null) {
+            if (old.equals(state.requestedOn)) {
+                state.requestedOn = null;
+            }
+            choose(peer, state);
+            onConnectionLost(peer, /* withMessages= */ true);
+        }
+    }
+
+    /** Responds where the peer has moved its requests, because it learns of a failure on its side before this host does. */
+    void onWantlist(HostConnection connection) {
+        State state = peers.get(connection.remote());
+        if (state == null || state.streams == null || connection.equals(state.requestedOn)) {
+            return;
+        }
+        HostConnection current = state.streams.connection;
+        boolean left = current.equals(state.requestedOn)
+                || (state.connections.indexOf(connection) > state.connections.indexOf(current)
+                        && !connection.relayed());
+        state.requestedOn = connection;
+        if (left && connection.isOpen() && isUsable(connection) && !isSuperseded(connection)) {
+            moveTo(connection, state, state.streams);
+            state.leftByPeer = current;
+        }
+    }
+
+    private void moveTo(HostConnection connection, State state, OutboundStreams before) {
+        state.streams = new OutboundStreams(host, connection, before.version);
+        before.close();
+        moved.accept(connection.remote());
+    }
+
+    private boolean isSuperseded(HostConnection connection) {
+        return host.findProtocol(PathChoice.class)
+                .filter(paths -> paths.isSuperseded(connection))
+                .isPresent();
+    }
+
+    /** Returns a lower number for a better connection. */
+    private int rank(HostConnection connection, State state) {
+        boolean left = connection.equals(state.leftByPeer) && state.requestedOn != null;
+        return (isSuperseded(connection) ? 4 : 0) + (left ? 2 : 0) + (connection.relayed() ? 1 : 0);
+    }
+
     void closeStreams() {
         for (State state : peers.values()) {
             if (state.streams != null) {
@@ -179,20 +243,25 @@ final class BitswapPeers {
 
     private void choose(PeerId peer, State state) {
         state.connections.removeIf(connection -> !connection.isOpen());
+        state.requestedOn = state.connections.contains(state.requestedOn) ? state.requestedOn : null;
+        state.leftByPeer = state.connections.contains(state.leftByPeer) ? state.leftByPeer : null;
         OutboundStreams before = state.streams;
         boolean alive = before != null && before.connection.isOpen();
         HostConnection best = state.connections.stream()
                 .filter(BitswapPeers::isUsable)
-                .min(Comparator.comparing(HostConnection::relayed))
+                .min(Comparator.comparingInt(one -> rank(one, state)))
                 .orElse(null);
-        if (before != null && alive && (best == null || best.relayed() || !before.connection.relayed())) {
+        if (before != null && alive) {
+            if (best != null && rank(best, state) < rank(before.connection, state)) {
+                moveTo(best, state, before);
+            }
             return;
         }
         state.streams = best == null || state.version == null ? null : new OutboundStreams(host, best, state.version);
-        if (before != null && !alive) {
+        if (before != null) {
             availability.accept(peer, false);
         }
-        if (state.streams != null && !alive) {
+        if (state.streams != null) {
             availability.accept(peer, true);
         }
     }

@@ -21,6 +21,7 @@ import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
 import dev.starling.peer.listen.PartialDisconnectListener;
+import dev.starling.peer.listen.PathChoice;
 import dev.starling.peer.problems.Subcode;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
@@ -90,7 +91,7 @@ public final class Exchange implements HostProtocol, PartialDisconnectListener {
         this.local = local;
         this.routing = routing;
         routers = services(routing, routing.routers());
-        peers = new BitswapPeers(host, this::setUsable);
+        peers = new BitswapPeers(host, this::setUsable, this::onMoved);
         known = new KnownProviders(host);
         memory = new InboundMemory(HeapBudgets.of(host));
         server = new BlockServer(host, local, peers::streams);
@@ -177,6 +178,7 @@ public final class Exchange implements HostProtocol, PartialDisconnectListener {
     @Override
     public void begin(ProtocolHost same) {
         services(routing, routing.gateways()).forEach(this::addGateway);
+        host.findProtocol(PathChoice.class).ifPresent(paths -> paths.onSuperseded(peers::onSuperseded));
         host.connections().forEach(connection -> peers.update(connection, null));
     }
 
@@ -239,6 +241,10 @@ public final class Exchange implements HostProtocol, PartialDisconnectListener {
         host.eventLoop().execute(() -> peers.onConnectionLost(peer, withMessages));
     }
 
+    private void onMoved(PeerId peer) {
+        host.eventLoop().execute(() -> server.handle(new ServeMachine.Input.Moved(peer)));
+    }
+
     /** The machine hears of the change in a later task, because it may be in the middle of its outputs. */
     private void setUsable(PeerId peer, boolean usable) {
         String name = nameOf(peer);
@@ -286,6 +292,7 @@ public final class Exchange implements HostProtocol, PartialDisconnectListener {
 
     void wantlist(HostConnection connection, BitswapVersion version, BitswapMessage message) {
         peers.update(connection, version);
+        peers.onWantlist(connection);
         if (connection.isOpen() && peers.streams(connection.remote()).isPresent()) {
             if (message.entries().stream().anyMatch(entry -> entry.kind() == BitswapMessage.Kind.WANT_BLOCK)) {
                 peers.markActive(connection.remote());

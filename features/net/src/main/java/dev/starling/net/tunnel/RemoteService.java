@@ -5,8 +5,11 @@ import dev.starling.identity.Identity;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
 import dev.starling.peer.flow.StreamUsage;
+import dev.starling.peer.listen.PathChoice;
+import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.reach.Connectivity;
 import dev.starling.resumable.ResumableStreams;
@@ -33,9 +36,7 @@ public final class RemoteService {
     /** The wait if the relay is nearly useless for a tunnel. It covers a second DCUtR attempt. */
     private static final Duration DIRECT_WAIT_IF_LIMITED = Duration.ofSeconds(10);
 
-    /** The time after which a connection is tested again, because a NAT or a restart may have ended it silently. */
-    private static final Duration TEST_INTERVAL = Duration.ofSeconds(1);
-
+    /** The wait for a response on any connection, after which the service dials again with its own addresses. */
     private static final Duration TEST_TIMEOUT = Duration.ofSeconds(3);
 
     /** A new connection can close at once, for example if both peers have dialed and one connection is redundant. */
@@ -65,7 +66,6 @@ public final class RemoteService {
     /** Null unless the other side is a foreign program. */
     private @Nullable TcpPreference tcpPreference;
 
-    private long verifiedNs;
     private final AtomicLong attempts = new AtomicLong();
     private long failedAttempt;
     private @Nullable PeerException failure;
@@ -195,7 +195,6 @@ public final class RemoteService {
             Connection connection = checked;
             if (connection == null || !isCurrent(connection)) {
                 connection = establish(beganNs);
-                verifiedNs = nowNs();
             } else {
                 connection = preferTcp(connection);
             }
@@ -211,32 +210,32 @@ public final class RemoteService {
     }
 
     private boolean isCurrent(Connection connection) {
-        if (!connection.isOpen()
-                || (connection.relayed() && direct().isPresent())
-                || connection
+        return connection.isOpen()
+                && !(isStopgap(connection) && direct().isPresent())
+                && connection
                         .relayLimit()
                         .filter(limit -> limit.nearlyReached().isDone())
-                        .isPresent()) {
-            return false;
-        }
-        if (nowNs() - verifiedNs < TEST_INTERVAL.toNanos()) {
-            return true;
-        }
-        verifiedNs = nowNs();
-        return responds(connection);
+                        .isEmpty()
+                && responds(connection);
     }
 
-    /** Pings a connection, and closes it if there is no answer. */
-    private static boolean responds(Connection connection) {
-        try {
-            connection.ping(TEST_TIMEOUT);
-        } catch (PeerException e) {
-            if (e.code() == PeerException.Code.TIMEOUT) {
-                // Open streams continue if the path was only slow.
-                connection.close();
-            }
+    /**
+     * Returns whether a connection works and is still the host's choice. A NAT or a restart may have ended it silently, and a stream whose
+     * first frame is lost cannot resume. Another connection may lead to a new process, which needs a new access request.
+     */
+    private boolean responds(Connection connection) {
+        Optional<PathChoice> paths = ProtocolHost.of(dialer).findProtocol(PathChoice.class);
+        if (paths.isEmpty() || !(connection instanceof HostConnection own)) {
+            return connection.isOpen();
         }
-        return connection.isOpen();
+        Pending<Connection> verified = paths.get().verify(own);
+        Optional<Connection> working = verified.await(TEST_TIMEOUT);
+        if (working.isEmpty() && verified.cancel()) {
+            // Its open streams continue if the path was only slow.
+            connection.close();
+        }
+        return connection.isOpen()
+                && working.filter(one -> one.number() == connection.number()).isPresent();
     }
 
     private Connection establish(long beganNs) {
@@ -288,16 +287,26 @@ public final class RemoteService {
     }
 
     private Connection preferDirect(Connection first) {
+        if (!isStopgap(first)) {
+            return first;
+        }
         Duration wait = first.relayLimit().isPresent() ? DIRECT_WAIT_IF_LIMITED : DIRECT_WAIT;
         long endNs = nowNs() + wait.toNanos();
-        while (first.relayed() && direct().isEmpty() && first.isOpen() && nowNs() - endNs < 0) {
+        while (direct().isEmpty() && first.isOpen() && nowNs() - endNs < 0) {
             if (first.relayLimit().isEmpty()
                     && Connectivity.whyRelayed(dialer, first).isPresent()) {
                 break;
             }
             host.pending().await(POLL_INTERVAL);
         }
-        return first.relayed() ? direct().orElse(first) : first;
+        return direct().orElse(first);
+    }
+
+    /** Returns whether a connection is relayed, and has not taken over from a direct one that works badly. */
+    private static boolean isStopgap(Connection connection) {
+        return connection.relayed()
+                && (connection.relayLimit().isPresent()
+                        || Connectivity.whyPreferred(connection).isEmpty());
     }
 
     private Optional<Connection> direct() {
@@ -307,7 +316,9 @@ public final class RemoteService {
     }
 
     private String describeRelay(Connection connection) {
-        String why = Connectivity.whyRelayed(dialer, connection).orElse("hole punching has not succeeded");
+        String why = Connectivity.whyPreferred(connection)
+                .or(() -> Connectivity.whyRelayed(dialer, connection))
+                .orElse("hole punching has not succeeded");
         return "there is no direct path (" + why + "), so the data goes through a relay"
                 + connection
                         .relayLimit()

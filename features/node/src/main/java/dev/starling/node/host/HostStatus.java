@@ -35,7 +35,7 @@ public record HostStatus(List<Contact> contacts, List<Tunnel> tunnels) {
      * The best connection to a peer that responds, or the best of all if none does.
      *
      * @param method how it was established, or an empty string without a connection
-     * @param reason why it is not direct, if that is known
+     * @param reason why the host has left another connection for this one, or else why it is not direct, if that is known
      * @param roundTrip empty if the peer did not answer a ping
      */
     public record Route(PathType type, String method, String reason, Optional<Duration> roundTrip) {
@@ -49,9 +49,11 @@ public record HostStatus(List<Contact> contacts, List<Tunnel> tunnels) {
             return new Route(
                     connection.relayed() ? PathType.RELAYED : PathType.DIRECT,
                     Connectivity.pathKind(peer, connection).code(),
-                    connection.relayed()
-                            ? Connectivity.whyRelayed(peer, connection).orElse("hole punching has not succeeded")
-                            : "",
+                    Connectivity.whyPreferred(connection)
+                            .orElseGet(() -> connection.relayed()
+                                    ? Connectivity.whyRelayed(peer, connection)
+                                            .orElse("hole punching has not succeeded")
+                                    : ""),
                     roundTrip);
         }
     }
@@ -224,7 +226,7 @@ public record HostStatus(List<Contact> contacts, List<Tunnel> tunnels) {
                 Pending<Route> route = protocols.pending();
                 List<Pending<Route>> bestFirst = new ArrayList<>();
                 for (Connection connection : host.tunnels().connectionsOf(id).reversed().stream()
-                        .sorted(Comparator.comparing(Connection::relayed))
+                        .sorted(Comparator.comparingInt(Survey::rank))
                         .toList()) {
                     Pending<Route> measured = protocols.pending();
                     protocols.spawn(
@@ -239,6 +241,11 @@ public record HostStatus(List<Contact> contacts, List<Tunnel> tunnels) {
                 }
                 return route;
             });
+        }
+
+        /** A circuit is first only if it has replaced a direct connection that may still respond. */
+        private static int rank(Connection connection) {
+            return (Connectivity.whyPreferred(connection).isEmpty() ? 2 : 0) + (connection.relayed() ? 1 : 0);
         }
 
         /** After an address change, a failed connection stays open for a while beside the one that has replaced it. */

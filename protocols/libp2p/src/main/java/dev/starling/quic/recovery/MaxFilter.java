@@ -1,7 +1,10 @@
 package dev.starling.quic.recovery;
 
+import java.util.Arrays;
+
 /** The maximum of a value over the last ten round trips that had a sample. */
 final class MaxFilter {
+    /** Linux's bbr_bw_rtts, and BBR.ExtraAckedFilterLen of the draft. */
     private static final int ROUNDS = 10;
 
     private final long[] maxima = new long[ROUNDS];
@@ -11,6 +14,13 @@ final class MaxFilter {
 
     long get() {
         return max;
+    }
+
+    /** Replaces all samples with one. */
+    void reset(long round, long sample) {
+        Arrays.fill(maxima, 0);
+        max = 0;
+        add(round, sample);
     }
 
     void add(long round, long sample) {

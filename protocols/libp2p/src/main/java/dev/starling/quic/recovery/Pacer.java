@@ -35,8 +35,9 @@ final class Pacer {
         return Math.max(Bbr.INITIAL_WINDOW_BYTES, rate * durationNs / SECOND);
     }
 
+    /** The two probes of a timeout do not wait for the pacer, so the packets after them make up for it. */
     void onSent(int bytes) {
-        tokens = Math.max(0, tokens - bytes);
+        tokens = Math.max(-2.0 * QUANTUM_BYTES_MIN, tokens - bytes);
     }
 
     /** Returns the time of the next batch, after {@link #allows} has refused a packet. */

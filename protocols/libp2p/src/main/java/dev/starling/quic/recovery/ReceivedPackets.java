@@ -17,6 +17,9 @@ public final class ReceivedPackets implements FrameOwner {
     /** The unit of the ACK Delay field with the default exponent. */
     private static final long DELAY_UNIT_NS = 8000;
 
+    /** This exceeds the ranges of one ACK frame, so that a late packet is still accepted on a fast path that reorders. */
+    private static final int RANGES_MAX = 512;
+
     private final RangeSet numbers = new RangeSet();
 
     /** Lower numbers have been forgotten, and count as duplicates. */
@@ -53,7 +56,7 @@ public final class ReceivedPackets implements FrameOwner {
         unreported = true;
         unconfirmedFrom = Math.min(unconfirmedFrom, number);
         numbers.add(number, number + 1);
-        if (numbers.size() > AckFrame.RANGES_MAX) {
+        if (numbers.size() > RANGES_MAX) {
             floor = numbers.end(0);
             numbers.remove(0, floor);
         }

@@ -20,17 +20,38 @@ public final class Recovery {
     /** With this many records, packets that elicit no acknowledgment get none. They only provide RTT samples and shorten ACK frames. */
     private static final int OPTIONAL_PACKETS_MAX = 255;
 
-    private static final int PACKET_THRESHOLD = 3;
-    private static final int REORDERING_MAX = 7;
     private static final int PERSISTENT_CONGESTION_THRESHOLD = 3;
     private static final int PROBE_PACKETS = 2;
     private static final int BACKOFF_MAX = 16;
 
+    /** From this probe timeout in a row, the size of the packets is a suspect. */
+    private static final int SIZE_TEST_BACKOFF = 2;
+
+    /** Receives the events that a connection counts or logs. */
+    public interface Listener {
+        default void onPacketLost(Space space, long number) {}
+
+        default void onProbeTimeout() {}
+
+        /** Reports that batches stay small, because segmentation offload loses packets. */
+        default void onBatchesLimited() {}
+    }
+
+    /** See {@link #sizeTest}. */
+    public enum SizeTest {
+        NONE,
+        FULL,
+        SMALL
+    }
+
     private final SentPackets[] spaces = {new SentPackets(), new SentPackets(), new SentPackets()};
+    private final Listener listener;
     private final Pacer pacer = new Pacer();
     private RttEstimator rtt = new RttEstimator();
     private Bbr controller = new Bbr();
     private MtuDiscovery mtu = new MtuDiscovery(PacketHeader.BASE_DATAGRAM_BYTES);
+    private BaseSizeCheck baseSize = new BaseSizeCheck();
+    private BatchLimit batches = new BatchLimit();
     private long maxAckDelayNs = Numeric.MAX_ACK_DELAY.defaultValue * MS;
     private int ackDelayExponent = (int) Numeric.ACK_DELAY_EXPONENT.defaultValue;
     private boolean confirmed;
@@ -41,12 +62,15 @@ public final class Recovery {
     private int backoff;
     private long lastEventNs;
     private long pacingNs = Env.NEVER;
+    private long sentPackets;
     private long lostPackets;
 
-    /** Counts spurious losses. Each doubles the packet threshold, and adds an eighth of the RTT to the time threshold. */
-    private int reordering;
+    Recovery(boolean client, long nowNs) {
+        this(client, new Listener() {}, nowNs);
+    }
 
-    public Recovery(boolean client, long nowNs) {
+    public Recovery(boolean client, Listener listener, long nowNs) {
+        this.listener = listener;
         awaitsValidation = client;
         lastEventNs = nowNs;
     }
@@ -73,12 +97,14 @@ public final class Recovery {
         for (SentPackets sent : spaces) {
             sent.requeue(Integer.MAX_VALUE);
             sent.clear();
+            sent.reordering = new Reordering();
         }
         rtt = new RttEstimator();
         controller = new Bbr();
         mtu = new MtuDiscovery(mtu.bytesMax);
+        baseSize = new BaseSizeCheck();
+        batches = new BatchLimit();
         backoff = 0;
-        reordering = 0;
     }
 
     /** Releases the records that a burst has left behind, unless packets are in flight. */
@@ -96,7 +122,7 @@ public final class Recovery {
         if (bytesInFlight() + bytes > windowBytes() || of(Space.APPLICATION).size() >= PACKETS_MAX) {
             return false;
         }
-        double rate = controller.pacingRate(rtt.smoothedNs);
+        double rate = pacingRate();
         if (!pacer.allows(bytes, rate, nowNs)) {
             pacingNs = pacer.nextNs(rate);
         }
@@ -111,6 +137,25 @@ public final class Recovery {
     /** Returns whether a probe timeout demands an ack-eliciting packet, whatever the congestion window. */
     public boolean needsProbe(Space space) {
         return of(space).probes > 0;
+    }
+
+    /**
+     * Returns the part of the next packet in a test of the base size. The first of the two probes is padded to
+     * that size, and the second is as small as possible, so that its acknowledgment tells a size limit from an outage.
+     */
+    public SizeTest sizeTest() {
+        SentPackets sent = of(Space.APPLICATION);
+        if (sent.probes == 0
+                || sent.bytesInFlight < PacketHeader.BASE_DATAGRAM_BYTES
+                || (backoff < SIZE_TEST_BACKOFF && !baseSize.isSuspect())) {
+            return SizeTest.NONE;
+        }
+        return sent.probes == PROBE_PACKETS ? SizeTest.FULL : SizeTest.SMALL;
+    }
+
+    /** Returns the most datagrams that the driver may get at once. The handshake and the probes must not depend on the offload. */
+    public int batchDatagramsMax(long nowNs) {
+        return !confirmed || needsProbe(Space.APPLICATION) ? 1 : batches.datagramsMax(nowNs);
     }
 
     /** Queues frames in flight again, for a probe that has no new data. */
@@ -132,10 +177,12 @@ public final class Recovery {
         SentPackets sent = of(space);
         packet.bytes = bytes;
         packet.sentNs = env.nowNs();
+        sentPackets++;
         if (packet.ackEliciting) {
             controller.delivery.onSent(packet, bytesInFlight());
             pacer.onSent(bytes);
             mtu.onSent(packet);
+            batches.onSent(packet);
             sent.bytesInFlight += bytes;
             sent.lastAckElicitingNs = packet.sentNs;
             sent.probes = Math.max(0, sent.probes - 1);
@@ -157,29 +204,27 @@ public final class Recovery {
         if (ack.largest(0) >= sent.nextNumber || ack.intersects(sent.skipped)) {
             throw TransportError.PROTOCOL_VIOLATION.exception("an acknowledged packet was never sent");
         }
-        if (ack.intersects(sent.lost)) {
-            reordering = Math.min(reordering + 1, REORDERING_MAX);
-            sent.lost.clear();
-        }
         long nowNs = env.nowNs();
+        sent.reordering.onAck(ack, lossRttNs(), nowNs);
         boolean advanced = ack.largest(0) > sent.largestAcked;
-        sent.largestAcked = Math.max(sent.largestAcked, ack.largest(0));
         awaitsValidation &= space == Space.INITIAL;
         long priorInFlight = sent.bytesInFlight;
         SentPacket newest = acknowledge(sent, ack, nowNs);
+        sent.largestAcked = Math.max(sent.largestAcked, ack.largest(0));
         long ackedBytes = priorInFlight - sent.bytesInFlight;
         long sampleNs = newest == null ? 0 : nowNs - newest.sentNs;
         if (newest != null && ackedBytes > 0 && newest.number == ack.largest(0)) {
             long delayNs = space == Space.INITIAL ? 0 : ack.delayNs(ackDelayExponent);
             rtt.add(sampleNs, confirmed ? Math.min(delayNs, maxAckDelayNs) : delayNs, nowNs);
         }
-        boolean persistent = detectLosses(sent, nowNs);
+        boolean persistent = detectLosses(space, nowNs);
         if (newest != null || advanced) {
             lastEventNs = nowNs;
             // Probes bypass the limit on records, so only the backoff restrains them there.
             backoff = awaitsValidation || sent.size() >= PACKETS_MAX ? backoff : 0;
         }
         if (ackedBytes > 0) {
+            controller.onLateness(sent.reordering.latenessNs());
             controller.onAck(ackedBytes, sampleNs, bytesInFlight(), env);
         }
         if (persistent) {
@@ -203,6 +248,11 @@ public final class Recovery {
                     sent.bytesInFlight -= packet.bytes;
                     controller.delivery.onAcked(packet, nowNs);
                     mtu.onAcked(packet, nowNs);
+                    baseSize.onAcked(packet);
+                    batches.onAcked(packet, nowNs);
+                    if (packet.number < sent.largestAcked) {
+                        sent.reordering.onOvertaken(packet.sentNs, lossRttNs(), nowNs);
+                    }
                 }
                 packet.reportAcked();
                 newest = packet;
@@ -212,9 +262,9 @@ public final class Recovery {
     }
 
     /** Removes the acknowledged and the lost packets from the front of the ring, and returns whether congestion is persistent. */
-    private boolean detectLosses(SentPackets sent, long nowNs) {
-        long delayNs =
-                Math.max(RttEstimator.GRANULARITY_NS, Math.max(rtt.latestNs, rtt.smoothedNs) * (9 + reordering) / 8);
+    private boolean detectLosses(Space space, long nowNs) {
+        SentPackets sent = of(space);
+        long delayNs = sent.reordering.lossDelayNs(lossRttNs());
         long lostSinceNs = Env.NEVER;
         boolean persistent = false;
         sent.lossNs = Env.NEVER;
@@ -224,11 +274,11 @@ public final class Recovery {
                 lostSinceNs = Env.NEVER;
             } else if (packet.ackEliciting) {
                 if (nowNs < packet.sentNs + delayNs
-                        && sent.largestAcked - packet.number < PACKET_THRESHOLD << reordering) {
+                        && !sent.reordering.isLostBehind(sent.largestAcked - packet.number)) {
                     sent.lossNs = packet.sentNs + delayNs;
                     break;
                 }
-                onLost(sent, packet, nowNs);
+                onLost(space, packet, nowNs);
                 if (!packet.mtuProbe && packet.sentNs > rtt.firstSampleNs) {
                     lostSinceNs = Math.min(lostSinceNs, packet.sentNs);
                     persistent |= packet.sentNs - lostSinceNs > PERSISTENT_CONGESTION_THRESHOLD * probeTimeoutNs();
@@ -238,13 +288,27 @@ public final class Recovery {
         return persistent;
     }
 
-    private void onLost(SentPackets sent, SentPacket packet, long nowNs) {
+    private long lossRttNs() {
+        return Math.max(rtt.latestNs, rtt.smoothedNs);
+    }
+
+    private void onLost(Space space, SentPacket packet, long nowNs) {
+        SentPackets sent = of(space);
+        listener.onPacketLost(space, packet.number);
         sent.bytesInFlight -= packet.bytes;
+        int datagramBytes = mtu.bytes;
         mtu.onLost(packet, nowNs);
+        if (mtu.bytes < datagramBytes) {
+            controller.onBlackHole();
+        }
         if (!packet.mtuProbe) {
             lostPackets++;
             controller.onLost(packet.bytes);
-            SentPackets.remember(sent.lost, packet.number);
+            sent.reordering.onLost(packet, nowNs);
+            baseSize.onLost(packet, nowNs);
+            if (batches.onLost(packet, nowNs)) {
+                listener.onBatchesLimited();
+            }
         }
         packet.reportLost();
     }
@@ -259,8 +323,8 @@ public final class Recovery {
 
     /** Handles the loss detection timer if it has expired. */
     public void onTime(boolean blocked, boolean hasHandshakeKeys, long nowNs) {
-        for (SentPackets sent : spaces) {
-            if (sent.lossNs <= nowNs && detectLosses(sent, nowNs)) {
+        for (int i = 0; i < spaces.length; i++) {
+            if (spaces[i].lossNs <= nowNs && detectLosses(Space.ALL.get(i), nowNs)) {
                 controller.onPersistentCongestion();
             }
         }
@@ -275,6 +339,7 @@ public final class Recovery {
             unblocking.probes = Math.max(1, unblocking.probes);
         }
         backoff = Math.min(backoff + 1, BACKOFF_MAX);
+        listener.onProbeTimeout();
     }
 
     private long lossNs() {
@@ -314,6 +379,16 @@ public final class Recovery {
         return rtt.smoothedNs;
     }
 
+    /** Returns the pacing rate in bytes per second. */
+    public double pacingRate() {
+        return controller.pacingRate(rtt.smoothedNs);
+    }
+
+    /** Returns BBR's state, such as {@code probe_bw}. */
+    public String congestionState() {
+        return controller.state();
+    }
+
     public long windowBytes() {
         return controller.windowBytes();
     }
@@ -324,6 +399,15 @@ public final class Recovery {
 
     public long largestAcked(Space space) {
         return of(space).largestAcked;
+    }
+
+    public long sentPackets() {
+        return sentPackets;
+    }
+
+    /** Returns whether the path carries small packets, but none of the base size. */
+    public boolean isPathTooSmall() {
+        return baseSize.hasFailed();
     }
 
     public long lostPackets() {

@@ -15,6 +15,9 @@ public final class SentPacket {
     boolean mtuProbe;
     boolean acked;
 
+    /** The number of datagrams before this packet's in the batch that the driver received. */
+    int batchPosition;
+
     // The state of the DeliveryRate when the packet was sent.
     long deliveredBytes;
     long deliveredNs;
@@ -41,6 +44,10 @@ public final class SentPacket {
     /** Records an ack-eliciting frame that is never retransmitted. */
     public void markAckEliciting() {
         ackEliciting = true;
+    }
+
+    public void setBatchPosition(int position) {
+        batchPosition = position;
     }
 
     public void markMtuProbe() {
@@ -83,5 +90,6 @@ public final class SentPacket {
         ackEliciting = false;
         mtuProbe = false;
         acked = false;
+        batchPosition = 0;
     }
 }

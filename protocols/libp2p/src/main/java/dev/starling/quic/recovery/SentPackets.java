@@ -18,8 +18,7 @@ final class SentPackets {
     /** Numbers that were never used. An acknowledgment of one exposes an optimistic ACK attack (RFC 9000 §21.4). */
     final RangeSet skipped = new RangeSet();
 
-    /** Numbers that were recently declared lost. An acknowledgment of one shows reordering. */
-    final RangeSet lost = new RangeSet();
+    Reordering reordering = new Reordering();
 
     long nextNumber;
     long largestAcked = PacketNumbers.NONE;
@@ -77,7 +76,7 @@ final class SentPackets {
         }
     }
 
-    static void remember(RangeSet numbers, long number) {
+    private static void remember(RangeSet numbers, long number) {
         numbers.add(number, number + 1);
         if (numbers.size() > REMEMBERED_RANGES) {
             numbers.remove(0, numbers.end(0));

@@ -76,6 +76,14 @@ public final class AckFrame {
         return (Math.min(delay, Integer.MAX_VALUE) << exponent) * 1000;
     }
 
+    public boolean contains(long number) {
+        int range = 0;
+        while (range < ranges && smallest(range) > number) {
+            range++;
+        }
+        return range < ranges && largest(range) >= number;
+    }
+
     public boolean intersects(RangeSet numbers) {
         for (int range = 0; range < ranges && !numbers.isEmpty(); range++) {
             if (numbers.intersects(smallest(range), largest(range) + 1)) {

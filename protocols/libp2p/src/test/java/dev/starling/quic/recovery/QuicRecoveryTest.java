@@ -152,12 +152,12 @@ final class QuicRecoveryTest implements FrameOwner {
     @Test
     void forgotten_packet_numbers_count_as_duplicates() {
         ReceivedPackets received = new ReceivedPackets();
-        for (int number = 0; number <= 1000; number += 2) {
+        for (int number = 0; number <= 2000; number += 2) {
             received.add(number, false, false, 0);
         }
-        assertThat(List.of(0L, 1L, 998L, 999L, 1001L))
+        assertThat(List.of(0L, 1L, 1001L, 1998L, 1999L, 2001L))
                 .filteredOn(received::isDuplicate)
-                .containsExactly(0L, 1L, 998L);
+                .containsExactly(0L, 1L, 1998L);
         assertThat(received.deadlineNs()).isEqualTo(Env.NEVER);
     }
 

@@ -209,7 +209,32 @@ public final class CounterCatalog {
                             "links.quic-migrations",
                             "links.quic.migrations",
                             "events",
-                            "Changes of the client's address on accepted QUIC connections"),
+                            "Changes of the client's address on QUIC connections"),
+                    counter(
+                            "links.quic-packets-sent",
+                            "links.quic.sent.packets",
+                            "packets",
+                            "QUIC packets that established connections have sent"),
+                    counter(
+                            "links.quic-packets-lost",
+                            "links.quic.lost.packets",
+                            "packets",
+                            "QUIC packets that established connections have declared lost"),
+                    counter(
+                            "links.quic-probe-timeouts",
+                            "links.quic.probe.timeouts",
+                            "events",
+                            "Times that a QUIC connection got no acknowledgment in time"),
+                    counter(
+                            "links.quic-offload-failures",
+                            "links.quic.offload.failures",
+                            "events",
+                            "QUIC connections that keep their batches small, because segmentation offload loses packets"),
+                    counter(
+                            "links.quic-buffers-capped",
+                            "links.quic.capped.buffers",
+                            "sockets",
+                            "QUIC sockets that got smaller buffers than the 4 MiB that they asked for"),
                     counter(
                             "links.quic-streams-stalled",
                             "links.quic.stalled",
@@ -341,6 +366,12 @@ public final class CounterCatalog {
                             "events",
                             "A UDP traversal had this outcome, or a path stopped answering (silent), was restored (found-again) or not"
                                     + " (not-found-again), or was given up (lost)"),
+                    counter(
+                            "host.path-EVENT",
+                            "path.choices",
+                            "events",
+                            "A connection was superseded (left-silent, left-stalled, left-slow), another kind was dialed"
+                                    + " (alternative-dialed), or a trial ended (trial-won, trial-lost)"),
                     counter(
                             "host.mapped-by-PROTOCOL",
                             "portmapping.created",

@@ -13,6 +13,7 @@ import dev.starling.peer.flow.OutgoingMessage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.function.Function;
 
 /** A connection that records spans and propagates the trace context on its streams if the remote peer supports that. */
@@ -138,6 +139,11 @@ final class TracedConnection implements Connection {
     @Override
     public String muxer() {
         return connection.muxer();
+    }
+
+    @Override
+    public SortedMap<String, Long> counters() {
+        return connection.counters();
     }
 
     @Override

@@ -33,8 +33,6 @@ final class ConnectionStreams {
     final StreamTable listeners = new StreamTable();
     final StreamResources resources;
     final UsageReporter usage;
-    /** The total of the data that the streams have received. Other threads read it. */
-    volatile long receivedBytes;
 
     private final HostedConnection connection;
     private final Consumer<ConnectionInput> later;
@@ -259,9 +257,8 @@ final class ConnectionStreams {
         }
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // Only the event loop writes the count.
     void data(long stream, ByteBuffer data) {
-        receivedBytes += data.remaining();
+        connection.progress().onReceived(data.remaining());
         StreamListener user = listeners.get(stream);
         if (user == null) {
             later.accept(new ConnectionInput.Consumed(stream, data.remaining()));

@@ -17,7 +17,8 @@ import dev.starling.peer.libp2p.buffer.LazyQueue;
 import dev.starling.peer.libp2p.identify.IdentifyPushState;
 import dev.starling.peer.libp2p.identify.RemoteIdentifyState;
 import dev.starling.peer.libp2p.resources.ConnectionResources;
-import dev.starling.peer.libp2p.stream.DatagramCarrier;
+import dev.starling.peer.libp2p.stream.ConnectionProgress;
+import dev.starling.peer.libp2p.stream.LinkedConnection;
 import dev.starling.peer.libp2p.stream.Supersedable;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkHandler;
@@ -25,7 +26,6 @@ import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
 import dev.starling.peer.link.SecuredLink;
 import dev.starling.peer.protocol.CircuitQuota;
-import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.OpenedStream;
 import dev.starling.peer.protocol.StreamLink;
 import dev.starling.peer.protocol.StreamUse;
@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  * methods of {@link Connection} may be called from any thread. It reports its lifecycle to the host through
  * {@link ConnectionLifecycleListener}, on the link's event loop.
  */
-final class HostedConnection implements HostConnection, LinkHandler, DatagramCarrier, RequestSender, Supersedable {
+final class HostedConnection implements LinkedConnection, LinkHandler, RequestSender, Supersedable {
     private final Libp2pHost host;
     private final long number;
     private final Link link;
@@ -66,6 +66,7 @@ final class HostedConnection implements HostConnection, LinkHandler, DatagramCar
     private final LoopEnv<ConnectionOutput> env;
     private final DeadlineTimer deadlineTimer;
     private final LinkWriter writer;
+    private final ConnectionProgress progress;
     private final GracefulClose gracefulClose;
     /** The inputs that wait until the machine has finished the current one. */
     private final LazyQueue<ConnectionInput> later = new LazyQueue<>();
@@ -105,6 +106,7 @@ final class HostedConnection implements HostConnection, LinkHandler, DatagramCar
         machine = link instanceof SecuredLink secure
                 ? secure.connection(own, streams.resources)
                 : new ConnectionMachine(own, streams.resources);
+        progress = writer.measure(machine);
         gracefulClose = new GracefulClose(this, machine, streams.listeners);
         env = new LoopEnv<>(link.loop(), this::out);
         deadlineTimer = new DeadlineTimer(link.loop(), machine::deadlineNs, () -> feed(new ConnectionInput.Tick()));
@@ -121,13 +123,13 @@ final class HostedConnection implements HostConnection, LinkHandler, DatagramCar
     }
 
     @Override
-    public @Nullable DatagramFrames datagramFrames() {
-        return DatagramFrames.of(link);
+    public Link link() {
+        return link;
     }
 
     @Override
     public long streamBytes() {
-        return writer.writtenBytes + streams.receivedBytes;
+        return writer.writtenBytes + progress.receivedBytes();
     }
 
     Libp2pHost host() {
@@ -329,9 +331,7 @@ final class HostedConnection implements HostConnection, LinkHandler, DatagramCar
         }
     }
 
-    /**
-     * Excludes this connection from new connection requests, while its streams continue. May be called from any thread.
-     */
+    /** Excludes this connection from new connection requests, while its streams continue. May be called from any thread. */
     private void markClosing() {
         open = false;
         lifecycle.closing(this);
@@ -359,6 +359,7 @@ final class HostedConnection implements HostConnection, LinkHandler, DatagramCar
         closeCode = code;
         closeReason = lost == 0 ? reason : reason + "; " + lost + " bytes that were written have not been delivered";
         over = true;
+        progress.onEnded(code);
         // An application whose stream fails may connect again at once, and must not get this connection.
         markClosing();
         host.observers().connectionEnded(this, code, closeReason);
@@ -377,10 +378,7 @@ final class HostedConnection implements HostConnection, LinkHandler, DatagramCar
         }
     }
 
-    /**
-     * Closes all open streams after their written data, and then the connection, because the peer is closing. May be
-     * called from any thread.
-     */
+    /** Closes all streams after their written data, and then the connection, because the peer is closing. May be called from any thread. */
     void end() {
         loop().execute(() -> {
             streams.listeners.applications().forEach(HostedStream::end);
@@ -576,13 +574,14 @@ final class HostedConnection implements HostConnection, LinkHandler, DatagramCar
     }
 
     @Override
-    public long receivedBytes() {
-        return streams.receivedBytes;
+    public ConnectionProgress progress() {
+        return progress;
     }
 
     @Override
     public void setSuperseded(boolean value) {
         handover.setSuperseded(value);
+        lifecycle.usageChanged(this);
     }
 
     @Override

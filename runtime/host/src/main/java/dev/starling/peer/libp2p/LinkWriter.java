@@ -1,11 +1,15 @@
 package dev.starling.peer.libp2p;
 
 import dev.starling.core.Env;
+import dev.starling.peer.libp2p.stream.ConnectionProgress;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.link.SecuredLink;
 import dev.starling.peer.protocol.Traffic;
 import dev.starling.swarm.ConnectionInput;
+import dev.starling.swarm.ConnectionStack;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Writes to a link with flow control, and closes the link after the last write. Runs on the link's event loop. */
@@ -32,6 +36,7 @@ final class LinkWriter {
     /** The timer that aborts the link if the remote peer does not close in time. */
     private LinkLoop.@Nullable Timer closeTimer;
 
+    private @Nullable ConnectionProgress progress;
     private int unsent;
     private boolean readsSuspended;
     private boolean finishing;
@@ -42,12 +47,19 @@ final class LinkWriter {
         traffic = new Traffic(link.loop());
     }
 
+    /** Returns the progress of the machine that writes to the link. */
+    ConnectionProgress measure(ConnectionStack machine) {
+        progress = new ConnectionProgress(link.loop(), machine, link instanceof SecuredLink, () -> unsent);
+        return progress;
+    }
+
     /** Records an input before the connection's machine receives it. */
     @SuppressWarnings("NonAtomicVolatileUpdate") // Only the event loop writes the count.
     void beforeInput(ConnectionInput input) {
         if (input instanceof ConnectionInput.Write(long stream, ByteBuffer data, int headroomBytes)) {
             traffic.recordWrite(data.remaining());
             writtenBytes += data.remaining();
+            Objects.requireNonNull(progress).onWritten(data.remaining());
         } else if (input instanceof ConnectionInput.Open) {
             traffic.recordWrite(0);
         }

@@ -345,6 +345,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
     public void usageChanged(HostedConnection connection) {
         home.execute(() -> {
             UsageReporter.Usage usage = connection.streams.usage.take();
+            machine.setSuperseded(connection.number(), connection.handover.isSuperseded());
             feed(new SwarmInput.Streams(connection.number(), usage.streams()));
             if (connection.streams.usage.hasServedApplication()) {
                 priorities.markUsed(connection);

@@ -30,8 +30,11 @@ public final class Claim {
 
         default void onSearchFailed(PeerException cause) {}
 
-        /** Called when a connection to the peer has opened or closed, or has a new verdict. */
+        /** Called when a connection to the peer has opened or closed, or has a new verdict or rank. */
         default void onChange() {}
+
+        /** Called when a connection to the peer has failed while another remains. The peer may still use the failed one. */
+        default void onConnectionFailed() {}
     }
 
     final PeerMonitor monitor;
@@ -56,6 +59,12 @@ public final class Claim {
     /** Returns the connections to the peer that are open and not silent, oldest first. */
     public List<HostConnection> usable() {
         return monitor.usable();
+    }
+
+    /** Returns the rank of a connection. The host prefers a lower one: direct connections, then relayed ones, then superseded ones. */
+    public int rank(HostConnection connection) {
+        MonitoredConnection known = monitor.connections.get(connection.number());
+        return (known != null && known.superseded ? 2 : 0) + (connection.relayed() ? 1 : 0);
     }
 
     public void close() {

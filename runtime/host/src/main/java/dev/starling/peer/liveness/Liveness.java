@@ -1,23 +1,29 @@
 package dev.starling.peer.liveness;
 
-import static dev.starling.util.Nanos.SECOND;
-
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
+import dev.starling.identify.IdentifyMessage;
 import dev.starling.liveness.LivenessInput;
+import dev.starling.liveness.Medium;
 import dev.starling.liveness.Need;
+import dev.starling.liveness.Preference;
+import dev.starling.liveness.Timing;
 import dev.starling.liveness.Verdict;
 import dev.starling.peer.Connection;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Pending;
 import dev.starling.peer.bootstrap.BootstrapStatus;
+import dev.starling.peer.libp2p.stream.Supersedable;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LocalNetwork;
 import dev.starling.peer.link.Transport;
 import dev.starling.peer.listen.PartialDisconnectListener;
+import dev.starling.peer.listen.PathChoice;
+import dev.starling.peer.problems.ProblemLog;
 import dev.starling.peer.protocol.HostConnection;
-import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.protocol.StreamUse;
@@ -26,11 +32,15 @@ import dev.starling.relay.RelayCodec;
 import dev.starling.resumableprotocol.CarrierLayer;
 import dev.starling.tables.TokenBucket;
 import dev.starling.util.SuspensionDetector;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -42,18 +52,38 @@ import org.jspecify.annotations.Nullable;
  * the host's events to a machine for each peer, and draws the conclusions that concern several peers. Runs on the host's event loop unless
  * a method states otherwise.
  */
-public final class Liveness implements HostProtocol, PartialDisconnectListener {
-    private static final long MOVED_NS = 10 * SECOND;
-    private static final long ROUNDS_APART_NS = 5 * SECOND;
+public final class Liveness implements PathChoice, PartialDisconnectListener {
+    private static final long MOVED_NS = Timing.SHORT_OUTAGE_NS;
+    private static final long ROUNDS_APART_NS = Timing.SHORT_OUTAGE_NS / 2;
+    private static final int BURST = 4;
+
+    /** The hole punching that liveness starts. */
+    public interface Punching {
+        /** Called when the direct connection to a peer has failed. */
+        default void restart(PeerId peer) {}
+
+        /** Punches a hole for the other direct medium than this connection's. */
+        default void punchBeside(HostConnection direct) {}
+    }
 
     final RecentRtts rtts = new RecentRtts();
     final KnownRoutes routes = new KnownRoutes();
+    final RecentFailures failures = new RecentFailures();
+    final long keepAliveNs;
 
-    private final Consumer<PeerId> onDirectPathLost;
+    final Punching punching;
     private final Map<PeerId, PeerMonitor> peers = new LinkedHashMap<>();
     private final SuspensionDetector suspension = new SuspensionDetector();
     /** If many peers fall silent while the local path works, they are overloaded, and more connections would make that worse. */
-    private final TokenBucket replacements = new TokenBucket(1, 5 * SECOND, 4);
+    private final TokenBucket replacements = new TokenBucket(1, ROUNDS_APART_NS, BURST);
+    /** If many peers have a backlog, the local uplink is the cause, and no trial would help. */
+    private final TokenBucket trials = new TokenBucket(1, ROUNDS_APART_NS, BURST);
+
+    /** A peer can report a preference as often as it likes. The counters have them all. */
+    private final TokenBucket logLines = new TokenBucket(1, 6 * Timing.SHORT_OUTAGE_NS, BURST);
+
+    private final AddressChanges addressChanges = new AddressChanges();
+    private final List<Consumer<HostConnection>> supersededListeners = new CopyOnWriteArrayList<>();
 
     private volatile @Nullable ProtocolHost host;
     private DatagramDriver.@Nullable Watch watch;
@@ -62,17 +92,19 @@ public final class Liveness implements HostProtocol, PartialDisconnectListener {
     /** The earliest time at which all connections may be probed again. */
     private long nextRoundNs = Long.MIN_VALUE;
 
+    private long nextObservationNs = Long.MIN_VALUE;
     private boolean ended;
 
-    public Liveness(Consumer<PeerId> onDirectPathLost) {
-        this.onDirectPathLost = onDirectPathLost;
+    public Liveness(Punching punching, Duration keepAlive) {
+        keepAliveNs = keepAlive.toNanos();
+        this.punching = punching;
     }
 
     /** Returns a host's instance, and adds one if its world has not. May be called from any thread. */
     public static Liveness of(ProtocolHost host) {
         synchronized (host) {
             if (host.findProtocol(Liveness.class).isEmpty()) {
-                host.add(new Liveness(peer -> {}));
+                host.add(new Liveness(new Punching() {}, Duration.ofNanos(Timing.KEEP_ALIVE_NS)));
             }
             return host.findProtocol(Liveness.class).orElseThrow();
         }
@@ -107,7 +139,41 @@ public final class Liveness implements HostProtocol, PartialDisconnectListener {
         return address.endpoint().map(Endpoint::ip);
     }
 
+    /** Returns the latest identify message of a connection without waiting for one. */
+    static Optional<IdentifyMessage> identifyOf(HostConnection connection) {
+        AtomicReference<@Nullable IdentifyMessage> message = new AtomicReference<>();
+        if (connection.identified().isDone()) {
+            connection.identified().onValue(identified -> message.set(identified.message()));
+        }
+        return Optional.ofNullable(message.get());
+    }
+
     // ---- for the features
+
+    @Override
+    public boolean isSuperseded(HostConnection connection) {
+        return Optional.ofNullable(peers.get(connection.remote()))
+                .map(peer -> peer.connections.get(connection.number()))
+                .filter(one -> one.superseded)
+                .isPresent();
+    }
+
+    @Override
+    public void onSuperseded(Consumer<HostConnection> listener) {
+        supersededListeners.add(listener);
+    }
+
+    @Override
+    public Pending<Connection> verify(HostConnection connection) {
+        Pending<Connection> result = host().pending();
+        loop().execute(() -> monitor(connection.remote()).verify(((Supersedable) connection).successor(), result));
+        return result;
+    }
+
+    /** Tests a connection whose heartbeats are late, although it may still receive packets without data. */
+    public void onHeartbeatsLate(HostConnection connection) {
+        monitor(connection).ifPresent(one -> one.suspect(/* roundTrip= */ true));
+    }
 
     public Claim claim(PeerId peer, Need need, Claim.Holder holder) {
         return new Claim(monitor(peer), need, holder);
@@ -141,11 +207,16 @@ public final class Liveness implements HostProtocol, PartialDisconnectListener {
         });
     }
 
+    /** Records that this host is dialing an alternative to a connection, so that it closes the result if that stays unused. */
+    public void onDialingBeside(HostConnection direct) {
+        monitor(direct.remote()).expectAlternative(Alternatives.mediumOf(direct.remoteAddress()));
+    }
+
     /** Records a reservation. After a new one, absent contacts are dialed, because they may have tried in vain. */
     public void onReserved(PeerId relay, boolean limited, boolean renewed) {
         routes.setLimited(relay, limited);
         if (!renewed && host().isBootstrapPeer(relay)) {
-            hurry(PeerMonitor::isAbsentContact);
+            resetBackoff(PeerMonitor::isAbsentContact);
         }
     }
 
@@ -167,14 +238,14 @@ public final class Liveness implements HostProtocol, PartialDisconnectListener {
         peers.values().stream()
                 .filter(peer -> !peer.claims.isEmpty())
                 .forEach(peer -> peer.connections.values().forEach(one -> one.suspect(/* roundTrip= */ true)));
-        hurry(peer -> true);
+        resetBackoff(peer -> true);
         if (host() instanceof BootstrapStatus bootstrap) {
             bootstrap.onNetworkChange();
         }
     }
 
-    private void hurry(Predicate<PeerMonitor> which) {
-        peers.values().stream().filter(which).forEach(peer -> peer.submit(new LivenessInput.Hurry()));
+    private void resetBackoff(Predicate<PeerMonitor> which) {
+        peers.values().stream().filter(which).forEach(peer -> peer.submit(new LivenessInput.ResetBackoff()));
     }
 
     // ---- the host's events
@@ -189,7 +260,7 @@ public final class Liveness implements HostProtocol, PartialDisconnectListener {
     public Map<String, StreamService> serves() {
         return Map.of(
                 StarlingPeers.PROBE_PROTOCOL,
-                connection -> new StreamUse<>(new CarrierLayer(), new Probes.Responder(host(), connection)));
+                connection -> new StreamUse<>(new CarrierLayer(), new Probes.Responder(this, connection)));
     }
 
     @Override
@@ -198,15 +269,89 @@ public final class Liveness implements HostProtocol, PartialDisconnectListener {
         watch = given.datagrams().networks(networks -> {
             List<LocalNetwork> before = last.getAndSet(networks);
             if (before != null && !before.equals(networks)) {
-                loop().execute(this::onLocalPathChanged);
+                loop().execute(() -> onNetworksChanged(before, networks));
             }
         });
         given.connections().forEach(one -> one.loop().execute(() -> opened(one)));
     }
 
+    private void onNetworksChanged(List<LocalNetwork> before, List<LocalNetwork> now) {
+        for (HostConnection connection : host().connections()) {
+            boolean present = AddressChanges.isOn(now, connection);
+            if (present != AddressChanges.isOn(before, connection)) {
+                monitor(connection).ifPresent(one -> one.addressGone = !present);
+            }
+        }
+        onLocalPathChanged();
+    }
+
+    /** Any peer can lie about this host's address, so only a bootstrap peer is believed about the connections to others. */
+    private void onAddressGone(PeerId observer, Predicate<HostConnection> affected) {
+        for (HostConnection connection : host().connections()) {
+            if ((connection.remote().equals(observer) || host().isBootstrapPeer(observer))
+                    && affected.test(connection)) {
+                monitor(connection).ifPresent(one -> {
+                    one.addressGone = true;
+                    one.suspect(/* roundTrip= */ false);
+                });
+            }
+        }
+    }
+
+    /** Trials need the peer's cooperation, which only Starling offers. */
+    private void onBacklog(HostConnection connection, long bytesPerSecond) {
+        if (StarlingPeers.isStarling(connection) && Alternatives.existFor(connection)) {
+            submit(connection, new LivenessInput.Backlog(connection.number(), bytesPerSecond));
+        }
+    }
+
+    /** The same event may have ended the other connections, and the peer may not know of it. The probes tell it. */
+    private void onFailed(HostConnection failed) {
+        failures.record(failed.remote());
+        List<HostConnection> others = host().connections().stream()
+                .filter(one -> one.isOpen() && one.remote().equals(failed.remote()))
+                .toList();
+        others.forEach(this::suspect);
+        PeerMonitor peer = peers.get(failed.remote());
+        if (peer != null && !others.isEmpty() && !failed.relayed()) {
+            peer.claims.forEach(claim -> claim.holder.onConnectionFailed());
+        }
+    }
+
+    /** Returns the response to a request of the probe protocol. Runs on the connection's event loop. */
+    int onRequest(HostConnection connection, int request) {
+        long id = connection.number();
+        PeerId peer = connection.remote();
+        int medium = request - Pulse.PREFER;
+        if (request == Pulse.COUNT_AFTER_FAILURE) {
+            submit(connection, new LivenessInput.PeerLostOne());
+        } else if (request == Pulse.DIAL_DIRECT || request == Pulse.DIAL_ANY) {
+            submit(connection, new LivenessInput.AlternativeWanted(id, request == Pulse.DIAL_ANY));
+        } else if (medium >= 0 && medium < Medium.values().length) {
+            submit(connection, new LivenessInput.Prefer(id, Medium.values()[medium]));
+        }
+        if (request == Pulse.COUNT || request == Pulse.COUNT_AFTER_FAILURE) {
+            return Pulse.count(
+                    host().connections().stream()
+                            .filter(one -> one.remote().equals(peer))
+                            .count(),
+                    failures.contains(peer));
+        }
+        return request == Pulse.TRIAL ? Pulse.KNOWN : request;
+    }
+
+    /** May be called from any thread. */
+    private void submit(HostConnection connection, LivenessInput input) {
+        loop().execute(() -> monitor(connection)
+                .ifPresent(one -> monitor(connection.remote()).step(input)));
+    }
+
     /** Runs on the connection's event loop. */
     @Override
     public void opened(HostConnection connection) {
+        ((Supersedable) connection)
+                .progress()
+                .watch(rate -> onBacklog(connection, rate), () -> loop().execute(() -> onFailed(connection)));
         if (isBehindNat(connection)) {
             connection.activityMonitor().onSilence(() -> loop().execute(() -> onQuiet(connection)));
         }
@@ -238,20 +383,24 @@ public final class Liveness implements HostProtocol, PartialDisconnectListener {
     @Override
     public void identified(HostConnection connection, Connection.Identified identified) {
         routes.record(connection, host().isBootstrapPeer(connection.remote()));
-        Optional.ofNullable(peers.get(connection.remote())).ifPresent(peer -> peer.onIdentified(identified));
+        Optional.ofNullable(peers.get(connection.remote())).ifPresent(peer -> {
+            peer.onIdentified(identified);
+            peer.submit(null);
+        });
+        addressChanges.onIdentified(connection).ifPresent(affected -> onAddressGone(connection.remote(), affected));
         // The first probe measures the round trip before a timeout is needed.
         if (isBehindNat(connection) && !connection.activityMonitor().hasRoundTripTime()) {
             suspect(connection);
         }
         if (isRelay(connection)) {
-            hurry(peer -> peer.silent().isPresent() && !peer.peer.equals(connection.remote()));
+            resetBackoff(peer -> peer.silent().isPresent() && !peer.peer.equals(connection.remote()));
         }
     }
 
     @Override
     public void connected(PeerId peer) {
         if (host().isBootstrapPeer(peer)) {
-            hurry(PeerMonitor::isAbsentContact);
+            resetBackoff(PeerMonitor::isAbsentContact);
         }
     }
 
@@ -332,11 +481,86 @@ public final class Liveness implements HostProtocol, PartialDisconnectListener {
     void onReplaced(HostConnection replaced) {
         if (isRelay(replaced)) {
             movedUntilNs = loop().nowNs() + MOVED_NS;
-            hurry(peer -> peer.silent().isPresent());
+            resetBackoff(peer -> peer.silent().isPresent());
         }
         if (!replaced.relayed()) {
-            onDirectPathLost.accept(replaced.remote());
+            punching.restart(replaced.remote());
+            if (isBehindNat(replaced) && !isRelay(replaced)) {
+                observeAddress();
+            }
         }
+    }
+
+    /** A QUIC connection to a relay survives a change of this host's address without reporting it. A new connection does report it. */
+    private void observeAddress() {
+        HostConnection relay = relaysBehindNat().stream()
+                .filter(one -> one.outbound() && host().isBootstrapPeer(one.remote()))
+                .filter(one -> Alternatives.mediumOf(one.remoteAddress()) == Medium.QUIC)
+                .findFirst()
+                .orElse(null);
+        if (relay == null || loop().nowNs() < nextObservationNs) {
+            return;
+        }
+        nextObservationNs = loop().nowNs() + Timing.KEEP_ALIVE_NS;
+        ProtocolHost.Answer answer = new ProtocolHost.Answer() {
+            @Override
+            public void connected(HostConnection connection) {
+                closeIfRedundant(connection);
+            }
+
+            @Override
+            public void failed(PeerException cause) {
+                host().incrementCounter("way-not-found-again");
+            }
+        };
+        Duration timeout = Duration.ofNanos(Timing.DIAL_NS);
+        // The dial must use the listening port, whose mapping is in question.
+        host().connectDirectly(relay.remote(), List.of(relay.remoteAddress()), /* meeting= */ true, timeout, answer);
+    }
+
+    /** A lasting preference is logged, because it shows a fault of the network that a user may be able to remove. */
+    void onSuperseded(HostConnection old, HostConnection successor, Preference reason, String why) {
+        host().incrementCounter("path-left-" + reason.name().toLowerCase(Locale.ROOT));
+        loop().execute(() -> supersededListeners.forEach(listener -> listener.accept(old)));
+        if (reason == Preference.SILENT) {
+            return;
+        }
+        if (logLines.take(1, loop().nowNs())) {
+            ProblemLog.of(host())
+                    .warn("the streams with " + old.remote() + " move to " + successor.remoteAddress() + ", because "
+                            + why);
+        }
+        for (HostConnection circuit : host().connections()) {
+            if (relayOf(circuit).equals(Optional.of(old.remote()))) {
+                submit(circuit, new LivenessInput.AlternativeWanted(circuit.number(), /* circuits= */ true));
+            }
+        }
+    }
+
+    private static Optional<PeerId> relayOf(HostConnection connection) {
+        return connection.relayed()
+                ? KnownRoutes.Relay.in(connection.remoteAddress()).map(KnownRoutes.Relay::id)
+                : Optional.empty();
+    }
+
+    /** Returns the circuits that may be faster than a connection. Those of its own relay are only if the relay's connection has changed. */
+    List<Multiaddr> alternativeCircuits(HostConnection slow) {
+        List<KnownRoutes.Relay> relays = host().connections().stream()
+                .filter(one -> isRelay(one) && !one.remote().equals(slow.remote()) && !isSuperseded(one))
+                .filter(relay ->
+                        !slow.relayed() || ((Supersedable) relay).progress().whyPreferred() != null)
+                .map(KnownRoutes.Relay::of)
+                .toList();
+        // An outbound-only host has closed its connections to relays.
+        return (relays.isEmpty() && !slow.relayed() ? routes.relays(slow.remote(), Set.of(Need.OPENED_STREAM)) : relays)
+                .stream()
+                        .filter(relay -> !routes.isLimited(relay.id()))
+                        .map(relay -> relay.circuitTo(slow.remote()))
+                        .toList();
+    }
+
+    boolean mayTry() {
+        return trials.take(1, loop().nowNs());
     }
 
     boolean mayReplace(PeerId peer) {

@@ -1,37 +1,43 @@
 package dev.starling.peer.liveness;
 
-import static dev.starling.util.Nanos.SECOND;
-
 import dev.starling.core.Env;
+import dev.starling.liveness.Evidence;
 import dev.starling.liveness.LivenessInput;
-import dev.starling.liveness.LivenessMachine;
+import dev.starling.liveness.Medium;
+import dev.starling.liveness.Timing;
 import dev.starling.liveness.Verdict;
+import dev.starling.peer.libp2p.stream.ConnectionProgress;
 import dev.starling.peer.libp2p.stream.Supersedable;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.Traffic;
 import dev.starling.peer.serving.StarlingPeers;
-import java.util.function.Consumer;
+import dev.starling.util.CloseCode;
+import org.jspecify.annotations.Nullable;
 
 /** Describes one connection to its peer's machine, and probes it. Runs on the host's event loop. */
 final class MonitoredConnection {
-    /** The time for each byte that may still be in flight, assuming 64 kB/s. */
-    private static final long BYTE_NS = SECOND / 64_000;
-
-    private static final long UNUSED_NS = 3 * SECOND;
-
     final HostConnection connection;
+    final Medium medium;
+    final ConnectionProgress progress;
     Verdict verdict = Verdict.LIVE;
     boolean heartbeats;
     boolean keepAlive;
     boolean probing;
     boolean dispensable;
+    /** Whether the host has dialed this connection for a trial, so that it is redundant beside one of another medium too. */
+    boolean alternative;
+
+    boolean superseded;
+    /** Whether the connection's own address is gone, until the peer responds on it nevertheless. */
+    boolean addressGone;
 
     private final PeerMonitor peer;
     private final Liveness liveness;
     private final Traffic traffic;
     private final Probes probes;
     private boolean watchesRedundancy;
-    private volatile long drainedNs = Env.NEVER;
+    private long respondedNs;
+    private @Nullable ConnectionProgress successor;
     /** Accessed on the connection's event loop. */
     private boolean timesReceptions;
 
@@ -40,29 +46,47 @@ final class MonitoredConnection {
         this.peer = peer;
         this.connection = connection;
         traffic = connection.activityMonitor();
+        medium = Alternatives.mediumOf(connection.remoteAddress());
+        progress = ((Supersedable) connection).progress();
         probes = new Probes(connection);
+        respondedNs = liveness.loop().nowNs() - Timing.HEARTBEAT_NS;
         timesReceptions = Liveness.isBehindNat(connection);
     }
 
     LivenessInput.Path describe(long usualRoundTripNs) {
         return new LivenessInput.Path(
                 connection.number(),
+                medium,
+                connection.outbound(),
                 connection.isOpen(),
+                connection.identified().isDone(),
                 connection.relayLimit().isPresent(),
                 heartbeats,
                 traffic.receiveCount(),
-                receivedBytes(),
+                progress.receivedBytes(),
                 traffic.hasRoundTripTime(),
                 traffic.probeTimeoutNs(heartbeats ? 0 : usualRoundTripNs),
-                drainedNs);
+                addressGone && !mayMigrate());
+    }
+
+    /** A QUIC client moves its connection to a new address, which succeeds if a new connection has reached the same server. */
+    private boolean mayMigrate() {
+        return medium == Medium.QUIC
+                && connection.outbound()
+                && peer.connections.values().stream()
+                        .map(one -> one.connection)
+                        .anyMatch(one -> one.number() > connection.number()
+                                && one.outbound()
+                                && one.remoteAddress().equals(connection.remoteAddress()));
     }
 
     /** Applies a change of {@link #heartbeats} or {@link #keepAlive}. */
     void updateIdleTimer() {
-        long idleNs = heartbeats ? LivenessMachine.HEARTBEAT_LATE_NS : keepAlive ? LivenessMachine.KEEP_ALIVE_NS : 0;
+        long idleNs = heartbeats ? Timing.HEARTBEAT_LATE_NS : keepAlive ? liveness.keepAliveNs : 0;
         Runnable onIdle = heartbeats
                 ? () -> suspect(/* roundTrip= */ false)
                 : () -> liveness.loop().execute(() -> liveness.suspect(connection));
+        progress.setAlwaysRead(heartbeats);
         traffic.muteUntil(heartbeats ? Env.NEVER : Long.MIN_VALUE);
         connection.loop().execute(() -> {
             traffic.removeIdleCallback();
@@ -81,81 +105,94 @@ final class MonitoredConnection {
         peer.submit(new LivenessInput.Suspect(connection.number(), roundTrip));
     }
 
-    void probe(long nowNs) {
-        boolean sends = !probing;
+    /** @param starling whether the peer is known to be Starling, which a new connection does not show yet */
+    void probe(boolean starling, long nowNs) {
         probing = true;
-        drainedNs = Env.NEVER;
-        connection.loop().execute(() -> {
-            // The time counts from here, because this event loop may also be late.
-            if (StarlingPeers.isStarling(connection)) {
-                drainedNs = Math.max(
-                        connection.loop().nowNs() + BYTE_NS * traffic.unansweredBytes(), traffic.backlogEndNs());
-            }
-            if (sends) {
-                probes.probe(answered -> liveness.loop().execute(() -> onProbed(answered, nowNs)));
-            }
-        });
+        int request = liveness.failures.isUntold(peer.peer) ? Pulse.COUNT_AFTER_FAILURE : Pulse.COUNT;
+        connection
+                .loop()
+                .execute(() -> probes.probe(
+                        starling,
+                        request,
+                        (answered, response) -> liveness.loop()
+                                .execute(() -> onProbed(
+                                        Pulse.probed(connection.number(), answered, response), request, nowNs))));
     }
 
-    private void onProbed(boolean answered, long sentNs) {
+    private void onProbed(LivenessInput.Probed result, int request, long sentNs) {
         probing = false;
         long nowNs = liveness.loop().nowNs();
         // With heartbeats, the next probe may be far off, so a round trip that has included an outage would never be
         // corrected.
-        if (answered && (!heartbeats || nowNs - sentNs < SECOND)) {
+        if (result.answered() && (!heartbeats || nowNs - sentNs < Timing.HEARTBEAT_NS)) {
             traffic.recordRoundTrip(nowNs - sentNs);
             liveness.rtts.record(nowNs - sentNs, nowNs);
         }
-        peer.step(new LivenessInput.Probed(connection.number(), answered));
+        addressGone &= !result.answered();
+        respondedNs = result.answered() ? nowNs : respondedNs;
+        peer.step(result);
+        if (!verdict.isSilent()) {
+            peer.onResponse(connection);
+        }
+        if (result.answered()) {
+            if (request == Pulse.COUNT_AFTER_FAILURE) {
+                liveness.failures.onTold(peer.peer);
+            } else if (liveness.failures.isUntold(peer.peer)) {
+                liveness.suspect(connection);
+            }
+        }
     }
 
-    /** @param answered called on the connection's event loop */
-    void confirm(boolean starling, Consumer<Boolean> answered) {
-        connection.loop().execute(() -> probes.confirm(starling, answered));
+    /** Sends a request of the probe protocol to a Starling peer. */
+    void send(int request) {
+        if (StarlingPeers.isStarling(connection)) {
+            connection.loop().execute(() -> probes.send(request));
+        }
+    }
+
+    /** Returns whether the peer has been heard from so recently that a probe would add nothing. */
+    boolean isFresh() {
+        return verdict == Verdict.LIVE && liveness.loop().nowNs() - respondedNs < Timing.HEARTBEAT_NS;
     }
 
     void judge(Verdict next) {
         Verdict before = verdict;
         verdict = next;
         traffic.silent(next.isSilent());
-        if (connection.isOpen()) {
-            ((Supersedable) connection).setSuperseded(next == Verdict.REPLACED);
-        }
         if (next.isSilent() && !before.isSilent()) {
             liveness.onSilent(connection);
-        } else if (next == Verdict.REPLACED) {
+        }
+        if (next == Verdict.REPLACED) {
             liveness.onReplaced(connection);
         }
     }
 
-    /** The relay may be the busy party. If it is silent too, its own machine handles that. */
-    void abort(long receiveCount) {
-        Runnable abort = () -> Probes.afterIteration(connection.loop(), () -> {
+    void setSuccessor(@Nullable MonitoredConnection next) {
+        if (successor != null) {
+            successor.setWhyPreferred(null);
+        }
+        successor = next == null ? null : next.progress;
+        superseded = next != null;
+        if (connection.isOpen()) {
+            ((Supersedable) connection).setSuperseded(superseded);
+        }
+    }
+
+    /** Data that has arrived but has not been delivered yet would refute the evidence. */
+    void abort(long receiveCount, Evidence evidence) {
+        Probes.afterIteration(connection.loop(), () -> {
             if (traffic.receiveCount() == receiveCount) {
                 liveness.host().incrementCounter("way-lost");
                 connection.abort(
-                        "way-lost", "its network path failed, and there is another connection to the same peer");
+                        CloseCode.WAY_LOST.code,
+                        "its network path failed: "
+                                + switch (evidence) {
+                                    case RESET -> "the peer has lost its end of the connection";
+                                    case RESTART -> "the peer has restarted";
+                                    case ADDRESS_GONE -> "this host's address has changed";
+                                });
             }
         });
-        if (!connection.relayed()) {
-            abort.run();
-            return;
-        }
-        KnownRoutes.Relay.in(connection.remoteAddress())
-                .flatMap(relay -> liveness.monitor(relay.id()).usable().stream()
-                        .filter(StarlingPeers::isStarling)
-                        .findFirst())
-                .flatMap(liveness::monitor)
-                .ifPresent(relay -> relay.confirm(
-                        /* starling= */ true, answered -> {
-                            if (answered) {
-                                abort.run();
-                            }
-                        }));
-    }
-
-    private long receivedBytes() {
-        return ((Supersedable) connection).receivedBytes();
     }
 
     /** Closes this connection if it is dispensable, and stays unused while a preferred one responds to a probe. */
@@ -170,28 +207,32 @@ final class MonitoredConnection {
             return;
         }
         watchesRedundancy = true;
-        long ownBytes = receivedBytes();
+        long ownBytes = progress.receivedBytes();
         long keptCount = kept.traffic.receiveCount();
-        if (connection.streamCount() == 0) {
+        if (connection.streamCount() == 0 && !kept.heartbeats) {
             kept.suspect(/* roundTrip= */ false);
         }
         Runnable check = () -> {
             watchesRedundancy = false;
             boolean works = yieldsTo(kept) && kept.verdict == Verdict.LIVE && kept.traffic.receiveCount() > keptCount;
-            if (works && connection.streamCount() == 0 && receivedBytes() == ownBytes) {
+            if (works && connection.streamCount() == 0 && progress.receivedBytes() == ownBytes) {
                 Supersedable.close(connection);
             }
             watchRedundancy();
         };
-        liveness.loop().timer(check).at(liveness.loop().nowNs() + UNUSED_NS);
+        liveness.loop().timer(check).at(liveness.loop().nowNs() + Timing.DIAL_NS);
     }
 
     /** As in the swarm, the dials of the smaller id are preferred, so that the two sides never close both connections. */
     private boolean yieldsTo(MonitoredConnection other) {
         HostConnection kept = other.connection;
-        if (!kept.isOpen()
-                || kept.relayed() != connection.relayed()
-                || !kept.muxer().equals(connection.muxer())) {
+        if (other.superseded || !kept.isOpen()) {
+            return false;
+        }
+        if (alternative && other.medium != medium) {
+            return !other.alternative && !kept.relayed();
+        }
+        if (kept.relayed() != connection.relayed() || !kept.muxer().equals(connection.muxer())) {
             return false;
         }
         return kept.outbound()

@@ -1,17 +1,20 @@
 package dev.starling.peer.liveness;
 
-import static dev.starling.util.Nanos.SECOND;
-
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
+import dev.starling.liveness.Evidence;
 import dev.starling.liveness.LivenessInput;
 import dev.starling.liveness.LivenessMachine;
 import dev.starling.liveness.LivenessOutput;
+import dev.starling.liveness.Medium;
 import dev.starling.liveness.Need;
+import dev.starling.liveness.Preference;
+import dev.starling.liveness.Timing;
 import dev.starling.liveness.Verdict;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.Pending;
 import dev.starling.peer.libp2p.stream.CarrierHost;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
@@ -30,15 +33,18 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Drives the {@link LivenessMachine} of one peer, while the peer is connected or claimed. Runs on the host's event loop. */
 final class PeerMonitor {
-    private static final Duration REPLACEMENT_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration REPLACEMENT_TIMEOUT = Duration.ofNanos(Timing.DIAL_NS);
     /** A quicker notice means that the peer was not away, and that the dials fail for another reason. */
-    private static final long PROMPT_NOTICE_NS = 2 * SECOND;
+    private static final long PROMPT_NOTICE_NS = 2 * Timing.HEARTBEAT_NS;
 
     private record Attempt(long endNs, Runnable cancel) {}
+
+    private record Verification(MonitoredConnection wanted, Pending<Connection> result) {}
 
     final PeerId peer;
     final List<Claim> claims = new CopyOnWriteArrayList<>();
@@ -51,6 +57,13 @@ final class PeerMonitor {
     private final LinkLoop.Timer timer;
     private final Map<Relay, Claim> relays = new LinkedHashMap<>();
     private final List<Attempt> attempts = new ArrayList<>(0);
+    /** The callers that wait for a connection to respond. */
+    private final List<Verification> verifications = new ArrayList<>(0);
+
+    /** Until this time, a new outbound connection in another medium than {@link #slowMedium} is the result of an alternative dial. */
+    private long alternativeUntilNs = Long.MIN_VALUE;
+
+    private Medium slowMedium = Medium.QUIC;
     private ReturnNotices.@Nullable Request returnRequest;
     private volatile List<Multiaddr> advertised = List.of();
 
@@ -58,7 +71,7 @@ final class PeerMonitor {
         this.liveness = liveness;
         this.peer = peer;
         host = liveness.host();
-        machine = new LivenessMachine(() -> liveness.mayReplace(peer));
+        machine = new LivenessMachine(() -> liveness.mayReplace(peer), liveness::mayTry);
         env = new LoopEnv<>(liveness.loop(), this::perform);
         timer = liveness.loop().timer(() -> step(null));
         host.connections().stream().filter(one -> one.remote().equals(peer)).forEach(this::add);
@@ -67,7 +80,18 @@ final class PeerMonitor {
 
     void add(HostConnection connection) {
         if (connection.isOpen() && !connections.containsKey(connection.number())) {
-            connections.put(connection.number(), new MonitoredConnection(liveness, this, connection));
+            MonitoredConnection added = new MonitoredConnection(liveness, this, connection);
+            added.alternative = connection.outbound()
+                    && added.medium != slowMedium
+                    && liveness.loop().nowNs() < alternativeUntilNs;
+            added.dispensable = added.alternative;
+            connections.put(connection.number(), added);
+            if (!connection.relayed()) {
+                // A circuit that has replaced a failed connection gives way to this one.
+                connections.values().stream()
+                        .filter(one -> one.connection.relayed())
+                        .forEach(one -> one.progress.setWhyPreferred(null));
+            }
             connection.identified().onValue(this::onIdentified);
             connections.values().forEach(MonitoredConnection::watchRedundancy);
             submit(null);
@@ -77,6 +101,29 @@ final class PeerMonitor {
 
     void onIdentified(Connection.Identified identified) {
         advertised = identified.message().listenAddresses();
+    }
+
+    /** Probes a connection unless it has just responded. If it falls silent, another one may complete the result. */
+    void verify(HostConnection connection, Pending<Connection> result) {
+        add(connection);
+        MonitoredConnection own = connections.get(connection.number());
+        if (own == null || own.isFresh()) {
+            result.complete(connection);
+            return;
+        }
+        verifications.removeIf(waiting -> waiting.result().isDone());
+        verifications.add(new Verification(own, result));
+        own.suspect(/* roundTrip= */ true);
+    }
+
+    void onResponse(HostConnection connection) {
+        for (Verification waiting : verifications) {
+            if (waiting.wanted().connection.equals(connection)
+                    || waiting.wanted().verdict.isSilent()) {
+                waiting.result().complete(connection);
+            }
+        }
+        verifications.removeIf(waiting -> waiting.result().isDone());
     }
 
     List<HostConnection> usable() {
@@ -101,17 +148,23 @@ final class PeerMonitor {
         liveness.loop().execute(() -> step(event));
     }
 
-    /** Gives the machine a survey, and then the event if there is one. */
+    /** Gives the machine a snapshot, and then the event if there is one. */
     void step(@Nullable LivenessInput event) {
         if (!liveness.runs(this)) {
             return;
         }
         liveness.checkClock();
-        // A closing connection may still have streams, which only the proof of its failure releases early.
+        for (Verification waiting : verifications) {
+            if (!waiting.wanted().connection.isOpen()) {
+                waiting.result().complete(waiting.wanted().connection);
+            }
+        }
+        verifications.removeIf(waiting -> waiting.result().isDone());
+        // A closing connection may still have streams, which only evidence of its failure releases early.
         if (connections.values().removeIf(one -> !one.connection.isOpen() && !one.probing)) {
             changed();
         }
-        machine.handle(survey(), env.refreshTime());
+        machine.handle(snapshot(), env.refreshTime());
         if (event != null) {
             machine.handle(event, env);
         }
@@ -121,7 +174,7 @@ final class PeerMonitor {
         }
     }
 
-    private LivenessInput.Survey survey() {
+    private LivenessInput.Snapshot snapshot() {
         Set<Need> needs = EnumSet.noneOf(Need.class);
         boolean urgent = false;
         for (Claim claim : claims) {
@@ -145,11 +198,11 @@ final class PeerMonitor {
         long usualNs = liveness.rtts.medianNs(liveness.loop().nowNs());
         List<LivenessInput.Path> paths = new ArrayList<>(connections.size());
         connections.values().forEach(one -> paths.add(one.describe(usualNs)));
-        return new LivenessInput.Survey(
+        return new LivenessInput.Snapshot(
                 paths, needs, urgent, routes, isAbsentContact() ? liveness.absentContacts() : 0);
     }
 
-    /** @param reporter the relay that will report the peer's return, beside which no other is urgent */
+    /** @param reporter the relay that will report the peer's return, which makes the other relays less urgent */
     private void claimRelays(List<Relay> wanted, boolean urgent, @Nullable PeerId reporter) {
         for (Relay relay : List.copyOf(relays.keySet())) {
             if (!wanted.contains(relay)) {
@@ -192,13 +245,22 @@ final class PeerMonitor {
                 path(id).judge(verdict);
                 changed();
             }
-            case LivenessOutput.Probe(long id) -> path(id).probe(env.nowNs());
-            case LivenessOutput.Confirm(long id) -> {
-                boolean starling =
-                        connections.values().stream().anyMatch(one -> StarlingPeers.isStarling(one.connection));
-                path(id).confirm(starling, answered -> submit(new LivenessInput.Confirmed(id, answered)));
+            case LivenessOutput.Superseded(long id, long by, Preference reason) ->
+                supersede(path(id), path(by), reason);
+            case LivenessOutput.Restored(long id) -> {
+                path(id).setSuccessor(null);
+                changed();
             }
-            case LivenessOutput.Abort(long id, long receiveCount) -> path(id).abort(receiveCount);
+            case LivenessOutput.Probe(long id) ->
+                path(id).probe(
+                                connections.values().stream().anyMatch(one -> StarlingPeers.isStarling(one.connection)),
+                                env.nowNs());
+            case LivenessOutput.Abort(long id, long receiveCount, Evidence evidence) ->
+                path(id).abort(receiveCount, evidence);
+            case LivenessOutput.DialAlternative(long id, boolean circuits) -> dialAlternative(path(id), circuits);
+            case LivenessOutput.RequestAlternative(long id, boolean circuits) ->
+                path(id).send(circuits ? Pulse.DIAL_ANY : Pulse.DIAL_DIRECT);
+            case LivenessOutput.Trial trial -> runTrial(path(trial.path()), path(trial.candidate()), trial);
             case LivenessOutput.Search(boolean additional) -> search(additional ? silent().orElse(null) : null);
             case LivenessOutput.Dial(boolean relayed, long timeoutNs) -> dial(relayed, timeoutNs);
             case LivenessOutput.AwaitReturn() -> awaitReturn();
@@ -207,6 +269,56 @@ final class PeerMonitor {
                 attempts.clear();
                 cancelReturnRequest();
             }
+        }
+    }
+
+    private void supersede(MonitoredConnection old, MonitoredConnection successor, Preference reason) {
+        String why = Alternatives.explain(old.medium, reason);
+        old.progress.setWhyPreferred(null);
+        old.setSuccessor(successor);
+        successor.progress.setWhyPreferred(why);
+        liveness.onSuperseded(old.connection, successor.connection, reason, why);
+        changed();
+    }
+
+    private void dialAlternative(MonitoredConnection slow, boolean circuits) {
+        List<Multiaddr> addresses = new ArrayList<>();
+        Alternatives.direct(slow.connection, advertised).ifPresent(addresses::add);
+        if (addresses.isEmpty() && !slow.connection.relayed()) {
+            liveness.punching.punchBeside(slow.connection);
+        }
+        if (circuits) {
+            addresses.addAll(liveness.alternativeCircuits(slow.connection));
+        }
+        if (!addresses.isEmpty()) {
+            expectAlternative(slow.medium);
+            host.incrementCounter("path-alternative-dialed");
+            // Nothing cancels this dial before its timeout.
+            Runnable unused = ((CarrierHost) host).redial(peer, addresses, Timing.DIAL_NS);
+        }
+    }
+
+    void expectAlternative(Medium slow) {
+        slowMedium = slow;
+        alternativeUntilNs = liveness.loop().nowNs() + Timing.DIAL_NS;
+    }
+
+    private void runTrial(MonitoredConnection slow, MonitoredConnection candidate, LivenessOutput.Trial order) {
+        HostConnection connection = candidate.connection;
+        Consumer<Boolean> ended = won -> liveness.loop().execute(() -> {
+            host.incrementCounter(won ? "path-trial-won" : "path-trial-lost");
+            step(new LivenessInput.TrialEnded(won));
+            if (won) {
+                candidate.send(Pulse.prefer(slow.medium));
+                step(new LivenessInput.Prefer(connection.number(), slow.medium));
+            }
+        });
+        if (StarlingPeers.isStarling(connection)) {
+            connection
+                    .loop()
+                    .execute(() -> new Trial(connection.loop(), slow.progress, order, ended).begin(connection));
+        } else {
+            submit(new LivenessInput.TrialEnded(/* won= */ false));
         }
     }
 
@@ -288,7 +400,9 @@ final class PeerMonitor {
                         relay,
                         peer,
                         returned -> submit(
-                                returned && liveness.loop().nowNs() > promptNs ? new LivenessInput.Hurry() : null)))
+                                returned && liveness.loop().nowNs() > promptNs
+                                        ? new LivenessInput.ResetBackoff()
+                                        : null)))
                 .orElse(null);
     }
 

@@ -9,7 +9,6 @@ import dev.starling.peer.libp2p.stream.CarrierHost;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.OpenedStream;
-import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamUse;
 import dev.starling.peer.serving.StarlingPeers;
 import dev.starling.ping.PingResponder;
@@ -19,16 +18,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the probes of one connection, and responds to those of its peer. Runs on the connection's event loop. */
 final class Probes {
-    /** The peer echoes this message at once. */
-    private static final Bytes PROBE = Bytes.of((byte) 1);
-    /** The peer echoes this message after each of its event loops has run and sent its pending data. */
-    private static final Bytes CONFIRM = Bytes.of((byte) 2);
-
     /** Enough time for an event loop to poll its sockets between two tasks. */
     private static final long ITERATION_NS = 5 * MS;
     /** A host with a lower limit on inbound streams cannot spare one for probes. */
@@ -41,16 +34,26 @@ final class Probes {
         this.connection = connection;
     }
 
-    /** Sends a probe. Most connections need only one, so the stream is kept from the second one on. */
-    void probe(Consumer<Boolean> answered) {
-        if (last == null || last.finishing) {
-            last = new Requester(StarlingPeers.isStarling(connection), /* kept= */ last != null);
-        }
-        last.send(PROBE, answered);
+    /** Receives the response to a request, which is 0 if it has no content. */
+    interface Listener {
+        void onResult(boolean answered, int response);
     }
 
-    void confirm(boolean starling, Consumer<Boolean> answered) {
-        new Requester(starling, /* kept= */ false).send(CONFIRM, answered);
+    /** Sends a probe. Most connections need only one, so the stream is kept from the second one on. */
+    void probe(boolean starling, int request, Listener listener) {
+        if (last == null || last.finishing) {
+            last = new Requester(starling, /* kept= */ last != null);
+        }
+        last.send(request, listener);
+    }
+
+    /** Sends a request whose response is of no interest, on a stream of its own. */
+    void send(int request) {
+        new Requester(/* starling= */ true, /* kept= */ false).send(request, (answered, response) -> {});
+    }
+
+    static int valueOf(Bytes message) {
+        return message.isEmpty() ? 0 : Byte.toUnsignedInt(message.at(0));
     }
 
     /** Runs a task after an event loop has delivered the data that had already arrived. May be called from any thread. */
@@ -62,7 +65,8 @@ final class Probes {
     private final class Requester implements BackgroundStream {
         private final boolean starling;
         private @Nullable OpenedStream stream;
-        private @Nullable Consumer<Boolean> waiting;
+        private final LengthPrefixed responses = new LengthPrefixed(1);
+        private @Nullable Listener waiting;
         private boolean finishing;
 
         Requester(boolean starling, boolean kept) {
@@ -70,32 +74,39 @@ final class Probes {
             finishing = !starling || !kept;
         }
 
-        void send(Bytes request, Consumer<Boolean> answered) {
-            waiting = answered;
+        void send(int request, Listener listener) {
+            waiting = listener;
             if (stream == null) {
                 String protocol = starling ? StarlingPeers.PROBE_PROTOCOL : PingResponder.PROTOCOL;
                 stream = connection.open(List.of(protocol), new StreamUse<>(new CarrierLayer(), this));
             }
             if (starling) {
-                stream.write(LengthPrefixed.framed(request));
+                stream.write(Pulse.framed(request));
             }
             if (finishing) {
                 stream.finish();
             }
         }
 
-        private void report(boolean answered) {
-            Consumer<Boolean> caller = waiting;
+        private void report(boolean answered, int response) {
+            Listener caller = waiting;
             waiting = null;
             if (caller != null) {
-                caller.accept(answered);
+                caller.onResult(answered, response);
             }
         }
 
         @Override
-        public void received(ByteBuffer response) {
-            response.position(response.limit());
-            report(true);
+        public void received(ByteBuffer data) {
+            try {
+                Bytes response = responses.read(data);
+                if (response != null) {
+                    report(true, valueOf(response));
+                }
+            } catch (IllegalArgumentException malformed) {
+                Objects.requireNonNull(stream).reset();
+            }
+            data.position(data.limit());
         }
 
         /** Earlier releases finish the stream after one response. */
@@ -103,28 +114,31 @@ final class Probes {
         public void finished() {
             finishing = true;
             Objects.requireNonNull(stream).finish();
-            report(true);
+            report(true, 0);
         }
 
         @Override
         public void ended(String code, String reason) {
             finishing = true;
-            report(CloseCode.REFUSED.is(code));
+            report(CloseCode.REFUSED.is(code), 0);
         }
     }
 
     static final class Responder implements BackgroundStream {
-        private final ProtocolHost host;
+        private final Liveness liveness;
         private final HostConnection connection;
-        private final LengthPrefixed messages = new LengthPrefixed(PROBE.length());
+        private final LengthPrefixed messages = new LengthPrefixed(1);
         private @Nullable OpenedStream stream;
         private boolean responding;
+        /** The padding that a trial may still send, or -1 outside a trial. */
+        private long paddingLeft = -1;
+
         private boolean finishing;
 
-        Responder(ProtocolHost host, HostConnection connection) {
-            this.host = host;
+        Responder(Liveness liveness, HostConnection connection) {
+            this.liveness = liveness;
             this.connection = connection;
-            finishing = ((CarrierHost) host).yamux().streams().inboundMax() < STREAMS_MIN;
+            finishing = ((CarrierHost) liveness.host()).yamux().streams().inboundMax() < STREAMS_MIN;
         }
 
         @Override
@@ -134,10 +148,14 @@ final class Probes {
 
         @Override
         public void received(ByteBuffer data) {
+            if (paddingLeft >= 0) {
+                discard(data);
+                return;
+            }
             try {
                 Bytes request = responding ? null : messages.read(data);
                 if (request != null) {
-                    respond(request);
+                    respond(valueOf(request));
                 }
             } catch (IllegalArgumentException malformed) {
                 Objects.requireNonNull(stream).reset();
@@ -145,11 +163,24 @@ final class Probes {
             data.position(data.limit());
         }
 
+        private void discard(ByteBuffer padding) {
+            if (padding.remaining() > paddingLeft) {
+                Objects.requireNonNull(stream).reset();
+            }
+            paddingLeft = Math.max(0, paddingLeft - padding.remaining());
+            padding.position(padding.limit());
+        }
+
         /** Responds in a separate task, so that the stream's protocol confirmation is sent first. */
-        private void respond(Bytes request) {
+        private void respond(int request) {
             responding = true;
-            List<LinkLoop> loops = request.equals(CONFIRM)
-                    ? host.connections().stream()
+            if (request == Pulse.TRIAL) {
+                paddingLeft = Trial.BYTES_MAX;
+                finishing = false;
+            }
+            int response = liveness.onRequest(connection, request);
+            List<LinkLoop> loops = request == Pulse.CONFIRM
+                    ? liveness.host().connections().stream()
                             .map(HostConnection::loop)
                             .distinct()
                             .toList()
@@ -157,15 +188,15 @@ final class Probes {
             AtomicInteger missing = new AtomicInteger(loops.size() + 1);
             Runnable countDown = () -> {
                 if (missing.decrementAndGet() == 0) {
-                    connection.loop().execute(() -> echo(request));
+                    connection.loop().execute(() -> write(response));
                 }
             };
             loops.forEach(loop -> afterIteration(loop, countDown));
             countDown.run();
         }
 
-        private void echo(Bytes request) {
-            Objects.requireNonNull(stream).write(LengthPrefixed.framed(request));
+        private void write(int response) {
+            Objects.requireNonNull(stream).write(Pulse.framed(response));
             responding = finishing;
             if (finishing) {
                 stream.finish();

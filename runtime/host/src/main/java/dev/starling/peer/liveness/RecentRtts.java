@@ -1,5 +1,6 @@
 package dev.starling.peer.liveness;
 
+import dev.starling.liveness.Timing;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -12,7 +13,7 @@ import java.util.Iterator;
 final class RecentRtts {
     private static final int SAMPLES_MAX = 9;
     private static final int SAMPLES_MIN = 3;
-    private static final long WINDOW_NS = 20_000_000_000L;
+    private static final long WINDOW_NS = Timing.KEEP_ALIVE_NS;
 
     private record Sample(long atNs, long rttNs) {}
 

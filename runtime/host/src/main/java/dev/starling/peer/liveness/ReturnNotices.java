@@ -9,6 +9,7 @@ import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.OpenedStream;
 import dev.starling.peer.protocol.StreamUse;
+import dev.starling.peer.serving.StarlingPeers;
 import dev.starling.relay.RelayBook;
 import dev.starling.resumableprotocol.CarrierLayer;
 import java.nio.ByteBuffer;
@@ -61,7 +62,7 @@ public final class ReturnNotices {
         HostConnection connection =
                 book.reserved(peer, home.nowNs()) ? connectionTo.apply(peer).orElse(null) : null;
         if (connection != null && waiting.containsKey(peer) && probed.add(connection.number())) {
-            Consumer<Boolean> result = answered -> home.execute(() -> {
+            Probes.Listener result = (answered, response) -> home.execute(() -> {
                 home.timer(() -> {
                             probed.remove(connection.number());
                             probe(home, peer);
@@ -71,7 +72,10 @@ public final class ReturnNotices {
                     onReturn(peer);
                 }
             });
-            connection.loop().execute(() -> new Probes(connection).probe(result));
+            connection
+                    .loop()
+                    .execute(() ->
+                            new Probes(connection).probe(StarlingPeers.isStarling(connection), Pulse.ECHO, result));
         }
     }
 

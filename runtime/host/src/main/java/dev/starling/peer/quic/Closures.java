@@ -30,6 +30,9 @@ final class Closures {
         if (closure.isRefusal()) {
             return "the remote peer has refused the connection; it may be closing, or at its limit of handshakes";
         }
+        if (closure.isPathTooSmall()) {
+            return "the path loses all packets of 1,200 bytes, which QUIC needs, although smaller ones arrive; its MTU is too low";
+        }
         return closure.cause() == Closure.Cause.REMOTE_ERROR
                 ? "the other side has closed the connection with QUIC error 0x" + Long.toHexString(closure.code())
                 : closure.reason();

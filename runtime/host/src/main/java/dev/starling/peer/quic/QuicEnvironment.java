@@ -1,9 +1,13 @@
 package dev.starling.peer.quic;
 
+import dev.starling.core.Bytes;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.flow.ListenIp;
 import dev.starling.peer.link.LinkLoop;
+import dev.starling.quic.Qlog;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The services that the QUIC transport of one peer needs from its world. */
 public interface QuicEnvironment {
@@ -29,6 +33,16 @@ public interface QuicEnvironment {
     /** Returns the address for sockets that only dial. */
     default ListenIp listenIp() {
         return ListenIp.NONE;
+    }
+
+    /** Returns where the events of a new connection go, or null if they are not logged. */
+    default Qlog.@Nullable Sink qlog(Bytes originalId, boolean client) {
+        return null;
+    }
+
+    /** Returns what takes the lines of the key log, or null if there is none. */
+    default @Nullable Consumer<String> keyLog() {
+        return null;
     }
 
     /** Reports a bug in Starling or in the application. */

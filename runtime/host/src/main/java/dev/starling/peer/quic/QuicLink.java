@@ -2,10 +2,12 @@ package dev.starling.peer.quic;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
+import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.PublicKey;
 import dev.starling.mux.YamuxMachine;
 import dev.starling.peer.flow.DatagramFrames;
+import dev.starling.peer.flow.MeasuredLink;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.LinkLoop;
@@ -19,12 +21,16 @@ import dev.starling.swarm.ConnectionSetup;
 import dev.starling.swarm.ConnectionStack;
 import dev.starling.util.CloseCode;
 import java.nio.ByteBuffer;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A QUIC connection as a link of the libp2p host. No bytes pass through the link; they only signal a poll. */
-final class QuicLink implements SecuredLink, DatagramFrames.Source, QuicSocket.Owner {
+final class QuicLink implements SecuredLink, DatagramFrames.Source, MeasuredLink, QuicSocket.Owner {
     /** libp2p has no protocol id for the multiplexing of a transport. */
     private static final String MUXER = "/quic-v1";
 
@@ -36,6 +42,7 @@ final class QuicLink implements SecuredLink, DatagramFrames.Source, QuicSocket.O
     private final QuicSocket socket;
     private final QuicConnection connection;
     private final Endpoint remote;
+    private final @Nullable IpAddress dialed;
     private final Multiaddr remoteAddress;
     private final Frames frames;
     private @Nullable LinkHandler handler;
@@ -43,12 +50,18 @@ final class QuicLink implements SecuredLink, DatagramFrames.Source, QuicSocket.O
     private boolean finished;
     private long receivedDatagrams;
 
+    /** A snapshot for other threads. */
+    private volatile QuicConnection.Statistics statistics;
+
     QuicLink(QuicSocket socket, QuicConnection connection) {
         this.socket = socket;
         this.connection = connection;
         remote = connection.remoteAddress();
         remoteAddress = QuicAddress.multiaddr(remote);
+        dialed = connection.dialedAddress();
         frames = new Frames();
+        statistics = connection.statistics();
+        count(statistics.sentPackets(), statistics.lostPackets());
     }
 
     void begin(LinkAcceptor owner) {
@@ -60,11 +73,33 @@ final class QuicLink implements SecuredLink, DatagramFrames.Source, QuicSocket.O
     /** Passes the connection's events to the host. */
     @Override
     public void changed() {
+        QuicConnection.Statistics before = statistics;
+        QuicConnection.Statistics now = connection.statistics();
+        statistics = now;
+        count(now.sentPackets() - before.sentPackets(), now.lostPackets() - before.lostPackets());
         try {
             deliver();
         } finally {
             endIfClosed();
         }
+    }
+
+    private void count(long sentPackets, long lostPackets) {
+        socket.transport.counters.packetsSent.addAndGet(sentPackets);
+        socket.transport.counters.packetsLost.addAndGet(lostPackets);
+    }
+
+    @Override
+    public SortedMap<String, Long> counters() {
+        QuicConnection.Statistics now = statistics;
+        return new TreeMap<>(Map.of(
+                "rtt-us", TimeUnit.NANOSECONDS.toMicros(now.rttNs()),
+                "min-rtt-us", TimeUnit.NANOSECONDS.toMicros(now.minRttNs()),
+                "packets-sent", now.sentPackets(),
+                "packets-lost", now.lostPackets(),
+                "window-bytes", now.windowBytes(),
+                "in-flight-bytes", now.bytesInFlight(),
+                "mtu-bytes", (long) now.datagramBytes()));
     }
 
     private void deliver() {
@@ -134,8 +169,9 @@ final class QuicLink implements SecuredLink, DatagramFrames.Source, QuicSocket.O
 
     @Override
     public Multiaddr localAddress() {
-        return QuicAddress.multiaddr(
-                new Endpoint(socket.port.sourceFor(remote), socket.port.local().port()));
+        return QuicAddress.multiaddr(new Endpoint(
+                dialed == null ? socket.port.sourceFor(remote) : dialed,
+                socket.port.local().port()));
     }
 
     @Override

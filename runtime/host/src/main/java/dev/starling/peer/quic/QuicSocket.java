@@ -1,13 +1,16 @@
 package dev.starling.peer.quic;
 
+import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
+import dev.starling.core.IpAddress;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
 import dev.starling.peer.problems.Limit;
 import dev.starling.peer.problems.MemoryLimits;
 import dev.starling.quic.HandshakeLimits;
+import dev.starling.quic.Qlog;
 import dev.starling.quic.QuicConnection;
 import dev.starling.quic.QuicCounter;
 import dev.starling.quic.QuicEndpoint;
@@ -16,6 +19,7 @@ import dev.starling.util.CloseCode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Drives a {@link QuicEndpoint} on one UDP port. Confined to the transport's loop. */
@@ -53,6 +57,9 @@ final class QuicSocket implements QuicEndpoint.Driver, UdpPort.Receiver {
         env = new LoopEnv<>(transport.loop, none -> {});
         timer = transport.loop.timer(this::poll);
         port = transport.environment.bind(local, this);
+        if (port.hasCappedBuffers()) {
+            transport.counters.buffersCapped.incrementAndGet();
+        }
     }
 
     /** Creates the endpoint on first use, so that an unused listener costs little. */
@@ -69,7 +76,8 @@ final class QuicSocket implements QuicEndpoint.Driver, UdpPort.Receiver {
         return endpoint;
     }
 
-    boolean isListening() {
+    @Override
+    public boolean isListening() {
         return acceptor != null;
     }
 
@@ -122,12 +130,12 @@ final class QuicSocket implements QuicEndpoint.Driver, UdpPort.Receiver {
     // ---- the port
 
     @Override
-    public void received(Endpoint from, byte[] datagram, int length) {
+    public void received(Endpoint from, @Nullable IpAddress to, byte[] datagram, int length) {
         inBurst = true;
         transport.counters.bytesIn.addAndGet(length);
         // A datagram may arrive after its burst has begun. The burst's time would make the RTT, and so the window, too
         // small.
-        endpoint().receive(from, datagram, 0, length, env.refreshTime());
+        endpoint().receive(from, to, datagram, 0, length, env.refreshTime());
     }
 
     @Override
@@ -165,8 +173,29 @@ final class QuicSocket implements QuicEndpoint.Driver, UdpPort.Receiver {
 
     @Override
     public void send(Endpoint to, byte[] batch, int length, int segmentBytes) {
+        send(null, to, batch, length, segmentBytes);
+    }
+
+    @Override
+    public void send(@Nullable IpAddress from, Endpoint to, byte[] batch, int length, int segmentBytes) {
         transport.counters.bytesOut.addAndGet(length);
-        port.send(to, batch, length, segmentBytes);
+        port.send(from, to, batch, length, segmentBytes);
+    }
+
+    @Override
+    public @Nullable IpAddress sourceFor(Endpoint to) {
+        IpAddress source = port.sourceFor(to);
+        return source.isWildcard() ? null : source;
+    }
+
+    @Override
+    public Qlog.@Nullable Sink qlog(Bytes originalId, boolean client) {
+        return transport.environment.qlog(originalId, client);
+    }
+
+    @Override
+    public @Nullable Consumer<String> keyLog() {
+        return transport.environment.keyLog();
     }
 
     @Override

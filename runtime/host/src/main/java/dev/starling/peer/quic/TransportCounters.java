@@ -20,6 +20,9 @@ final class TransportCounters {
     final AtomicLong bytesOut = named("link-bytes-out");
     final AtomicLong open = named("links-open");
     final AtomicLong sendsFailed = named("quic-sends-failed");
+    final AtomicLong buffersCapped = named("quic-buffers-capped");
+    final AtomicLong packetsSent = named("quic-packets-sent");
+    final AtomicLong packetsLost = named("quic-packets-lost");
 
     TransportCounters() {
         NAMES.forEach(this::named);

@@ -4,13 +4,23 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.peer.PeerException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A bound UDP socket of a world. It is confined to {@link QuicEnvironment#loop} unless a method states otherwise. */
 public interface UdpPort {
     /** Receives the events of a port, on its loop. */
     interface Receiver {
-        /** Delivers a datagram. The receiver may overwrite the array, which is valid only during this call. */
-        void received(Endpoint from, byte[] datagram, int length);
+        /**
+         * Delivers a datagram. The receiver may overwrite the array, which is valid only during this call.
+         *
+         * @param to the local address at which it has arrived, or null if the port does not know it
+         */
+        void received(Endpoint from, @Nullable IpAddress to, byte[] datagram, int length);
+
+        /** Returns whether clients dial this port, which must then know the local address of their datagrams. */
+        default boolean isListening() {
+            return false;
+        }
 
         /** Follows the last datagram that is available for now. */
         void burstEnded();
@@ -41,8 +51,17 @@ public interface UdpPort {
     /** Returns whether a datagram that exceeds the path's MTU is dropped, which MTU discovery requires. */
     boolean forbidsFragmentation();
 
-    /** Copies and sends consecutive datagrams of {@code segmentBytes}, of which the last may be shorter. */
-    void send(Endpoint to, byte[] batch, int length, int segmentBytes);
+    /** Returns whether the system has granted smaller socket buffers than a fast connection needs. */
+    default boolean hasCappedBuffers() {
+        return false;
+    }
+
+    /**
+     * Copies and sends consecutive datagrams of {@code segmentBytes}, of which the last may be shorter.
+     *
+     * @param from an address at which the port has received, or null to let the system choose
+     */
+    void send(@Nullable IpAddress from, Endpoint to, byte[] batch, int length, int segmentBytes);
 
     void close();
 }

@@ -32,11 +32,7 @@ public interface LinkEnvironment {
 
     TcpStack tcp();
 
-    /** Returns the host's simulated QUIC stack, or null if QUIC is disabled. */
-    @Nullable
-    TcpStack quic();
-
-    /** Binds a UDP socket for the real QUIC, or returns null if the port is taken. */
+    /** Binds a UDP socket for QUIC, or returns null if the port is taken. */
     @Nullable
     Socket bind(Endpoint local, BiConsumer<Endpoint, byte[]> receiver);
 
@@ -48,9 +44,6 @@ public interface LinkEnvironment {
 
         void unbind();
     }
-
-    /** Sends a dummy datagram that opens a NAT mapping. */
-    void sendDummy(int port, Endpoint to);
 
     /** Returns a random stream derived from the simulation's seed. */
     SplittableRandom random(String purpose, long number);

@@ -55,7 +55,7 @@ public final class SimDial implements Dialing, TcpConnection.DialListener {
         } else {
             webSocket = to.webSocket();
             int from = port.applyAsInt(to);
-            TcpStack host = driver.host(to.kind());
+            TcpStack host = driver.tcp();
 
             connection = host.connect(from, to.endpoint(), this);
             if (connection == null && from != 0) {

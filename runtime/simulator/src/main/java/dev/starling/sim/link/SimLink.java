@@ -92,9 +92,8 @@ public final class SimLink implements Link, TcpConnectionListener {
     }
 
     private Multiaddr address(Endpoint at) {
-        TransportAddress.Kind plain =
-                connection.host.host.datagrams() ? TransportAddress.Kind.QUIC : TransportAddress.Kind.TCP;
-        return new TransportAddress(at, webSocket ? TransportAddress.Kind.WEB_SOCKET : plain).multiaddr();
+        return new TransportAddress(at, webSocket ? TransportAddress.Kind.WEB_SOCKET : TransportAddress.Kind.TCP)
+                .multiaddr();
     }
 
     @Override

@@ -50,10 +50,6 @@ public final class SimLinkDriver implements LinkDriver, TxtResolver, ListenerEnv
     private final LinkEnvironment environment;
     private final VirtualTime time;
     private final TcpStack tcp;
-
-    /** The stack that stands in for QUIC in a world that is not strict. */
-    private final @Nullable TcpStack quic;
-
     private final SimLinkLoop loop;
     /** The event loops that links use in rotation, or an empty list if they share the host's loop. */
     private final List<SimLinkLoop> loops = new ArrayList<>(0);
@@ -64,14 +60,14 @@ public final class SimLinkDriver implements LinkDriver, TxtResolver, ListenerEnv
     private final Set<SimListener> listening = new LinkedHashSet<>(2);
     private final Set<SimDial> dialing = new LinkedHashSet<>(2);
     private LinkEnvironment.@Nullable Datagrams discovery;
-    private @Nullable SimQuic realQuic;
+    private @Nullable SimQuic quic;
+    private boolean optionalListeners;
     private boolean closed;
 
     public SimLinkDriver(LinkEnvironment environment) {
         this.environment = environment;
         time = environment.time();
         tcp = environment.tcp();
-        quic = environment.quic();
         loop = new SimLinkLoop(time, environment.process(), environment.random("links", environment.number()));
         if (environment.loopLagNs() > 0) {
             loop.setLag(lag());
@@ -102,29 +98,21 @@ public final class SimLinkDriver implements LinkDriver, TxtResolver, ListenerEnv
         return loops.isEmpty() ? loop : loops.get(links++ % LOOPS);
     }
 
-    /** Makes this driver run the real QUIC. Without this call, QUIC is either absent or secured like TCP. */
-    public void enableQuic(Identity identity, int inboundStreams) {
-        if (realQuic == null) {
+    /** Adds the QUIC transport. If {@code byDefault} is set, the peer's default listeners include it. */
+    public void enableQuic(Identity identity, int inboundStreams, boolean byDefault) {
+        optionalListeners = byDefault;
+        if (quic == null) {
             SimLinkLoop own = loops.isEmpty() ? loop : loops.get(environment.number() % LOOPS);
-            realQuic = new SimQuic(environment, loop, own, identity, inboundStreams);
+            quic = new SimQuic(environment, loop, own, identity, inboundStreams);
         }
     }
 
     private Optional<Transport> quicFor(Multiaddr address) {
-        return realQuic == null || QuicAddress.of(address).isEmpty()
-                ? Optional.empty()
-                : Optional.of(realQuic.transport);
+        return quic == null || QuicAddress.of(address).isEmpty() ? Optional.empty() : Optional.of(quic.transport);
     }
 
-    /** Returns the stack that handles the given transport. */
-    public TcpStack host(TransportAddress.Kind over) {
-        TcpStack udp = quic;
-        return over == TransportAddress.Kind.QUIC && udp != null ? udp : tcp;
-    }
-
-    /** Parses an address, and returns empty if its transport is not supported. */
-    private Optional<TransportAddress> parseSupported(Multiaddr address) {
-        return TransportAddress.of(address).filter(to -> to.kind() != TransportAddress.Kind.QUIC || quic != null);
+    TcpStack tcp() {
+        return tcp;
     }
 
     /**
@@ -134,9 +122,6 @@ public final class SimLinkDriver implements LinkDriver, TxtResolver, ListenerEnv
      */
     private int portTowards(TransportAddress to) {
         IpAddress ip = to.endpoint().ip();
-        if (to.kind() == TransportAddress.Kind.QUIC) {
-            return ownPort(to);
-        }
         if (to.webSocket()
                 || ip.isLoopback()
                 || ip.isPrivate()
@@ -194,7 +179,7 @@ public final class SimLinkDriver implements LinkDriver, TxtResolver, ListenerEnv
 
     @Override
     public boolean opensOptionalListeners() {
-        return realQuic != null;
+        return optionalListeners;
     }
 
     @Override
@@ -209,7 +194,7 @@ public final class SimLinkDriver implements LinkDriver, TxtResolver, ListenerEnv
 
     @Override
     public boolean dials(Multiaddr address) {
-        return parseSupported(address).isPresent();
+        return quicFor(address).isPresent() || TransportAddress.of(address).isPresent();
     }
 
     @Override
@@ -223,7 +208,7 @@ public final class SimLinkDriver implements LinkDriver, TxtResolver, ListenerEnv
     }
 
     private Listening listenOnStack(Multiaddr address, LinkAcceptor acceptor) {
-        TransportAddress wanted = parseSupported(address)
+        TransportAddress wanted = TransportAddress.of(address)
                 .orElseThrow(() -> new PeerException(
                         PeerException.Code.BAD_ADDRESS,
                         "cannot listen on " + address + ": " + unsupportedReason(address)));
@@ -233,8 +218,8 @@ public final class SimLinkDriver implements LinkDriver, TxtResolver, ListenerEnv
             throw cannotBind(
                     address, "the host's address is " + environment.ip() + "; listen on that address or on 0.0.0.0");
         }
-        SimListener made = new SimListener(this, acceptor, host(wanted.kind()), wanted.kind());
-        int port = host(wanted.kind()).listen(all ? null : ip, wanted.endpoint().port(), made);
+        SimListener made = new SimListener(this, acceptor, tcp, wanted.kind());
+        int port = tcp.listen(all ? null : ip, wanted.endpoint().port(), made);
         if (port < 0) {
             throw cannotBind(address, "the port is taken; use another port, or 0 for any free port");
         }
@@ -245,8 +230,8 @@ public final class SimLinkDriver implements LinkDriver, TxtResolver, ListenerEnv
 
     /** Returns the explanation for an unsupported address. */
     static String unsupportedReason(Multiaddr address) {
-        boolean quic = address.components().stream().anyMatch(one -> one.protocol() == MultiaddrProtocol.QUIC_V1);
-        return (quic ? "the simulated world has no QUIC unless SimulatedWorld.quic() is called; " : "")
+        boolean overQuic = address.components().stream().anyMatch(one -> one.protocol() == MultiaddrProtocol.QUIC_V1);
+        return (overQuic ? "the simulated world has no QUIC unless SimulatedWorld.quic() is called; " : "")
                 + "expected /ip4/…/tcp/PORT with or without /ws";
     }
 
@@ -280,17 +265,9 @@ public final class SimLinkDriver implements LinkDriver, TxtResolver, ListenerEnv
      */
     @Override
     public Dialing meet(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        Optional<Transport> real = quicFor(address);
-        if (real.isPresent()) {
-            return real.get().meet(address, connected, failure);
-        }
-        Optional<TransportAddress> from = parseSupported(address).filter(to -> to.kind() == TransportAddress.Kind.QUIC);
-        return from.isEmpty()
-                ? dialFromOwnPort(address, connected, failure)
-                : new SimUdpPunch(
-                        time,
-                        () -> environment.sendDummy(
-                                ownPort(from.get()), from.get().endpoint()));
+        return quicFor(address)
+                .map(real -> real.meet(address, connected, failure))
+                .orElseGet(() -> dialFromOwnPort(address, connected, failure));
     }
 
     @Override
@@ -311,7 +288,7 @@ public final class SimLinkDriver implements LinkDriver, TxtResolver, ListenerEnv
             Multiaddr address, LinkAcceptor connected, Dialing.Failure failure, ToIntFunction<TransportAddress> port) {
         SimDial attempt = new SimDial(this, address, connected, failure, port);
         dialing.add(attempt);
-        time.soon(() -> attempt.begin(closed, parseSupported(address).orElse(null)));
+        time.soon(() -> attempt.begin(closed, TransportAddress.of(address).orElse(null)));
         return attempt;
     }
 
@@ -363,8 +340,8 @@ public final class SimLinkDriver implements LinkDriver, TxtResolver, ListenerEnv
     @Override
     public SortedMap<String, Long> counters() {
         SortedMap<String, Long> all = counts.counters(listening.size(), dialing.size());
-        if (realQuic != null) {
-            realQuic.transport.addCountersTo(all);
+        if (quic != null) {
+            quic.transport.addCountersTo(all);
         }
         return all;
     }
@@ -394,10 +371,7 @@ public final class SimLinkDriver implements LinkDriver, TxtResolver, ListenerEnv
         closed = true;
         tcp.close(this, !crashed);
         if (quic != null) {
-            quic.close(this, !crashed);
-        }
-        if (realQuic != null) {
-            realQuic.close(crashed);
+            quic.close(crashed);
         }
         listening.clear();
         time.now(() -> {

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Runs the real QUIC transport for a peer of a strict world. */
+/** Runs the QUIC transport for a simulated peer. */
 final class SimQuic implements QuicEnvironment {
     final QuicTransport transport;
 

@@ -8,6 +8,7 @@ import dev.starling.peer.quic.UdpPort;
 import dev.starling.sim.time.SimEvent;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A QUIC port of a simulated peer. The datagrams that arrive at the same time form a burst. */
 final class SimUdpPort implements UdpPort {
@@ -44,7 +45,7 @@ final class SimUdpPort implements UdpPort {
 
     private void receive(Endpoint from, byte[] datagram) {
         // A fault rule may have kept the array, which the receiver overwrites.
-        loop.run(() -> receiver.received(from, datagram.clone(), datagram.length));
+        loop.run(() -> receiver.received(from, null, datagram.clone(), datagram.length));
         if (!inBurst) {
             inBurst = true;
             environment.time().schedule(environment.time().nowNs(), (SimEvent) () -> {
@@ -81,7 +82,7 @@ final class SimUdpPort implements UdpPort {
     }
 
     @Override
-    public void send(Endpoint to, byte[] batch, int length, int segmentBytes) {
+    public void send(@Nullable IpAddress from, Endpoint to, byte[] batch, int length, int segmentBytes) {
         for (int at = 0; at < length && sending; at += segmentBytes) {
             socket.send(to, Arrays.copyOfRange(batch, at, Math.min(length, at + segmentBytes)));
         }

@@ -7,21 +7,16 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A parsed transport address: {@code /ip4|ip6/…/tcp/…} with or without {@code /ws}, or
- * {@code /ip4|ip6/…/udp/…/quic-v1}.
- */
+/** A parsed TCP address: {@code /ip4|ip6/…/tcp/…} with or without {@code /ws}. */
 public record TransportAddress(Endpoint endpoint, Kind kind) {
     /** The transport that carries the bytes. */
     public enum Kind {
         TCP,
-        WEB_SOCKET,
-        QUIC
+        WEB_SOCKET
     }
 
     private static final int PORT = 2;
     private static final Multiaddr WS = Multiaddr.parse("/ws");
-    private static final Multiaddr QUIC = Multiaddr.parse("/quic-v1");
 
     /** Parses a multiaddr, and returns empty for other transports. */
     public static Optional<TransportAddress> of(Multiaddr address) {
@@ -38,9 +33,6 @@ public record TransportAddress(Endpoint endpoint, Kind kind) {
     }
 
     private static @Nullable Kind kindOf(MultiaddrProtocol port, List<MultiaddrProtocol> rest) {
-        if (port == MultiaddrProtocol.UDP) {
-            return rest.equals(List.of(MultiaddrProtocol.QUIC_V1)) ? Kind.QUIC : null;
-        }
         if (port != MultiaddrProtocol.TCP) {
             return null;
         }
@@ -58,7 +50,6 @@ public record TransportAddress(Endpoint endpoint, Kind kind) {
         return switch (kind) {
             case TCP -> Multiaddr.of(endpoint, "tcp");
             case WEB_SOCKET -> Multiaddr.of(endpoint, "tcp").encapsulate(WS);
-            case QUIC -> Multiaddr.of(endpoint, "udp").encapsulate(QUIC);
         };
     }
 }

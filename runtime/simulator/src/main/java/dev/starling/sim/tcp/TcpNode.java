@@ -6,9 +6,4 @@ import dev.starling.core.IpAddress;
 public interface TcpNode {
     /** Returns the host's address. */
     IpAddress ip();
-
-    /** Returns whether NATs and paths treat this host's segments as datagrams, which models QUIC. */
-    default boolean datagrams() {
-        return false;
-    }
 }

@@ -24,11 +24,14 @@ import io.netty.channel.socket.DatagramPacket;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.unix.IntegerUnixChannelOption;
 import io.netty.channel.unix.SegmentedDatagramPacket;
+import io.netty.channel.unix.UnixChannelOption;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
 import java.nio.channels.ClosedChannelException;
 import java.util.List;
 import jdk.net.ExtendedSocketOptions;
+import org.jspecify.annotations.Nullable;
 
 /** A UDP port on a Netty channel. With epoll, the kernel segments and coalesces its datagrams. */
 final class ChannelPort extends ChannelInboundHandlerAdapter implements UdpPort {
@@ -40,12 +43,19 @@ final class ChannelPort extends ChannelInboundHandlerAdapter implements UdpPort 
     /** Linux's IP_PMTUDISC_PROBE, which sets the don't-fragment bit and ignores ICMP (RFC 9000 §14 and §14.2.1). */
     private static final int PMTUDISC_PROBE = 3;
 
+    // The options of Linux's socket(7).
+    private static final int SOL_SOCKET = 1;
+    private static final int SO_SNDBUFFORCE = 32;
+    private static final int SO_RCVBUFFORCE = 33;
+
     private final DatagramChannel channel;
     private final Receiver receiver;
     private final QuicEnvironment environment;
     private final ZonedAddresses addresses = new ZonedAddresses();
     private final Endpoint local;
+    private final @Nullable IpAddress destination;
     private final boolean forbidsFragmentation;
+    private final boolean cappedBuffers;
     private final SingleBufferAllocator reads = new SingleBufferAllocator(COALESCED_BYTES_MAX, READS_PER_BURST);
 
     /** The extra byte lets the receiver recognize a datagram that is too long. */
@@ -59,6 +69,7 @@ final class ChannelPort extends ChannelInboundHandlerAdapter implements UdpPort 
         this.receiver = receiver;
         this.environment = environment;
         local = addresses.learn(channel.localAddress());
+        destination = local.ip().isWildcard() ? null : local.ip();
         boolean epoll = channel instanceof EpollDatagramChannel;
         channel.config()
                 .setAllocator(EventLoops.buffers())
@@ -68,10 +79,12 @@ final class ChannelPort extends ChannelInboundHandlerAdapter implements UdpPort 
                                 ? reads
                                 : new FixedRecvByteBufAllocator(datagram.length).maxMessagesPerRead(READS_PER_BURST))
                 .setWriteBufferWaterMark(new WriteBufferWaterMark(SOCKET_BUFFER_BYTES, SOCKET_BUFFER_BYTES));
-        setIfSupported(ChannelOption.SO_RCVBUF, SOCKET_BUFFER_BYTES);
-        setIfSupported(ChannelOption.SO_SNDBUF, SOCKET_BUFFER_BYTES);
+        boolean receiveBuffer = enlarge(ChannelOption.SO_RCVBUF, SO_RCVBUFFORCE);
+        boolean sendBuffer = enlarge(ChannelOption.SO_SNDBUF, SO_SNDBUFFORCE);
+        cappedBuffers = !receiveBuffer || !sendBuffer;
+        boolean offload = epoll && QuicSwitch.isOffloadOn();
         if (epoll) {
-            setIfSupported(EpollChannelOption.UDP_GRO, true);
+            setIfSupported(EpollChannelOption.UDP_GRO, offload);
             forbidsFragmentation = setIfSupported(
                     local.ip().v4()
                             ? new IntegerUnixChannelOption("IP_MTU_DISCOVER", 0, 10)
@@ -81,8 +94,28 @@ final class ChannelPort extends ChannelInboundHandlerAdapter implements UdpPort 
             forbidsFragmentation = !Platform.current().dontFragmentTrustsIcmp()
                     && setIfSupported(NioChannelOption.of(ExtendedSocketOptions.IP_DONTFRAGMENT), true);
         }
-        boolean offload = epoll && EpollDatagramChannel.isSegmentedDatagramPacketSupported();
-        channel.pipeline().addLast(new SendFailures(offload, receiver::sendFailed), this);
+        boolean segments = offload && EpollDatagramChannel.isSegmentedDatagramPacketSupported();
+        channel.pipeline().addLast(new SendFailures(segments, receiver::sendFailed), this);
+    }
+
+    /** Enlarges a socket buffer, and returns whether that succeeded. Linux caps it silently, unless a privileged process forces it. */
+    private boolean enlarge(ChannelOption<Integer> size, int forcingOption) {
+        return setIfSupported(size, SOCKET_BUFFER_BYTES)
+                && (channel.config().getOption(size) >= SOCKET_BUFFER_BYTES
+                        || (channel instanceof EpollDatagramChannel
+                                && setIfSupported(
+                                        new IntegerUnixChannelOption(size + "FORCE", SOL_SOCKET, forcingOption),
+                                        SOCKET_BUFFER_BYTES)));
+    }
+
+    /** Sets whether another socket of this user may bind the same port. */
+    static void sharePort(DatagramChannel channel, boolean shared) {
+        ChannelOption<Boolean> reusePort = channel instanceof EpollDatagramChannel
+                ? UnixChannelOption.SO_REUSEPORT
+                : NioChannelOption.of(StandardSocketOptions.SO_REUSEPORT);
+        if (!channel.config().setOption(reusePort, shared)) {
+            channel.config().setReuseAddress(shared);
+        }
     }
 
     private <T> boolean setIfSupported(ChannelOption<T> option, T value) {
@@ -132,7 +165,12 @@ final class ChannelPort extends ChannelInboundHandlerAdapter implements UdpPort 
     }
 
     @Override
-    public void send(Endpoint to, byte[] batch, int length, int segmentBytes) {
+    public boolean hasCappedBuffers() {
+        return cappedBuffers;
+    }
+
+    @Override
+    public void send(@Nullable IpAddress from, Endpoint to, byte[] batch, int length, int segmentBytes) {
         if (!channel.isWritable()) {
             receiver.sendFailed();
             return;
@@ -152,7 +190,7 @@ final class ChannelPort extends ChannelInboundHandlerAdapter implements UdpPort 
         int length = Math.min(datagram.length, packet.content().readableBytes());
         packet.content().readBytes(datagram, 0, length);
         packet.release();
-        receiver.received(from, datagram, length);
+        receiver.received(from, destination, datagram, length);
     }
 
     @Override

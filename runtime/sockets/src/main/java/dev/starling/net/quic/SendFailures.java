@@ -17,11 +17,15 @@ import java.util.Set;
  * on IPsec routes and on some devices, where only single packets would pass. QUIC retransmits what was lost.
  */
 final class SendFailures extends ChannelOutboundHandlerAdapter {
-    /** Linux's EIO, EINVAL and EMSGSIZE, which Netty reports as negative numbers. */
-    private static final Set<Integer> OFFLOAD_ERRORS = Set.of(-5, -22, -90);
+    /** Linux's EIO, which Netty reports as a negative number. It means that the route cannot segment. */
+    private static final int EIO = -5;
+
+    /** Larger segments also get EINVAL or EMSGSIZE if the MTU has shrunk. The sender then returns to the base size. */
+    private static final Set<Integer> BASE_SIZE_ERRORS = Set.of(EIO, -22, -90);
 
     private final ChannelFutureListener afterPacket;
-    private final ChannelFutureListener afterSegments;
+    private final ChannelFutureListener afterBaseSegments;
+    private final ChannelFutureListener afterLargerSegments;
     private boolean offloadRefused;
 
     SendFailures(boolean offload, Runnable count) {
@@ -31,10 +35,15 @@ final class SendFailures extends ChannelOutboundHandlerAdapter {
                 count.run();
             }
         };
-        afterSegments = sent -> {
+        afterBaseSegments = endingOffloadAfter(BASE_SIZE_ERRORS);
+        afterLargerSegments = endingOffloadAfter(Set.of(EIO));
+    }
+
+    private ChannelFutureListener endingOffloadAfter(Set<Integer> errors) {
+        return sent -> {
             afterPacket.operationComplete(sent);
-            offloadRefused |= sent.cause() instanceof Errors.NativeIoException error
-                    && OFFLOAD_ERRORS.contains(error.expectedErr());
+            offloadRefused |=
+                    sent.cause() instanceof Errors.NativeIoException error && errors.contains(error.expectedErr());
         };
     }
 
@@ -43,9 +52,8 @@ final class SendFailures extends ChannelOutboundHandlerAdapter {
         if (!(message instanceof SegmentedDatagramPacket several)) {
             context.write(message, promise.unvoid().addListener(afterPacket));
         } else if (!offloadRefused) {
-            // Larger segments also fail if the MTU has shrunk. The sender then returns to the base size.
             boolean baseSize = several.segmentSize() <= QuicConfig.SEND_BYTES_MIN;
-            context.write(message, promise.unvoid().addListener(baseSize ? afterSegments : afterPacket));
+            context.write(message, promise.unvoid().addListener(baseSize ? afterBaseSegments : afterLargerSegments));
         } else {
             ByteBuf rest = several.content();
             while (rest.readableBytes() > several.segmentSize()) {

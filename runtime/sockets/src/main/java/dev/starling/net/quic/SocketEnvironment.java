@@ -1,5 +1,6 @@
 package dev.starling.net.quic;
 
+import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.net.loop.ClosedPorts;
@@ -15,6 +16,7 @@ import dev.starling.peer.quic.QuicAddress;
 import dev.starling.peer.quic.QuicEnvironment;
 import dev.starling.peer.quic.QuicTransport;
 import dev.starling.peer.quic.UdpPort;
+import dev.starling.quic.Qlog;
 import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.socket.DatagramChannel;
@@ -24,7 +26,9 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Gives the QUIC transport of a real peer its sockets, and one of the world's event loops. */
 public final class SocketEnvironment implements QuicEnvironment {
@@ -32,6 +36,9 @@ public final class SocketEnvironment implements QuicEnvironment {
     private final ListenIp listenIp;
     private final DriverLoop loop;
     private final List<WildcardSocket> wildcards = new ArrayList<>();
+
+    /** The first environment opens the file, so that the warning appears when a program starts. */
+    private final @Nullable KeyLogFile keyLog = KeyLogFile.OF_PROCESS.orElse(null);
 
     public SocketEnvironment(SocketLinkDriver links) {
         this(links, ListenIp.NONE);
@@ -107,7 +114,7 @@ public final class SocketEnvironment implements QuicEnvironment {
                 return own.add(local, receiver);
             }
         }
-        WildcardSocket socket = new WildcardSocket(local, this);
+        WildcardSocket socket = new WildcardSocket(local, receiver.isListening(), this);
         wildcards.add(socket);
         return socket.add(local, receiver);
     }
@@ -123,6 +130,14 @@ public final class SocketEnvironment implements QuicEnvironment {
 
     /** Binds a socket of its own. */
     UdpPort open(QuicAddress local, UdpPort.Receiver receiver) {
+        DatagramChannel channel = bindChannel(local, false);
+        return local.ip().isWildcard() && receiver.isListening()
+                ? new WildcardListener(channel, !local.ip().v4() && links.hasDualStackSockets(), receiver, this)
+                : new ChannelPort(channel, receiver, this);
+    }
+
+    /** Binds a channel. If it is {@code shared}, its port may be that of another one for which {@link ChannelPort#sharePort} holds. */
+    DatagramChannel bindChannel(QuicAddress local, boolean shared) {
         InetSocketAddress address = ZonedAddresses.resolve(local);
         DatagramChannel channel;
         try {
@@ -132,16 +147,40 @@ public final class SocketEnvironment implements QuicEnvironment {
         }
         // On the loop, both operations complete before they return.
         ChannelFuture registered = loop.io().register(channel);
-        Throwable problem = registered.isSuccess() ? channel.bind(address).cause() : registered.cause();
+        Throwable problem = registered.isSuccess() ? bind(channel, address, shared) : registered.cause();
         if (problem != null) {
             channel.close();
             throw cannotBind(local, problem);
         }
-        return new ChannelPort(channel, receiver, this);
+        return channel;
+    }
+
+    private static @Nullable Throwable bind(DatagramChannel channel, InetSocketAddress address, boolean shared) {
+        if (!shared) {
+            return channel.bind(address).cause();
+        }
+        try {
+            ChannelPort.sharePort(channel, true);
+            Throwable problem = channel.bind(address).cause();
+            ChannelPort.sharePort(channel, false);
+            return problem;
+        } catch (ChannelException refused) {
+            return refused;
+        }
     }
 
     private static PeerException cannotBind(QuicAddress local, Throwable cause) {
         return BindErrors.quic(QuicAddress.multiaddr(local.endpoint()), local.endpoint(), LinkFault.text(cause), cause);
+    }
+
+    @Override
+    public Qlog.@Nullable Sink qlog(Bytes originalId, boolean client) {
+        return QlogFiles.OF_PROCESS.map(files -> files.open(originalId, client)).orElse(null);
+    }
+
+    @Override
+    public @Nullable Consumer<String> keyLog() {
+        return keyLog;
     }
 
     @Override

@@ -17,9 +17,11 @@ import org.jspecify.annotations.Nullable;
 final class WildcardSocket implements UdpPort.Receiver {
     private final SocketEnvironment environment;
     private final List<FamilyPort> ports = new CopyOnWriteArrayList<>();
+    private final boolean listening;
     private volatile UdpPort socket;
 
-    WildcardSocket(QuicAddress first, SocketEnvironment environment) {
+    WildcardSocket(QuicAddress first, boolean listening, SocketEnvironment environment) {
+        this.listening = listening;
         this.environment = environment;
         socket = environment.open(first, this);
     }
@@ -67,11 +69,16 @@ final class WildcardSocket implements UdpPort.Receiver {
     }
 
     @Override
-    public void received(Endpoint from, byte[] datagram, int length) {
+    public boolean isListening() {
+        return listening;
+    }
+
+    @Override
+    public void received(Endpoint from, @Nullable IpAddress to, byte[] datagram, int length) {
         // A dual-stack port that is alone receives both families. An IPv4 port never receives IPv6.
         FamilyPort port = portOf(from.ip().v4() && portOf(true) != null);
         if (port != null) {
-            port.receiver.received(from, datagram, length);
+            port.receiver.received(from, to, datagram, length);
         }
     }
 
@@ -131,8 +138,13 @@ final class WildcardSocket implements UdpPort.Receiver {
         }
 
         @Override
-        public void send(Endpoint to, byte[] batch, int length, int segmentBytes) {
-            socket.send(to, batch, length, segmentBytes);
+        public boolean hasCappedBuffers() {
+            return socket.hasCappedBuffers();
+        }
+
+        @Override
+        public void send(@Nullable IpAddress from, Endpoint to, byte[] batch, int length, int segmentBytes) {
+            socket.send(from, to, batch, length, segmentBytes);
         }
 
         @Override

@@ -3,12 +3,14 @@ package dev.starling.net.quic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Endpoint;
+import dev.starling.core.IpAddress;
 import dev.starling.net.tcp.IoLoops;
 import dev.starling.net.tcp.LinkOptions;
 import dev.starling.net.tcp.SocketLinkDriver;
 import dev.starling.net.udp.WorldClock;
 import dev.starling.peer.quic.UdpPort;
 import io.netty.channel.ChannelException;
+import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollDatagramChannel;
 import io.netty.channel.socket.DatagramChannel;
 import io.netty.channel.socket.DatagramChannelConfig;
@@ -65,7 +67,7 @@ final class ChannelPortTest implements UdpPort.Receiver {
     }
 
     private void sendToItself(ChannelPort port, int bytes, int segmentBytes) {
-        environment.loop().execute(() -> port.send(port.local(), new byte[bytes], bytes, segmentBytes));
+        environment.loop().execute(() -> port.send(null, port.local(), new byte[bytes], bytes, segmentBytes));
     }
 
     @Test
@@ -89,6 +91,7 @@ final class ChannelPortTest implements UdpPort.Receiver {
         DatagramChannel refusing = replacing(DatagramChannel.class, channel, "config", () -> config);
         ChannelPort port = environment.call(() -> new ChannelPort(refusing, this, environment));
         assertThat(port.forbidsFragmentation()).isFalse();
+        assertThat(port.hasCappedBuffers()).isTrue();
         sendToItself(port, 100, 100);
         assertThat(events.take()).isEqualTo(100);
     }
@@ -111,6 +114,24 @@ final class ChannelPortTest implements UdpPort.Receiver {
     }
 
     @Test
+    void the_option_turns_off_the_offload_and_batches_still_arrive() throws InterruptedException {
+        ChannelPort port;
+        System.setProperty("starling.quic.offload", "false");
+        try {
+            port = open();
+        } finally {
+            System.clearProperty("starling.quic.offload");
+        }
+        if (channel instanceof EpollDatagramChannel) {
+            assertThat(channel.config().getOption(EpollChannelOption.UDP_GRO)).isFalse();
+            // Linux refuses to segment packets without checksums, so a send with offload would fail.
+            channel.config().setOption(new IntegerUnixChannelOption("SO_NO_CHECK", 1, 11), 1);
+        }
+        sendToItself(port, 2500, 1200);
+        assertThat(List.of(events.take(), events.take(), events.take())).containsExactly(1200, 1200, 100);
+    }
+
+    @Test
     void a_socket_that_the_system_closes_is_reported() throws InterruptedException {
         open();
         channel.close().sync();
@@ -118,7 +139,7 @@ final class ChannelPortTest implements UdpPort.Receiver {
     }
 
     @Override
-    public void received(Endpoint from, byte[] datagram, int length) {
+    public void received(Endpoint from, IpAddress to, byte[] datagram, int length) {
         events.add(length);
     }
 

@@ -3,18 +3,26 @@ package dev.starling.net.quic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.netty.buffer.ByteBufHolder;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollDatagramChannel;
 import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.unix.Errors;
 import io.netty.channel.unix.IntegerUnixChannelOption;
 import io.netty.channel.unix.SegmentedDatagramPacket;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -57,6 +65,33 @@ final class SendFailuresTest {
         } finally {
             loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync();
         }
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "Only Linux has epoll and its error numbers.")
+    void eio_ends_segmentation_at_any_segment_size() {
+        assumeTrue(Epoll.isAvailable());
+        List<Integer> sent = new ArrayList<>();
+        EmbeddedChannel channel = new EmbeddedChannel(
+                new ChannelOutboundHandlerAdapter() {
+                    @Override
+                    public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+                        if (message instanceof SegmentedDatagramPacket) {
+                            promise.setFailure(new Errors.NativeIoException("sendmmsg", -5));
+                        } else {
+                            sent.add(((ByteBufHolder) message).content().readableBytes());
+                            promise.setSuccess();
+                        }
+                    }
+                },
+                new SendFailures(true, () -> {}));
+        for (int i = 0; i < 2; i++) {
+            channel.writeAndFlush(new SegmentedDatagramPacket(
+                    Unpooled.wrappedBuffer(new byte[2500]),
+                    1400,
+                    new InetSocketAddress(InetAddress.getLoopbackAddress(), 9)));
+        }
+        assertThat(sent).containsExactly(1400, 1100);
     }
 
     private static SegmentedDatagramPacket segments(DatagramSocket receiver, int bytes) {

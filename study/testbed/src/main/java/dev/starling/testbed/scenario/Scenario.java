@@ -113,9 +113,6 @@ public record Scenario(
         if (events.size() > 10_000) {
             throw new IllegalArgumentException("a scenario may have at most 10000 events, not " + events.size());
         }
-        if (simulated) {
-            transport.simulated();
-        }
         for (Event event : events) {
             if (event.control().simulatedOnly() && !simulated) {
                 throw new IllegalArgumentException(

@@ -38,7 +38,7 @@ class LiveTestbedTest {
     }
 
     @ParameterizedTest
-    @EnumSource(value = MainJob.Transport.class, names = "QUIC", mode = EnumSource.Mode.EXCLUDE)
+    @EnumSource(MainJob.Transport.class)
     void a_cut_stops_pings_and_healing_lets_them_pass(MainJob.Transport transport) {
         with(transport, (world, testbed) -> {
             assertThat(obey(testbed, "ping 0 1").fields()).containsEntry("answered", true);
@@ -126,7 +126,7 @@ class LiveTestbedTest {
     }
 
     @ParameterizedTest
-    @EnumSource(value = MainJob.Transport.class, names = "QUIC", mode = EnumSource.Mode.EXCLUDE)
+    @EnumSource(MainJob.Transport.class)
     @Tag("slow")
     void after_a_long_partition_all_links_and_all_channels_are_back(MainJob.Transport transport) {
         with(transport, (world, testbed) -> {
@@ -167,7 +167,7 @@ class LiveTestbedTest {
     }
 
     @ParameterizedTest
-    @EnumSource(value = MainJob.Transport.class, names = "QUIC", mode = EnumSource.Mode.EXCLUDE)
+    @EnumSource(MainJob.Transport.class)
     void every_message_that_arrives_was_seen_to_leave(MainJob.Transport transport) {
         with(transport, (world, testbed) -> {
             obey(testbed, "publish 0 hello");

@@ -54,7 +54,7 @@ class ReplayTest {
     }
 
     @ParameterizedTest
-    @EnumSource(value = MainJob.Transport.class, names = "QUIC", mode = EnumSource.Mode.EXCLUDE)
+    @EnumSource(MainJob.Transport.class)
     @Tag("slow")
     void a_replay_does_exactly_the_same(MainJob.Transport transport) {
         Recording recording = Recording.parse(record(transport));

@@ -56,7 +56,6 @@ class ScenarioFileTest {
                     '{name: x, peers: lots}' ~ the key "peers" must be a whole number, not "lots"
                     '{name: x, world: flat}' ~ the key "world" must be "simulated"
                     '{name: x, transport: sctp}' ~ not a transport: "sctp"
-                    '{name: x, world: simulated, transport: quic}' ~ has no QUIC
                     '{name: x, topology: star}' ~ not a topology: "star"
                     '{name: x, lasts: long}' ~ the key "lasts" is invalid
                     '{name: x, whole: maybe}' ~ the key "whole" must be true or false

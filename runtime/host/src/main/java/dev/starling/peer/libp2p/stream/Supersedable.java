@@ -18,8 +18,7 @@ public interface Supersedable {
                 : Optional.empty();
     }
 
-    /** Returns the data that its streams have received so far. */
-    long receivedBytes();
+    ConnectionProgress progress();
 
     /** Supersedes a connection and closes it gracefully. */
     static void close(HostConnection connection) {

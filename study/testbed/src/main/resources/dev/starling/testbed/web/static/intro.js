@@ -12,8 +12,8 @@ const TRANSPORTS = { tcp: 'TCP', ws: 'WebSocket', quic: 'QUIC' };
 let starting = false;
 
 const isSrp = () => live.run.transport === 'udp';
-/** Returns the libp2p transport that was last used in this tab, so that switching back restores it. QUIC is not simulated. */
-const streams = () => [tabStorage.getItem(STREAMS_KEY)].find(name => TRANSPORTS[name] && !(name === 'quic' && live.clock.simulated)) ?? 'tcp';
+/** Returns the libp2p transport that was last used in this tab, so that switching back restores it. */
+const streams = () => [tabStorage.getItem(STREAMS_KEY)].find(name => TRANSPORTS[name]) ?? 'tcp';
 
 function describe() {
   const where = live.clock.simulated ? 'in a simulated network' : 'on this machine';

@@ -1,0 +1,70 @@
+package dev.starling.net.quic;
+
+import dev.starling.net.disk.OwnerOnly;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Appends the secrets of QUIC connections to the file that {@code SSLKEYLOGFILE} names (RFC 9850). This class is thread-safe. */
+final class KeyLogFile implements Consumer<String>, AutoCloseable {
+    private static final String VARIABLE = "SSLKEYLOGFILE";
+
+    static final Optional<KeyLogFile> OF_PROCESS =
+            DiagnosticFiles.named(VARIABLE).flatMap(name -> open(name, DiagnosticFiles::warn));
+
+    private final String name;
+    private final FileChannel file;
+    private final Consumer<String> warnings;
+
+    private KeyLogFile(String name, FileChannel file, Consumer<String> warnings) {
+        this.name = name;
+        this.file = file;
+        this.warnings = warnings;
+    }
+
+    /** Warns in any case: either that secrets are logged, or why they are not. Only its owner can read a new file. */
+    static Optional<KeyLogFile> open(String name, Consumer<String> warnings) {
+        try {
+            Path path = Path.of(name);
+            FileChannel file = FileChannel.open(
+                    path, Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND), OwnerOnly.file(path));
+            warnings.accept(VARIABLE + " is set, so the secrets of all QUIC connections are written to \"" + name
+                    + "\". Anyone who reads that file can decrypt their traffic; unset the variable when you are done");
+            return Optional.of(new KeyLogFile(name, file, warnings));
+        } catch (IOException | InvalidPathException e) {
+            warnings.accept(cannotWrite(name, e));
+            return Optional.empty();
+        }
+    }
+
+    /** Each line is one write, so several processes can share the file. */
+    @Override
+    public void accept(String line) {
+        if (!file.isOpen()) {
+            return;
+        }
+        try {
+            file.write(ByteBuffer.wrap((line + "\n").getBytes(StandardCharsets.US_ASCII)));
+        } catch (IOException e) {
+            warnings.accept(cannotWrite(name, e));
+            close();
+        }
+    }
+
+    @Override
+    public void close() {
+        DiagnosticFiles.close(file);
+    }
+
+    private static String cannotWrite(String name, Exception cause) {
+        return "cannot write the key log \"" + name + "\" (" + cause + "); set " + VARIABLE
+                + " to a file that you can write, or unset it";
+    }
+}
