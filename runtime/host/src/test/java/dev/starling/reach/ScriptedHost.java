@@ -89,8 +89,11 @@ final class ScriptedHost {
     }
 
     ScriptedConnection open(Multiaddr remote, boolean outbound, List<Multiaddr> listening, String... supported) {
-        ScriptedConnection connection =
-                new ScriptedConnection(loop, ++numbers, remote, outbound, identify(listening, supported));
+        return open(remote, outbound, identify(listening, supported));
+    }
+
+    ScriptedConnection open(Multiaddr remote, boolean outbound, IdentifyMessage identify) {
+        ScriptedConnection connection = new ScriptedConnection(loop, ++numbers, remote, outbound, identify);
         if (find(connection.api.remote()).isEmpty()) {
             protocols.forEach(protocol -> protocol.connected(connection.api.remote()));
         }
