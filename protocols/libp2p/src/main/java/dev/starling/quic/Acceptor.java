@@ -76,6 +76,14 @@ final class Acceptor {
                 && keys.decrypt(copy, keys.unprotectHeader(copy, PacketNumbers.NONE), endpoint.plaintext) >= 0;
     }
 
+    /** Returns whether at most half of the slots are taken that clients get without a Retry. */
+    boolean hasSpareSlots(Endpoint client) {
+        HandshakeLimits limits = endpoint.config.handshakes;
+        return 2 * handshakes <= Math.min(limits.retryFrom(), limits.max())
+                && 2 * handshakesBySource.getOrDefault(source(client), 0)
+                        <= Math.min(limits.retryFromPerSource(), limits.maxPerSource());
+    }
+
     /** Frees the slot of a handshake that has succeeded, or whose connection is gone. A failed one keeps it while it is closing. */
     void onHandshakeEnded(Endpoint client) {
         handshakes--;

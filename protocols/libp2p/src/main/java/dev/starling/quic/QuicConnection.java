@@ -89,6 +89,7 @@ public final class QuicConnection {
     /** The end of the handshake's time, or of the closing or draining period. */
     private long stateEndNs;
 
+    private boolean handshakeProlonged;
     private long datagramsWhileClosing;
     private boolean closePending;
     private boolean discarded;
@@ -420,7 +421,7 @@ public final class QuicConnection {
                 state = State.CLOSED;
                 changed = true;
             }
-        } else if (nowNs >= stateEndNs) {
+        } else if (nowNs >= stateEndNs && !prolongHandshake(nowNs)) {
             end(new Closure(Closure.Cause.HANDSHAKE_TIMEOUT, 0, "the handshake timed out"));
         } else if (nowNs >= idle.timeoutAtNs(expiryProbeTimeoutNs())) {
             end(new Closure(Closure.Cause.IDLE_TIMEOUT, 0, "no packet arrived within the idle timeout"));
@@ -444,6 +445,19 @@ public final class QuicConnection {
                 fail(exhausted);
             }
         }
+    }
+
+    /**
+     * A client uses its connection before the server has its last flight. That connection should survive the same outages as any other, so
+     * a server with spare slots waits for up to an idle timeout more.
+     */
+    private boolean prolongHandshake(long nowNs) {
+        if (client || handshakeProlonged || !endpoint.acceptor.hasSpareSlots(firstAddress)) {
+            return false;
+        }
+        handshakeProlonged = true;
+        stateEndNs = nowNs + endpoint.config.idleTimeoutNs;
+        return true;
     }
 
     /**

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.starling.dht.Dht;
 import dev.starling.dht.DhtOptions;
 import dev.starling.encoding.Multiaddr;
-import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.identity.Identity;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
@@ -137,13 +136,10 @@ class CallerTimeoutTest {
                         failure -> assertThat(failure.subcode()).contains("no-reservation"));
     }
 
-    /** At 100 ms, the outage takes the last flight of a QUIC dial that has returned, for which the listener waits 10 s. */
     @ParameterizedTest
-    @CsvSource({"0, 12, 12", "100, 12, 4", "200, 12, 12", "300, 12, 12", "400, 4, 4", "500, 4, 4"})
-    void an_outage_at_any_step_of_a_dial_only_delays_the_connection_and_its_identify(
-            int startMs, int tcpSeconds, int quicSeconds) {
+    @CsvSource({"0, 12", "100, 12", "200, 12", "300, 12", "400, 4", "500, 4"})
+    void an_outage_at_any_step_of_a_dial_only_delays_the_connection_and_its_identify(int startMs, int seconds) {
         for (Multiaddr address : seed.addresses()) {
-            int seconds = address.has(MultiaddrProtocol.QUIC_V1) ? quicSeconds : tcpSeconds;
             Peer client = unconnected();
             world.at(world.elapsed().plusMillis(startMs), () -> cutOff(client, seconds));
 

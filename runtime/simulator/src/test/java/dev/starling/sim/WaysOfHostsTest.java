@@ -152,23 +152,11 @@ final class WaysOfHostsTest {
                 .isEqualTo(one.peerId());
     }
 
-    private Peer tcpHome(Peer relay) {
-        return world.nextNat(NatKind.PRC)
-                .peer(options -> options.srp(false)
-                        .listen("/ip4/0.0.0.0/tcp/4001")
-                        .bootstrap(relay.addresses().getFirst().toString()));
-    }
-
-    /** A QUIC connection to the relay survives the new address, which only a relay with STUN ports then reports. */
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void holes_are_punched_anew_when_the_direct_way_was_lost(boolean quic) {
-        Peer relay = quic
-                ? relay(new RelayService(LIMITS))
-                : world.peer(options ->
-                        options.srp(false).listen("/ip4/0.0.0.0/tcp/4001").protocol(new PlainRelay()));
-        Peer one = quic ? home(NatKind.PRC, relay) : tcpHome(relay);
-        Peer two = quic ? home(NatKind.PRC, relay) : tcpHome(relay);
+    @Test
+    void holes_are_punched_anew_when_the_direct_way_was_lost() {
+        Peer relay = relay(new PlainRelay());
+        Peer one = home(NatKind.PRC, relay);
+        Peer two = home(NatKind.PRC, relay);
         world.run(Duration.ofSeconds(3));
         call(two, one);
         world.run(SOON);
