@@ -1,23 +1,26 @@
 package dev.starling.liveness;
 
-import static dev.starling.util.Nanos.MS;
-import static dev.starling.util.Nanos.SECOND;
+import static dev.starling.liveness.Timing.BACKOFF_MAX_NS;
+import static dev.starling.liveness.Timing.HEARTBEAT_NS;
+import static dev.starling.liveness.Timing.REDIAL_NS;
+import static dev.starling.liveness.Timing.RETRANSMISSION_NS;
+import static dev.starling.liveness.Timing.SHORT_OUTAGE_NS;
 
 import java.util.Set;
 
 /** A reason to be connected to a peer. */
 public enum Need {
     /** A silent connection needs a second one. The machine has this need by itself. */
-    REPLACEMENT(0, 500 * MS, 30 * SECOND, 0),
-    RESERVATION(200 * MS, SECOND, 60 * SECOND, 0),
-    CONTACT(SECOND, SECOND, 300 * SECOND, 0),
-    DATAGRAMS(0, 500 * MS, 8 * SECOND, 2 * SECOND),
+    REPLACEMENT(0, REDIAL_NS, 3 * SHORT_OUTAGE_NS, 0),
+    RESERVATION(RETRANSMISSION_NS, HEARTBEAT_NS, BACKOFF_MAX_NS / 10, 0),
+    CONTACT(HEARTBEAT_NS, HEARTBEAT_NS, BACKOFF_MAX_NS / 2, 0),
+    DATAGRAMS(0, REDIAL_NS, SHORT_OUTAGE_NS - 2 * HEARTBEAT_NS, 2 * HEARTBEAT_NS),
     /** A resumable stream that this host has opened. A circuit with a limit does not meet this need. */
-    OPENED_STREAM(5 * SECOND, 15 * SECOND, 15 * SECOND, 500 * MS),
+    OPENED_STREAM(SHORT_OUTAGE_NS / 2, 3 * SHORT_OUTAGE_NS / 2, 3 * SHORT_OUTAGE_NS / 2, REDIAL_NS),
     /** The other end of such a stream, which dials only to announce itself to an opener that has backed off. */
-    ACCEPTED_STREAM(0, 0, 0, SECOND),
+    ACCEPTED_STREAM(0, 0, 0, HEARTBEAT_NS),
     /** The peer is a relay through which another peer is needed. */
-    RELAY(0, 0, 0, 500 * MS);
+    RELAY(0, 0, 0, REDIAL_NS);
 
     /** The needs for which data waits, so that all connections are tested and the known routes are dialed. */
     static final Set<Need> POLLING = Set.of(DATAGRAMS, OPENED_STREAM, ACCEPTED_STREAM, RELAY);

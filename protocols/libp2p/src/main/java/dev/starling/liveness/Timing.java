@@ -26,6 +26,9 @@ public final class Timing {
     /** The silence after which a connection with heartbeats is probed. */
     public static final long HEARTBEAT_LATE_NS = HEARTBEAT_NS + RETRANSMISSION_NS;
 
+    /** The shortest interval between two dials, in which the first one can repeat a lost packet. */
+    static final long REDIAL_NS = 2 * RETRANSMISSION_NS;
+
     /** The time over which the rate of a backlogged connection is measured. */
     public static final long SAMPLE_NS = 2 * HEARTBEAT_NS;
 
@@ -49,6 +52,7 @@ public final class Timing {
         require(
                 2 * SAMPLE_NS + DIAL_NS + 2 * HEARTBEAT_NS < SHORT_OUTAGE_NS,
                 "leaving a slow path must take no longer than a short outage");
+        require(4 * REDIAL_NS < DIAL_NS, "several redials must overlap one that has lost a packet");
         require(TRIAL_INTERVAL_NS >= 6 * TRIAL_MAX_NS, "trials must take a small part of a link's time");
         require(KEEP_ALIVE_NS >= SHORT_OUTAGE_NS && KEEP_ALIVE_NS < BACKOFF_MAX_NS, "an idle host must be quiet");
     }

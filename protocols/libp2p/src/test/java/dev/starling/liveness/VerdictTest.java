@@ -82,6 +82,21 @@ final class VerdictTest {
         assertThat(peer.timesMs(Abort.class)).isEmpty();
     }
 
+    /** The peer counts two connections each time, but not the same two. */
+    @Test
+    void responses_from_a_connection_that_has_closed_and_from_a_new_one_do_not_add_up() {
+        peer.remoteConnections = 2;
+        peer.remoteLostOne = true;
+        ScriptedPeer.Path closing = peer.connect();
+        path.suspect(false);
+        peer.give(new LivenessInput.PeerLostOne());
+        peer.paths.remove(closing);
+        peer.connect();
+        peer.run(60_000);
+        assertThat(path.superseded).isTrue();
+        assertThat(peer.timesMs(Abort.class)).isEmpty();
+    }
+
     @Test
     void a_connection_whose_address_is_gone_is_closed_when_it_has_been_replaced() {
         path.addressGone = true;
