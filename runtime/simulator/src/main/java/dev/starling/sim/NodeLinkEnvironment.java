@@ -50,6 +50,11 @@ record NodeLinkEnvironment(Simulator simulator, SimNode<?, ?> node) implements L
         return new BoundSocket(simulator.network(), socket);
     }
 
+    @Override
+    public boolean dropsUdpBatches() {
+        return node.host.batchFaults > 0;
+    }
+
     private record BoundSocket(DatagramNetwork network, SimSocket socket) implements Socket {
         @Override
         public Endpoint local() {

@@ -42,6 +42,9 @@ final class SimHost implements AddressOwner, TcpNode {
     /** The number of outages that are in effect. */
     int outages;
 
+    /** The number of faults in effect that drop batches of UDP packets. */
+    int batchFaults;
+
     /** The public handle, with the disk and the state of faults. It is created on first use. */
     @Nullable
     SimulatedHost handle;

@@ -229,6 +229,15 @@ public final class SimulatedHost {
         addFor(duration, new FaultInjector.UdpOnly(onOwnPaths(rule)));
     }
 
+    /**
+     * Silently drops the QUIC packets that this host sends as a batch, while single packets pass. Some network drivers and virtual devices
+     * have this fault in their segmentation offload.
+     */
+    public void dropUdpBatches(Duration duration) {
+        after(duration, () -> host.batchFaults--);
+        host.batchFaults++;
+    }
+
     private Rule onOwnPaths(Rule rule) {
         int site = host.site.outermost().number;
         return packet -> packet.fromSite() == site || packet.toSite() == site ? rule.judge(packet) : Rule.Verdict.PASS;

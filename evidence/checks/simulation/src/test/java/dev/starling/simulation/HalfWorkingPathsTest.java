@@ -119,6 +119,21 @@ class HalfWorkingPathsTest {
                 .isPositive();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("large")
+    void a_stream_regains_its_rate_within_ten_seconds_if_batches_vanish(boolean upload) {
+        begin(upload, LINK_BYTES_PER_SECOND);
+        world.run(ofSeconds(2));
+        Peer sender = upload ? client : server;
+        world.host(sender).dropUdpBatches(ofHours(1));
+        world.run(ofSeconds(10));
+        assertThat(rateDuring(ofSeconds(2))).isGreaterThan(LINK_BYTES_PER_SECOND * 2 / 3);
+        assertThat(sender.status().counters().getOrDefault("links.quic-packets-lost", 0L))
+                .isPositive();
+        assertThat(counted("way-lost")).isZero();
+    }
+
     @Test
     @Tag("large")
     void a_fast_stream_stays_on_quic_under_loss() {

@@ -65,7 +65,15 @@ final class Variety {
         for (Node node : simulation.nodes()) {
             String kind = oneOf(
                     "network of " + node,
-                    List.of("sound", "sound", "sound", "size limit", "throttled UDP", "no UDP", "deep queue"));
+                    List.of(
+                            "sound",
+                            "sound",
+                            "sound",
+                            "size limit",
+                            "lost batches",
+                            "throttled UDP",
+                            "no UDP",
+                            "deep queue"));
             Duration start = period.multipliedBy(between("percent before the impairment of " + node, 0, 50))
                     .dividedBy(100);
             Duration length = period.multipliedBy(between("percent with the impairment of " + node, 10, 40))
@@ -73,6 +81,7 @@ final class Variety {
             SimulatedHost host = node.host();
             Runnable impair = switch (kind) {
                 case "size limit" -> () -> host.impairUdp(Rule.dropLargerThan(1100), length);
+                case "lost batches" -> () -> host.dropUdpBatches(length);
                 case "throttled UDP" -> () -> host.impairUdp(Rule.throttle(16_000, 8_000, Duration.ZERO), length);
                 case "no UDP" -> () -> host.impairUdp(Rule.always(Rule.Verdict.DROP), length);
                 case "deep queue" -> () -> host.impair(Rule.throttle(50_000, 1500, Duration.ofSeconds(3)), length);

@@ -36,6 +36,9 @@ public interface LinkEnvironment {
     @Nullable
     Socket bind(Endpoint local, BiConsumer<Endpoint, byte[]> receiver);
 
+    /** Returns whether the host's network device loses the packets that a socket sends as one batch. */
+    boolean dropsUdpBatches();
+
     /** A UDP socket, which can send even after its port has been freed. */
     interface Socket {
         Endpoint local();

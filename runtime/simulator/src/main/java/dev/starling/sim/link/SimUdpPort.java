@@ -83,6 +83,9 @@ final class SimUdpPort implements UdpPort {
 
     @Override
     public void send(@Nullable IpAddress from, Endpoint to, byte[] batch, int length, int segmentBytes) {
+        if (length > segmentBytes && environment.dropsUdpBatches()) {
+            return;
+        }
         for (int at = 0; at < length && sending; at += segmentBytes) {
             socket.send(to, Arrays.copyOfRange(batch, at, Math.min(length, at + segmentBytes)));
         }
