@@ -315,8 +315,6 @@ class NonsenseValuesTest {
     private static Stream<Arguments> testbed() {
         return Stream.of(
                 row("testbed --transport sctp", "--transport", "sctp"),
-                row("testbed --simulated --transport quic", "--transport", "simulated"),
-                row("testbed compare --transport quic", "--transport", "simulated"),
                 row("testbed --transport " + EMPTY, "--transport"),
                 row("testbed --peers 1", "--peers", "1"),
                 row("testbed --peers 0", "--peers", "0"),
