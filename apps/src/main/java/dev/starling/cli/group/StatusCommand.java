@@ -33,7 +33,7 @@ import tools.jackson.databind.JsonNode;
             "",
             "With --json one line each: {\"event\":\"status\",\"command\",\"pid\",\"uptimeS\",\"peerId\",\"libp2pPeerId\",\"addrs\",\"reached\","
                     + "\"nat\",\"natType\",\"links\",\"connections\":[{\"peerId\",\"address\",\"direction\",\"path\",\"method\","
-                    + "\"streams\",\"quic\"}],\"counters\"}. Then {\"event\":\"contact\",\"name\",\"path\":\"direct|relayed|none\",…} and"
+                    + "\"streams\",\"reason\",\"quic\"}],\"counters\"}. Then {\"event\":\"contact\",\"name\",\"path\":\"direct|relayed|none\",…} and"
                     + " {\"event\":\"tunnel\",\"name\",\"role\",…}, and the events \"problem\", \"removal\", \"inbox\", \"file\" and \"messages\"."
         },
         footer = {"  starling status", "  starling status --json", "  starling status --state /var/lib/starling"})
@@ -152,6 +152,9 @@ public final class StatusCommand extends CliCommand {
                     + connection.path("method").asString() + ", "
                     + connection.path("streams").asLong()
                     + (connection.path("streams").asLong() == 1 ? " stream" : " streams"));
+            if (connection.has("reason")) {
+                lines.add("       preferred because " + connection.path("reason").asString());
+            }
             if (connection.has("quic")) {
                 lines.add("       " + measurements(connection.path("quic")));
             }

@@ -95,6 +95,7 @@ public final class PeerStatusLine {
                 .with("path", connection.relayed() ? "relayed" : "direct")
                 .with("method", Connectivity.pathKind(peer, connection).code())
                 .with("streams", connection.streamCount());
+        Connectivity.whyPreferred(connection).ifPresent(reason -> line.with("reason", reason));
         Map<String, Long> measured = connection.counters();
         if (!measured.isEmpty()) {
             line.within("quic", counters -> measured.forEach(counters::with));

@@ -3,7 +3,6 @@ package dev.starling.liveness;
 import static dev.starling.liveness.Timing.BACKOFF_MAX_NS;
 import static dev.starling.liveness.Timing.HEARTBEAT_NS;
 import static dev.starling.liveness.Timing.REDIAL_NS;
-import static dev.starling.liveness.Timing.RETRANSMISSION_NS;
 import static dev.starling.liveness.Timing.SHORT_OUTAGE_NS;
 
 import java.util.Set;
@@ -12,7 +11,7 @@ import java.util.Set;
 public enum Need {
     /** A silent connection needs a second one. The machine has this need by itself. */
     REPLACEMENT(0, REDIAL_NS, 3 * SHORT_OUTAGE_NS, 0),
-    RESERVATION(RETRANSMISSION_NS, HEARTBEAT_NS, BACKOFF_MAX_NS / 10, 0),
+    RESERVATION(HEARTBEAT_NS / 5, HEARTBEAT_NS, BACKOFF_MAX_NS / 10, 0),
     CONTACT(HEARTBEAT_NS, HEARTBEAT_NS, BACKOFF_MAX_NS / 2, 0),
     DATAGRAMS(0, REDIAL_NS, SHORT_OUTAGE_NS - 2 * HEARTBEAT_NS, 2 * HEARTBEAT_NS),
     /** A resumable stream that this host has opened. A circuit with a limit does not meet this need. */

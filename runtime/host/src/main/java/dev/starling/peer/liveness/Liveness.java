@@ -527,7 +527,7 @@ public final class Liveness implements PathChoice, PartialDisconnectListener {
         }
         if (logLines.take(1, loop().nowNs())) {
             ProblemLog.of(host())
-                    .warn("the streams with " + old.remote() + " move to " + successor.remoteAddress() + ", because "
+                    .alert("the streams with " + old.remote() + " move to " + successor.remoteAddress() + ", because "
                             + why);
         }
         for (HostConnection circuit : host().connections()) {

@@ -112,11 +112,11 @@ final class Trial implements BackgroundStream {
         }
     }
 
-    /** The peer finishes the stream when it has read all of it. */
+    /** The peer finishes the stream when it has read all of it. A rival that has run out of data was not limited by its path. */
     @Override
     public void finished() {
         if (bytes > 0 && written == bytes) {
-            report(bytes >= order.margin() * (rival.deliveredBytes() - rivalBytes));
+            report(rival.drainedNs() < requestedNs && bytes >= order.margin() * (rival.deliveredBytes() - rivalBytes));
         } else {
             giveUp();
         }

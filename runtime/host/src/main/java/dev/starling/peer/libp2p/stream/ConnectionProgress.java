@@ -32,6 +32,7 @@ public final class ConnectionProgress {
     private long unsampledBytes;
     private volatile @Nullable LongConsumer listener;
     private volatile long deliveredBytes;
+    private volatile long drainedNs = Long.MIN_VALUE;
     private volatile long receivedBytes;
     private volatile boolean alwaysRead;
     private volatile Runnable failed = () -> {};
@@ -65,6 +66,11 @@ public final class ConnectionProgress {
     /** Returns the total that the peer had acknowledged at the last sample. */
     public long deliveredBytes() {
         return deliveredBytes;
+    }
+
+    /** Returns the time of the last sample at which no data was outstanding. */
+    public long drainedNs() {
+        return drainedNs;
     }
 
     /** Returns when the connection began. The numbers of connections do not show their order. */
@@ -124,6 +130,9 @@ public final class ConnectionProgress {
                 ? inFlight > 0 && (waiting > 0 || delivered == deliveredBytes)
                 : inFlight > 0 || (alwaysRead && waiting > 0);
         deliveredBytes = delivered;
+        if (inFlight == 0 && waiting == 0) {
+            drainedNs = loop.nowNs();
+        }
         unsampledBytes = 0;
         LongConsumer present = listener;
         sampling = present != null && (backlogged || inFlight > 0);
