@@ -199,6 +199,8 @@ class TransfersBehindRoutersTest {
             world.runUntil(() -> disk.present().cardinality() == 2, Duration.ofSeconds(20));
             world.partition(List.of(List.of(seed, peers.getFirst()), List.of(peers.getLast())));
             world.run(Duration.ofSeconds(seconds));
+            // Silence alone need not end the connection.
+            world.host(peers.getLast()).resetConnections();
             world.heal();
             allGetIt(List.of(disk));
         }

@@ -129,7 +129,7 @@ class DatagramSimulationTest {
     private void run(Simulation simulation, Variety variety) {
         nodes.put("ann", simulation.node("ann", node -> play(simulation, variety, node, "bob")));
         nodes.put("bob", simulation.node("bob", node -> play(simulation, variety, node, "ann")));
-        simulation.runWithFaults(ofSeconds(45));
+        variety.runWithFaults(ofSeconds(45));
         simulation.eventually("both receive new datagrams", ofMinutes(2), () -> recovered.size() == 2);
     }
 

@@ -48,7 +48,7 @@ class RoomSimulationTest {
         nodes.addAll(variety.nodes("member", further, further, program));
         // The longer line is only announced in the topic.
         firstLinePadding = variety.oneOf("padding of the first line", List.of(0, 60_000));
-        simulation.runWithFaults(ofSeconds(30));
+        variety.runWithFaults(ofSeconds(30));
         simulation.eventually("the pages agree", ofMinutes(3), () -> {
             assertThat(pages).containsOnlyKeys(nodes);
             List<Long> present = pages.values().stream()

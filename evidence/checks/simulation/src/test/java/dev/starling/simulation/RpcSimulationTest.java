@@ -55,7 +55,7 @@ class RpcSimulationTest {
             }
         });
         simulation.invariant("no call runs twice", repeated::isEmpty);
-        simulation.runWithFaults(ofMinutes(1));
+        variety.runWithFaults(ofMinutes(1));
         simulation.eventually("a new call succeeds", ofMinutes(1), () -> recovered);
         Baseline.check(simulation);
     }

@@ -64,7 +64,7 @@ class UdpTunnelSimulationTest {
             }));
             forward(simulation, node, tunnels, desktop, clients);
         });
-        simulation.runWithFaults(ofSeconds(30));
+        variety.runWithFaults(ofSeconds(30));
         simulation.eventually(
                 "each client gets a new response",
                 ofMinutes(2),
