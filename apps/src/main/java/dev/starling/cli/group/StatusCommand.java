@@ -153,7 +153,8 @@ public final class StatusCommand extends CliCommand {
                     + connection.path("streams").asLong()
                     + (connection.path("streams").asLong() == 1 ? " stream" : " streams"));
             if (connection.has("reason")) {
-                lines.add("       preferred because " + connection.path("reason").asString());
+                lines.add(
+                        "       preferred because " + connection.path("reason").asString());
             }
             if (connection.has("quic")) {
                 lines.add("       " + measurements(connection.path("quic")));

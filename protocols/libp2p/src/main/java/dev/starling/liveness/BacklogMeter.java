@@ -14,16 +14,18 @@ public final class BacklogMeter {
      * Takes a sample, and returns the rate in bytes per second if it completes a measurement.
      *
      * @param deliveredBytes the total that the peer has acknowledged
-     * @param resolutionBytes the progress that a measurement needs, because acknowledgements come in steps
+     * @param resolutionBytes the progress that a measurement needs, because acknowledgements come in steps. If it takes longer than a
+     *     short outage, the result is an upper bound
      */
     public OptionalLong sample(long nowNs, boolean backlogged, long deliveredBytes, long resolutionBytes) {
-        long bytes = deliveredBytes - beganBytes;
+        long bytes = Math.max(0, deliveredBytes - beganBytes);
         boolean running = backlogged && beganNs != Env.NEVER;
-        if (running && (nowNs - beganNs < Timing.SAMPLE_NS || Math.max(0, bytes) < resolutionBytes)) {
+        boolean unresolved = bytes < resolutionBytes;
+        if (running && nowNs - beganNs < (unresolved ? Timing.SHORT_OUTAGE_NS : Timing.SAMPLE_NS)) {
             return OptionalLong.empty();
         }
         OptionalLong rate = running
-                ? OptionalLong.of((long) (Math.max(0, bytes) * (double) SECOND / (nowNs - beganNs)))
+                ? OptionalLong.of((long) (Math.max(bytes, resolutionBytes) * (double) SECOND / (nowNs - beganNs)))
                 : OptionalLong.empty();
         beganNs = backlogged ? nowNs : Env.NEVER;
         beganBytes = deliveredBytes;

@@ -22,7 +22,7 @@ final class Census {
     private int responses;
     private int connectionsMax;
     private boolean peerHasLostOne;
-    private boolean hasNewcomer;
+    private boolean inconsistent;
     private boolean requested;
     private long beganNs = LONG_AGO;
     private long intervalNs;
@@ -41,11 +41,11 @@ final class Census {
             return;
         }
         responses++;
-        hasNewcomer |= !missing.remove(state);
+        inconsistent |= !missing.remove(state) || (responses > 1 && result.connections() != connectionsMax);
         connectionsMax = Math.max(connectionsMax, result.connections());
         peerHasLostOne |= result.lostOne();
-        // Several responses add up only if all their connections existed when the peer first counted.
-        if (responses >= connectionsMax && (responses == 1 || !hasNewcomer)) {
+        // Several responses add up only if all their connections existed when the peer first counted, and agree.
+        if (responses >= connectionsMax && (responses == 1 || !inconsistent)) {
             missing.forEach(one -> one.onUnknownToPeer(
                     peerHasLostOne ? Evidence.RESET : Evidence.RESTART, state.path.probeTimeoutNs()));
         }
@@ -92,7 +92,7 @@ final class Census {
         responses = 0;
         connectionsMax = 0;
         peerHasLostOne = false;
-        hasNewcomer = false;
+        inconsistent = false;
         asked.clear();
         awaited.clear();
         missing.clear();

@@ -81,7 +81,7 @@ public final class LivenessMachine implements Machine<LivenessInput, LivenessOut
                 path(id).ifPresent(one -> trials.dialAlternative(one, circuits, env));
             case LivenessInput.TrialEnded(boolean won) -> trials.onEnded(won, env.nowNs());
             case LivenessInput.Prefer(long id, Medium over) ->
-                path(id).ifPresent(one -> prefer(one, over, Preference.SLOW));
+                path(id).ifPresent(one -> prefer(one, over, Preference.SLOW, env.nowNs()));
             case LivenessInput.SearchEnded() -> dials.onSearchEnded();
             case LivenessInput.ResetBackoff() -> dials.resetBackoff(env.nowNs());
         }
@@ -127,8 +127,8 @@ public final class LivenessMachine implements Machine<LivenessInput, LivenessOut
         Optional<PathState> other = paths.values().stream()
                 .filter(one -> one.competesWith(state) && hasRespondedSince(one, state))
                 .min(Comparator.comparing(one -> one.path.medium()));
-        if (other.isPresent()) {
-            prefer(other.get(), state.path.medium(), Preference.STALLED);
+        if (other.isPresent() && state.hasStalled(env.nowNs())) {
+            prefer(other.get(), state.path.medium(), Preference.STALLED, env.nowNs());
         } else if (state.path.open() && paths.values().stream().noneMatch(one -> one.competesWith(state))) {
             trials.dialAlternative(state, /* circuits= */ true, env);
         }
@@ -138,19 +138,28 @@ public final class LivenessMachine implements Machine<LivenessInput, LivenessOut
         return other.isUsable() && other.answeredProbeNs >= silent.quietNs;
     }
 
-    private void prefer(PathState winner, Medium over, Preference reason) {
+    private void prefer(PathState winner, Medium over, Preference reason, long nowNs) {
         winner.better = null;
         for (PathState state : paths.values()) {
             if (state.path.medium() == over && winner.competesWith(state)) {
                 state.better = winner;
                 state.reason = reason;
+                state.betterUntilNs = Env.NEVER;
+                if (reason == Preference.STALLED) {
+                    state.limitDemotion(nowNs);
+                }
             }
         }
     }
 
     private void decide(PathState state, Env<? super LivenessOutput> env) {
         PathState better = state.better;
-        if (better != null && !(better.isUsable() && paths.containsKey(better.path.id()))) {
+        if (better != null
+                && better.isUsable()
+                && paths.containsKey(better.path.id())
+                && env.nowNs() < state.betterUntilNs) {
+            deadlineNs = Math.min(deadlineNs, state.betterUntilNs);
+        } else {
             state.better = null;
         }
         PathState replacement = null;

@@ -40,6 +40,11 @@ final class PathState {
 
     Preference reason = Preference.SILENT;
 
+    /** The time at which {@link #better} ends without a trial. */
+    long betterUntilNs = Env.NEVER;
+
+    private long stallPenaltyNs;
+    private long streamDataNs;
     private Verdict reported = Verdict.LIVE;
     private @Nullable PathState reportedSuccessor;
     private boolean needsRoundTrip;
@@ -76,6 +81,17 @@ final class PathState {
                         || (path.medium() == Medium.CIRCUIT && sequence > other.sequence));
     }
 
+    /** Returns whether data has been missing for longer than one lost packet explains, although acknowledgements have arrived. */
+    boolean hasStalled(long nowNs) {
+        return stalled && nowNs - (path.heartbeats() ? streamDataNs : dataNs) >= HEARTBEAT_LATE_NS;
+    }
+
+    /** A pause of the network can look like a stall, so the demotion ends by itself. It lasts twice as long each time. */
+    void limitDemotion(long nowNs) {
+        stallPenaltyNs = Math.clamp(2 * stallPenaltyNs, Timing.TRIAL_INTERVAL_NS, Timing.BACKOFF_MAX_NS);
+        betterUntilNs = nowNs + stallPenaltyNs;
+    }
+
     /** Takes received data as evidence that the path works. */
     void update(Path next, long nowNs) {
         boolean received = next.receiveCount() != path.receiveCount();
@@ -85,6 +101,7 @@ final class PathState {
         if (!received) {
             return;
         }
+        streamDataNs = bytes > 0 ? nowNs : streamDataNs;
         unknownToPeer = null;
         timeoutMaxNs = Env.NEVER;
         stalled = needsRoundTrip && path.medium() == Medium.QUIC && bytes == 0;
@@ -196,11 +213,20 @@ final class PathState {
         Evidence evidence = path.addressGone() ? Evidence.ADDRESS_GONE : unknownToPeer;
         if (verdict == Verdict.REPLACED
                 && evidence != null
-                && (evidence != Evidence.RESTART || env.nowNs() - quietNs >= Timing.RESTART_NS)
+                && env.nowNs() - quietNs >= silenceMinNs(evidence)
                 && abortedAtCount != path.receiveCount()) {
             abortedAtCount = path.receiveCount();
             env.out(new LivenessOutput.Abort(path.id(), path.receiveCount(), evidence));
         }
+    }
+
+    /** A second process looks like a restart, and a router with two uplinks like a new address. */
+    private static long silenceMinNs(Evidence evidence) {
+        return switch (evidence) {
+            case RESET -> 0;
+            case ADDRESS_GONE -> HEARTBEAT_NS;
+            case RESTART -> Timing.RESTART_NS;
+        };
     }
 
     /** Reports changes, and returns whether the connection has just fallen silent or recovered. */

@@ -126,12 +126,13 @@ final class Trials {
                 slow.bytesPerSecond == 0 ? Timing.TRIAL_MAX_NS : Timing.HEARTBEAT_NS));
     }
 
-    /** After a win, the old connection is tried again as soon as the new one is slower than that was. */
+    /** After a win, the old connection is tried again as soon as the new one is slower than that was, or is slow if that is unknown. */
     void onEnded(boolean won, long nowNs) {
         Sample slow = running;
         running = null;
         if (slow != null && (won || !outdated)) {
-            backOff(won ? slow.bytesPerSecond : slow.bytesPerSecond / 2, nowNs);
+            long oldRate = outdated || slow.bytesPerSecond == 0 ? RATE_MAX : slow.bytesPerSecond;
+            backOff(won ? oldRate : slow.bytesPerSecond / 2, nowNs);
             sample = won ? null : sample;
         }
     }

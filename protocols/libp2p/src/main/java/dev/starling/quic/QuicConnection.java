@@ -180,6 +180,11 @@ public final class QuicConnection {
         return streams.unsentBytes() + discardedUnsentBytes;
     }
 
+    /** Returns whether stream data waits for the congestion controller, and not for the remote peer's reader. */
+    public boolean hasSendableData() {
+        return streams.hasSendableData();
+    }
+
     /** Returns the number of written bytes that have been sent at least once. */
     public long sentBytes() {
         return streams.sentBytes();

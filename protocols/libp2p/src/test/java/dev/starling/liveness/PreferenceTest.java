@@ -30,6 +30,44 @@ class PreferenceTest {
     }
 
     @Test
+    void one_late_response_after_an_acknowledgement_does_not_demote_quic() {
+        quic.responds = false;
+        quic.suspect(/* roundTrip= */ true);
+        quic.receive(0);
+        peer.run(1000);
+        assertThat(quic.superseded).isTrue();
+
+        quic.receive(2);
+        peer.give(new LivenessInput.Probed(quic.id, true, 2, false));
+        assertThat(quic.superseded).isFalse();
+    }
+
+    @Test
+    void a_stalled_connection_that_responds_gets_another_chance_after_a_time_that_doubles() {
+        for (int seconds : new int[] {30, 60}) {
+            quic.responds = false;
+            quic.suspect(/* roundTrip= */ true);
+            quic.receive(0);
+            peer.run(1300);
+            peer.give(new LivenessInput.Probed(quic.id, true, 2, false));
+            peer.run(1000L * (seconds - 1));
+            assertThat(quic.superseded).isTrue();
+            peer.run(1000);
+            assertThat(quic.superseded).isFalse();
+        }
+    }
+
+    @Test
+    void after_a_win_against_a_rate_of_zero_the_first_slow_sample_tests_the_old_connection() {
+        peer.give(new LivenessInput.Backlog(quic.id, 0));
+        peer.give(new LivenessInput.TrialEnded(/* won= */ true));
+        peer.give(new LivenessInput.Prefer(tcp.id, Medium.QUIC));
+        peer.run(2000);
+        peer.give(new LivenessInput.Backlog(tcp.id, 100_000));
+        assertThat(peer.timesMs(LivenessOutput.Trial.class)).containsExactly(0L, 2000L);
+    }
+
+    @Test
     void the_interval_between_lost_trials_doubles_from_30_seconds_to_10_minutes() {
         for (int second = 0; second < 2200; second += 2) {
             int before = peer.timesMs(LivenessOutput.Trial.class).size();

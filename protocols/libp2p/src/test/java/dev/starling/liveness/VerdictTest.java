@@ -82,18 +82,27 @@ final class VerdictTest {
         assertThat(peer.timesMs(Abort.class)).isEmpty();
     }
 
-    /** The peer counts two connections each time, but not the same two. */
+    /** Two processes with one identity each count only their own connections. */
     @Test
-    void responses_from_a_connection_that_has_closed_and_from_a_new_one_do_not_add_up() {
-        peer.remoteConnections = 2;
-        peer.remoteLostOne = true;
-        ScriptedPeer.Path closing = peer.connect();
-        path.suspect(false);
+    void responses_with_different_counts_do_not_add_up() {
+        ScriptedPeer.Path second = peer.connect();
+        ScriptedPeer.Path third = peer.connect();
+        second.responds = false;
+        third.responds = false;
         peer.give(new LivenessInput.PeerLostOne());
-        peer.paths.remove(closing);
+        peer.give(new LivenessInput.Probed(second.id, true, 2, true));
+        peer.give(new LivenessInput.Probed(third.id, true, 1, true));
+        peer.run(400);
+        assertThat(path.verdict).isEqualTo(Verdict.REPLACED);
+        assertThat(peer.timesMs(Abort.class)).isEmpty();
+    }
+
+    @Test
+    void a_new_address_closes_no_connection_that_has_only_lost_a_packet() {
         peer.connect();
-        peer.run(60_000);
-        assertThat(path.superseded).isTrue();
+        path.addressGone = true;
+        path.suspect(false);
+        assertThat(after(900)).isEqualTo(Verdict.REPLACED);
         assertThat(peer.timesMs(Abort.class)).isEmpty();
     }
 
@@ -110,7 +119,7 @@ final class VerdictTest {
     void quic_that_receives_only_acknowledgements_is_left_for_another_medium() {
         path.medium = Medium.QUIC;
         path.suspect(false);
-        for (int packet = 0; packet < 10; packet++) {
+        for (int packet = 0; packet < 15; packet++) {
             path.receive(0);
             peer.run(200);
         }

@@ -8,6 +8,7 @@ import dev.starling.gossipsub.GossipOutput;
 import dev.starling.gossipsub.GossipVersion;
 import dev.starling.peer.libp2p.stream.Supersedable;
 import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.listen.PathChoice;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamUse;
@@ -70,6 +71,7 @@ final class NeighbourStreams implements OutboundStream.Listener, InboundStream.L
         this.host = host;
         this.listener = listener;
         loop = host.eventLoop();
+        host.findProtocol(PathChoice.class).ifPresent(paths -> paths.onRestored(this::onRestored));
     }
 
     @Nullable
@@ -85,6 +87,13 @@ final class NeighbourStreams implements OutboundStream.Listener, InboundStream.L
         OutboundStream current = outbound.get(connection.remote());
         if (current == null || (current.connection.relayed() && !connection.relayed())) {
             versionOf(connection).ifPresent(version -> open(connection, version));
+        }
+    }
+
+    /** Leaves the circuit that has stood in for a direct connection. */
+    private void onRestored(HostConnection connection) {
+        if (!stopped && outbound.containsKey(connection.remote())) {
+            onIdentified(connection);
         }
     }
 

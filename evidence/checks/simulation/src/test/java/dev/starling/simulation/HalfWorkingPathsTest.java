@@ -46,11 +46,16 @@ class HalfWorkingPathsTest {
         world.close();
     }
 
-    private void begin(boolean upload, long bytesPerSecond) {
+    private void connect(long bytesPerSecond) {
         world.bandwidth(8 * bytesPerSecond, (int) bytesPerSecond / 10);
         server = world.peer(options ->
                 options.srp(false).listen("/ip4/0.0.0.0/udp/4001/quic-v1").listen("/ip4/0.0.0.0/tcp/4001"));
         client = world.nextNat(NatKind.PRC).peer(options -> options.srp(false));
+        client.connect(server.addresses(), ofSeconds(10));
+    }
+
+    private void begin(boolean upload, long bytesPerSecond) {
+        connect(bytesPerSecond);
         ResumableStreams.on(server).handle(PROTOCOL, ofHours(1), accepted -> transfer(accepted, !upload));
         stream = ResumableStreams.on(client)
                 .open(client.connect(server.addresses(), ofSeconds(10)), PROTOCOL, ofHours(1));
@@ -132,6 +137,38 @@ class HalfWorkingPathsTest {
         assertThat(sender.status().counters().getOrDefault("links.quic-packets-lost", 0L))
                 .isPositive();
         assertThat(counted("way-lost")).isZero();
+    }
+
+    /** The server is not behind a NAT, so it does not probe, and sees only that its data is not acknowledged. */
+    @ParameterizedTest
+    @ValueSource(ints = {2500, 4000})
+    @Tag("large")
+    void a_short_outage_does_not_make_tcp_win_a_trial(int outageMs) {
+        connect(LINK_BYTES_PER_SECOND);
+        server.handle(PROTOCOL, accepted -> transfer(accepted, /* sends= */ true));
+        world.spawn(client, "transfer", () -> transfer(client.open(server.peerId(), PROTOCOL), /* sends= */ false));
+        world.run(ofSeconds(1));
+        world.host(client).disconnect(ofMillis(outageMs));
+        world.run(ofSeconds(11));
+        assertThat(rateDuring(ofSeconds(1))).isGreaterThan(LINK_BYTES_PER_SECOND / 2);
+        assertThat(counted("path-left-slow") + counted("path-left-stalled")).isZero();
+    }
+
+    @Test
+    void a_paused_reader_beside_a_steady_stream_causes_no_trial() {
+        connect(LINK_BYTES_PER_SECOND);
+        server.handle("/paused/1", accepted -> transfer(accepted, /* sends= */ true));
+        server.handle(PROTOCOL, accepted -> {
+            while (true) {
+                accepted.write(new byte[1000]);
+                world.sleep(ofMillis(30));
+            }
+        });
+        stream = client.open(server.peerId(), "/paused/1");
+        stream.readExactly(1);
+        world.spawn(client, "transfer", () -> transfer(client.open(server.peerId(), PROTOCOL), /* sends= */ false));
+        assertThat(rateDuring(ofSeconds(8))).isGreaterThan(20_000);
+        assertThat(counted("path-alternative-dialed")).isZero();
     }
 
     @Test

@@ -15,6 +15,7 @@ import dev.starling.rpc.RpcException;
 import dev.starling.rpc.RpcMethod;
 import dev.starling.seed.Seed;
 import dev.starling.sim.NatKind;
+import dev.starling.sim.Rule;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.topics.Gossip;
 import dev.starling.topics.Sent;
@@ -85,6 +86,39 @@ class HandoverTest {
                     Gossip.on(reader).topic("news"),
                     100,
                     () -> world.host(writer).changePublicAddress());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1500, 2000, 3000, 5000, 8000})
+    void a_topic_returns_from_the_relay_when_its_direct_connection_recovers(int outageMs) {
+        try (SimulatedWorld world = SimulatedWorld.seeded(1).strict()) {
+            Seed seed = Seed.start(world);
+            List<Peer> homes = IntStream.range(0, 2)
+                    .mapToObj(i -> world.nextNat(NatKind.PRC)
+                            .peer(options -> options.srp(false).bootstrap(seed.address())))
+                    .toList();
+            Topic from = Gossip.on(homes.getFirst()).topic("news");
+            Topic to = Gossip.on(homes.getLast()).topic("news");
+            world.run(ofSeconds(30));
+
+            assertAllArrive(
+                    world,
+                    from,
+                    to,
+                    100,
+                    () -> world.host(homes.getFirst()).blockTo(world.host(homes.getLast()), ofMillis(outageMs)));
+            assertThat(homes.getFirst().status().counters()).containsKey("host.path-left-silent");
+
+            long[] relayedBytes = {0};
+            Rule counting = packet -> {
+                relayedBytes[0] += packet.data().length;
+                return Rule.Verdict.PASS;
+            };
+            world.host(seed.peer()).impair(counting, ofSeconds(2));
+            from.publish("0".repeat(50_000));
+            world.run(ofSeconds(2));
+            assertThat(relayedBytes[0]).isLessThan(25_000);
         }
     }
 

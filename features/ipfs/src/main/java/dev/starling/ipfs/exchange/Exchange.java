@@ -178,7 +178,10 @@ public final class Exchange implements HostProtocol, PartialDisconnectListener {
     @Override
     public void begin(ProtocolHost same) {
         services(routing, routing.gateways()).forEach(this::addGateway);
-        host.findProtocol(PathChoice.class).ifPresent(paths -> paths.onSuperseded(peers::onSuperseded));
+        host.findProtocol(PathChoice.class).ifPresent(paths -> {
+            paths.onSuperseded(peers::onSuperseded);
+            paths.onRestored(connection -> peers.update(connection, null));
+        });
         host.connections().forEach(connection -> peers.update(connection, null));
     }
 

@@ -231,8 +231,7 @@ public final class RemoteService {
         Pending<Connection> verified = paths.get().verify(own);
         Optional<Connection> working = verified.await(TEST_TIMEOUT);
         if (working.isEmpty() && verified.cancel()) {
-            // Its open streams continue if the path was only slow.
-            connection.close();
+            paths.get().retire(own);
         }
         return connection.isOpen()
                 && working.filter(one -> one.number() == connection.number()).isPresent();

@@ -236,6 +236,11 @@ public final class Streams {
         return open.size();
     }
 
+    /** Returns whether a stream has data that flow control permits it to send. */
+    public boolean hasSendableData() {
+        return !urgent.isEmpty() || (!withNewData.isEmpty() && flow.sendCredit() > 0);
+    }
+
     public long unsentBytes() {
         return flow.unsentBytes;
     }

@@ -1,6 +1,7 @@
 package dev.starling.peer.libp2p;
 
 import dev.starling.core.Env;
+import dev.starling.peer.flow.MeasuredLink;
 import dev.starling.peer.libp2p.stream.ConnectionProgress;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkLoop;
@@ -49,7 +50,11 @@ final class LinkWriter {
 
     /** Returns the progress of the machine that writes to the link. */
     ConnectionProgress measure(ConnectionStack machine) {
-        progress = new ConnectionProgress(link.loop(), machine, link instanceof SecuredLink, () -> unsent);
+        progress = new ConnectionProgress(
+                link.loop(),
+                machine,
+                link instanceof SecuredLink,
+                link instanceof MeasuredLink measured ? measured::backlogBytes : () -> unsent);
         return progress;
     }
 

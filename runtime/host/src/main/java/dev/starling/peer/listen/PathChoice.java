@@ -2,6 +2,7 @@ package dev.starling.peer.listen;
 
 import dev.starling.peer.Connection;
 import dev.starling.peer.Pending;
+import dev.starling.peer.libp2p.stream.Supersedable;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import java.util.function.Consumer;
@@ -13,6 +14,17 @@ public interface PathChoice extends HostProtocol {
 
     /** Adds a listener for the connections that become superseded, which runs on the host's event loop. May be called from any thread. */
     void onSuperseded(Consumer<HostConnection> listener);
+
+    /** Adds such a listener for the connections that are no longer superseded. */
+    void onRestored(Consumer<HostConnection> listener);
+
+    /**
+     * Makes room for a new dial, because no connection to a peer responds. The streams of this one continue, it closes after the last,
+     * and an application that holds it opens new streams on the next connection. May be called from any thread.
+     */
+    default void retire(HostConnection connection) {
+        Supersedable.close(connection);
+    }
 
     /**
      * Finds a connection to the same peer that has just responded, preferably this one. It does not probe one that has responded in the last second.

@@ -84,6 +84,7 @@ public final class Liveness implements PathChoice, PartialDisconnectListener {
 
     private final AddressChanges addressChanges = new AddressChanges();
     private final List<Consumer<HostConnection>> supersededListeners = new CopyOnWriteArrayList<>();
+    final List<Consumer<HostConnection>> restoredListeners = new CopyOnWriteArrayList<>();
 
     private volatile @Nullable ProtocolHost host;
     private DatagramDriver.@Nullable Watch watch;
@@ -161,6 +162,11 @@ public final class Liveness implements PathChoice, PartialDisconnectListener {
     @Override
     public void onSuperseded(Consumer<HostConnection> listener) {
         supersededListeners.add(listener);
+    }
+
+    @Override
+    public void onRestored(Consumer<HostConnection> listener) {
+        restoredListeners.add(listener);
     }
 
     @Override
@@ -279,7 +285,7 @@ public final class Liveness implements PathChoice, PartialDisconnectListener {
         for (HostConnection connection : host().connections()) {
             boolean present = AddressChanges.isOn(now, connection);
             if (present != AddressChanges.isOn(before, connection)) {
-                monitor(connection).ifPresent(one -> one.addressGone = !present);
+                monitor(connection).ifPresent(one -> one.setAddressGone(!present));
             }
         }
         onLocalPathChanged();
@@ -291,7 +297,7 @@ public final class Liveness implements PathChoice, PartialDisconnectListener {
             if ((connection.remote().equals(observer) || host().isBootstrapPeer(observer))
                     && affected.test(connection)) {
                 monitor(connection).ifPresent(one -> {
-                    one.addressGone = true;
+                    one.setAddressGone(true);
                     one.suspect(/* roundTrip= */ false);
                 });
             }
@@ -307,7 +313,7 @@ public final class Liveness implements PathChoice, PartialDisconnectListener {
 
     /** The same event may have ended the other connections, and the peer may not know of it. The probes tell it. */
     private void onFailed(HostConnection failed) {
-        failures.record(failed.remote());
+        failures.record(failed.remote(), loop().nowNs());
         List<HostConnection> others = host().connections().stream()
                 .filter(one -> one.isOpen() && one.remote().equals(failed.remote()))
                 .toList();
@@ -335,7 +341,7 @@ public final class Liveness implements PathChoice, PartialDisconnectListener {
                     host().connections().stream()
                             .filter(one -> one.remote().equals(peer))
                             .count(),
-                    failures.contains(peer));
+                    failures.contains(peer, connection.loop().nowNs()));
         }
         return request == Pulse.TRIAL ? Pulse.KNOWN : request;
     }

@@ -28,13 +28,14 @@ final class MonitoredConnection {
     boolean alternative;
 
     boolean superseded;
-    /** Whether the connection's own address is gone, until the peer responds on it nevertheless. */
-    boolean addressGone;
 
     private final PeerMonitor peer;
     private final Liveness liveness;
     private final Traffic traffic;
     private final Probes probes;
+    /** The count of receptions at which the connection's own address was gone, or -1. Any later input refutes that. */
+    private long addressGoneAtCount = -1;
+
     private boolean watchesRedundancy;
     private long respondedNs;
     private @Nullable ConnectionProgress successor;
@@ -66,18 +67,23 @@ final class MonitoredConnection {
                 progress.receivedBytes(),
                 traffic.hasRoundTripTime(),
                 traffic.probeTimeoutNs(heartbeats ? 0 : usualRoundTripNs),
-                addressGone && !mayMigrate());
+                addressGoneAtCount == traffic.receiveCount() && !mayMigrate());
     }
 
-    /** A QUIC client moves its connection to a new address, which succeeds if a new connection has reached the same server. */
+    void setAddressGone(boolean gone) {
+        addressGoneAtCount = gone ? traffic.receiveCount() : -1;
+    }
+
+    /** A QUIC client moves its connection to a new address, which succeeds if the server listens there or a new connection has reached it. */
     private boolean mayMigrate() {
         return medium == Medium.QUIC
                 && connection.outbound()
-                && peer.connections.values().stream()
-                        .map(one -> one.connection)
-                        .anyMatch(one -> one.number() > connection.number()
-                                && one.outbound()
-                                && one.remoteAddress().equals(connection.remoteAddress()));
+                && (peer.listensAt(connection.remoteAddress())
+                        || peer.connections.values().stream()
+                                .map(one -> one.connection)
+                                .anyMatch(one -> one.number() > connection.number()
+                                        && one.outbound()
+                                        && one.remoteAddress().equals(connection.remoteAddress())));
     }
 
     /** Applies a change of {@link #heartbeats} or {@link #keepAlive}. */
@@ -128,7 +134,6 @@ final class MonitoredConnection {
             traffic.recordRoundTrip(nowNs - sentNs);
             liveness.rtts.record(nowNs - sentNs, nowNs);
         }
-        addressGone &= !result.answered();
         respondedNs = result.answered() ? nowNs : respondedNs;
         peer.step(result);
         if (!verdict.isSilent()) {

@@ -103,6 +103,10 @@ final class PeerMonitor {
         advertised = identified.message().listenAddresses();
     }
 
+    boolean listensAt(Multiaddr address) {
+        return advertised.contains(address);
+    }
+
     /** Probes a connection unless it has just responded. If it falls silent, another one may complete the result. */
     void verify(HostConnection connection, Pending<Connection> result) {
         add(connection);
@@ -247,10 +251,7 @@ final class PeerMonitor {
             }
             case LivenessOutput.Superseded(long id, long by, Preference reason) ->
                 supersede(path(id), path(by), reason);
-            case LivenessOutput.Restored(long id) -> {
-                path(id).setSuccessor(null);
-                changed();
-            }
+            case LivenessOutput.Restored(long id) -> restore(path(id));
             case LivenessOutput.Probe(long id) ->
                 path(id).probe(
                                 connections.values().stream().anyMatch(one -> StarlingPeers.isStarling(one.connection)),
@@ -279,6 +280,17 @@ final class PeerMonitor {
         successor.progress.setWhyPreferred(why);
         liveness.onSuperseded(old.connection, successor.connection, reason, why);
         changed();
+    }
+
+    /** A connection also stops being superseded if its successor fails while it is still silent. */
+    private void restore(MonitoredConnection restored) {
+        restored.setSuccessor(null);
+        changed();
+        liveness.loop().execute(() -> {
+            if (restored.connection.isOpen() && !restored.superseded && !restored.verdict.isSilent()) {
+                liveness.restoredListeners.forEach(listener -> listener.accept(restored.connection));
+            }
+        });
     }
 
     private void dialAlternative(MonitoredConnection slow, boolean circuits) {

@@ -1,6 +1,7 @@
 package dev.starling.peer.liveness;
 
 import dev.starling.encoding.PeerId;
+import dev.starling.liveness.Timing;
 import dev.starling.util.BoundedMap;
 import java.util.Map;
 
@@ -8,22 +9,29 @@ import java.util.Map;
 final class RecentFailures {
     private static final int PEERS_MAX = 1024;
 
-    /** The value is true until a probe has told the peer. */
-    private final Map<PeerId, Boolean> untold = BoundedMap.lru(PEERS_MAX);
+    /** The longest timeout of a transport, after which the peer has closed its end too. */
+    private static final long LIFETIME_NS = 4 * Timing.SHORT_OUTAGE_NS;
 
-    synchronized void record(PeerId peer) {
-        untold.put(peer, true);
+    private record Failure(long atNs, boolean told) {}
+
+    private final Map<PeerId, Failure> failures = BoundedMap.lru(PEERS_MAX);
+
+    synchronized void record(PeerId peer, long nowNs) {
+        failures.put(peer, new Failure(nowNs, /* told= */ false));
     }
 
-    synchronized boolean contains(PeerId peer) {
-        return untold.containsKey(peer);
+    synchronized boolean contains(PeerId peer, long nowNs) {
+        Failure failure = failures.get(peer);
+        return failure != null && nowNs - failure.atNs < LIFETIME_NS;
     }
 
+    /** Returns whether no probe has told the peer of the failure yet. */
     synchronized boolean isUntold(PeerId peer) {
-        return untold.getOrDefault(peer, false);
+        Failure failure = failures.get(peer);
+        return failure != null && !failure.told;
     }
 
     synchronized void onTold(PeerId peer) {
-        untold.replace(peer, false);
+        failures.computeIfPresent(peer, (same, failure) -> new Failure(failure.atNs, /* told= */ true));
     }
 }

@@ -42,7 +42,10 @@ final class Trial implements BackgroundStream {
     private long bytes;
     private long written;
     private long taken;
-    private long rivalBytes;
+    private long rivalDeliveredBytes;
+    private long rivalReceivedBytes;
+    private long paddingBeganNs;
+    private boolean delivered;
 
     /** @param rival the backlogged connection, which must not have recovered by the end of the trial */
     Trial(LinkLoop loop, ConnectionProgress rival, LivenessOutput.Trial order, Consumer<Boolean> result) {
@@ -50,7 +53,7 @@ final class Trial implements BackgroundStream {
         this.rival = rival;
         this.order = order;
         this.result = result;
-        timer = loop.timer(this::giveUp);
+        timer = loop.timer(this::onTimer);
         requestedNs = loop.nowNs();
     }
 
@@ -87,7 +90,9 @@ final class Trial implements BackgroundStream {
             giveUp();
             return;
         }
-        rivalBytes = rival.deliveredBytes();
+        rivalDeliveredBytes = rival.deliveredBytes();
+        rivalReceivedBytes = rival.receivedBytes();
+        paddingBeganNs = loop.nowNs();
         timer.at(loop.nowNs() + durationNs);
         loop.execute(this::pad);
     }
@@ -112,14 +117,26 @@ final class Trial implements BackgroundStream {
         }
     }
 
-    /** The peer finishes the stream when it has read all of it. A rival that has run out of data was not limited by its path. */
+    /** The peer finishes the stream when it has read all of it. The verdict waits until the rival has been sampled twice. */
     @Override
     public void finished() {
         if (bytes > 0 && written == bytes) {
-            report(rival.drainedNs() < requestedNs && bytes >= order.margin() * (rival.deliveredBytes() - rivalBytes));
+            delivered = true;
+            timer.at(Math.max(loop.nowNs(), paddingBeganNs + 2 * Timing.RETRANSMISSION_NS));
         } else {
             giveUp();
         }
+    }
+
+    /** A rival that has run out of data was not limited by its path. A move affects both directions, so its faster one counts. */
+    private void onTimer() {
+        if (!delivered) {
+            giveUp();
+            return;
+        }
+        long rivalBytes =
+                Math.max(rival.deliveredBytes() - rivalDeliveredBytes, rival.receivedBytes() - rivalReceivedBytes);
+        report(rival.drainedNs() < requestedNs && bytes >= order.margin() * rivalBytes);
     }
 
     private void giveUp() {
@@ -129,7 +146,9 @@ final class Trial implements BackgroundStream {
 
     @Override
     public void ended(String code, String reason) {
-        report(false);
+        if (!delivered) {
+            report(false);
+        }
     }
 
     private void report(boolean won) {

@@ -102,6 +102,11 @@ final class QuicLink implements SecuredLink, DatagramFrames.Source, MeasuredLink
                 "mtu-bytes", (long) now.datagramBytes()));
     }
 
+    @Override
+    public int backlogBytes() {
+        return connection.hasSendableData() ? Math.clamp(connection.unsentBytes(), 0, Integer.MAX_VALUE) : 0;
+    }
+
     private void deliver() {
         LinkHandler current = handler;
         if (current != null && reading && !isClosedLocally()) {

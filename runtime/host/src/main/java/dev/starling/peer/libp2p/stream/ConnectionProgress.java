@@ -38,7 +38,10 @@ public final class ConnectionProgress {
     private volatile Runnable failed = () -> {};
     private volatile @Nullable String whyPreferred;
 
-    /** @param acknowledges whether the multiplexer knows which bytes have arrived, as QUIC does */
+    /**
+     * @param acknowledges whether the multiplexer knows which bytes have arrived, as QUIC does
+     * @param unsentInLink the bytes that wait for the network, and not for the peer's readers
+     */
     public ConnectionProgress(LinkLoop loop, ConnectionStack stack, boolean acknowledges, IntSupplier unsentInLink) {
         this.loop = loop;
         createdNs = loop.nowNs();
@@ -127,7 +130,7 @@ public final class ConnectionProgress {
         long inFlight = acknowledges ? stack.unarrivedBytes() - waiting : unsentInLink.getAsInt();
         long delivered = stack.takenBytes() - inFlight;
         boolean backlogged = acknowledges
-                ? inFlight > 0 && (waiting > 0 || delivered == deliveredBytes)
+                ? inFlight > 0 && (unsentInLink.getAsInt() > 0 || delivered == deliveredBytes)
                 : inFlight > 0 || (alwaysRead && waiting > 0);
         deliveredBytes = delivered;
         if (inFlight == 0 && waiting == 0) {
