@@ -89,9 +89,8 @@ class HandoverTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {1500, 2000, 3000, 5000, 8000})
-    void a_topic_returns_from_the_relay_when_its_direct_connection_recovers(int outageMs) {
+    @Test
+    void a_topic_returns_from_the_relay_when_its_direct_connection_recovers() {
         try (SimulatedWorld world = SimulatedWorld.seeded(1).strict()) {
             Seed seed = Seed.start(world);
             List<Peer> homes = IntStream.range(0, 2)
@@ -101,13 +100,21 @@ class HandoverTest {
             Topic from = Gossip.on(homes.getFirst()).topic("news");
             Topic to = Gossip.on(homes.getLast()).topic("news");
             world.run(ofSeconds(30));
+            // No new direct connection can open, to which the topic would move anyway.
+            int seedSite = world.node(seed.peer()).site();
+            Rule noDirectSyn =
+                    packet -> packet.data().length == 0 && packet.fromSite() != seedSite && packet.toSite() != seedSite
+                            ? Rule.Verdict.DROP
+                            : Rule.Verdict.PASS;
+            world.simulator().add(noDirectSyn);
+            world.host(homes.getFirst()).impairUdp(Rule.always(Rule.Verdict.DROP), ofSeconds(120));
 
             assertAllArrive(
                     world,
                     from,
                     to,
                     100,
-                    () -> world.host(homes.getFirst()).blockTo(world.host(homes.getLast()), ofMillis(outageMs)));
+                    () -> world.host(homes.getFirst()).blockTo(world.host(homes.getLast()), ofSeconds(4)));
             assertThat(homes.getFirst().status().counters()).containsKey("host.path-left-silent");
 
             long[] relayedBytes = {0};

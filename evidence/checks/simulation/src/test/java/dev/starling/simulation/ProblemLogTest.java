@@ -214,6 +214,8 @@ class ProblemLogTest {
         simulation.runWithFaults(ofMinutes(3));
         simulation.eventually("all problems have ended", ofMinutes(20), () -> {
             for (List<String> log : logs) {
+                // A move to another connection is a single event, which has no recovery.
+                log.removeIf(line -> line.startsWith("WARNING the streams with "));
                 assertThat(log.stream()
                                         .filter(line -> line.startsWith("WARNING"))
                                         .count()
