@@ -15,6 +15,7 @@ class NatRebindingExperimentTest {
         "QUIC, MAPPINGS, true, prcr",
         "QUIC, ADDRESS, true, prc",
         "QUIC, ADDRESS, false, prc",
+        "QUIC, MAPPINGS, false, sym",
         "TCP, ADDRESS, false, sym",
         "SRP, ADDRESS, true, prc",
         "SRP, ADDRESS, false, sym"
