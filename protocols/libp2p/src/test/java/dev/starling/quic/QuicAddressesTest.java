@@ -76,7 +76,7 @@ final class QuicAddressesTest {
         network.run(10 * MS);
         assertThat(lastFlight).isNotEmpty();
         lastFlight.forEach(datagram -> server.receive(Endpoint.parse("203.0.113.9:9"), datagram.bytes()));
-        network.run(11 * SECOND);
+        network.run(31 * SECOND);
         assertThat(server.connection).isNull();
         server.assertEmpty();
     }

@@ -279,7 +279,7 @@ final class QuicHandshakeTest {
         network.client.restart();
         List<Network.Datagram> sent = network.intercept();
         network.server.receive(network.client.address, initial);
-        network.run(11 * SECOND);
+        network.run(31 * SECOND);
         assertThat(initial).hasSize(1200);
         assertThat(sent.getFirst().bytes()).hasSize(1200);
         assertThat(sent.stream().mapToInt(datagram -> datagram.bytes().length).sum())
@@ -306,6 +306,9 @@ final class QuicHandshakeTest {
         assertThat(network.server.endpoint.connectionCount()).isEqualTo(64);
         assertThat(network.connect().client.connection.ids.isRetried()).isTrue();
         network.run(11 * SECOND);
+        assertThat(network.server.endpoint.connectionCount())
+                .as("the client, and the handshakes that get more time")
+                .isLessThanOrEqualTo(1 + 32);
         assertThat(network.connect().client.connection.ids.isRetried()).isFalse();
     }
 
