@@ -2,7 +2,6 @@ package dev.starling.peer.listen;
 
 import dev.starling.peer.Connection;
 import dev.starling.peer.Pending;
-import dev.starling.peer.libp2p.stream.Supersedable;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import java.util.function.Consumer;
@@ -22,9 +21,7 @@ public interface PathChoice extends HostProtocol {
      * Makes room for a new dial, because no connection to a peer responds. The streams of this one continue, it closes after the last,
      * and an application that holds it opens new streams on the next connection. May be called from any thread.
      */
-    default void retire(HostConnection connection) {
-        Supersedable.close(connection);
-    }
+    void retire(HostConnection connection);
 
     /**
      * Finds a connection to the same peer that has just responded, preferably this one. It does not probe one that has responded in the last second.

@@ -170,6 +170,11 @@ public final class Liveness implements PathChoice, PartialDisconnectListener {
     }
 
     @Override
+    public void retire(HostConnection connection) {
+        Supersedable.close(connection);
+    }
+
+    @Override
     public Pending<Connection> verify(HostConnection connection) {
         Pending<Connection> result = host().pending();
         loop().execute(() -> monitor(connection.remote()).verify(((Supersedable) connection).successor(), result));
