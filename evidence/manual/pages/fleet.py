@@ -7,7 +7,7 @@ def _create_fleet(network: Network, desktop: Machine, laptop: Machine) -> None:
     desktop.run('fleet create').shows('fleet.key')
     add = desktop.start('fleet add laptop')
     network.placeholders['7-crossover-clockwork'] = add.shows(CODE)
-    laptop.run('fleet join')
+    laptop.run('fleet join 7-')
     add.exits()
 
 
@@ -18,7 +18,7 @@ def grant_access_and_remove_a_machine(network: Network) -> None:
     _create_fleet(network, desktop, laptop)
     for machine in (desktop, laptop):
         machine.start('starling up').prints(REACHABLE)
-    laptop.run('starling contacts list').prints('desktop')
+    laptop.run('starling fleet list').prints('desktop')
     for words in ('expose 22', 'up.inbox ~', 'up.inbox-allow'):
         desktop.run(words)
     laptop.run('contacts ssh')
@@ -48,3 +48,17 @@ def use_a_member_as_the_seed(network: Network) -> None:
     laptop.run('init server')
     laptop.start('starling up').prints(REACHABLE)
     desktop.shell('starling init server.example.org && starling ping laptop').prints('5 of 5 answered')
+
+
+def replace_the_machine_with_the_key(network: Network) -> None:
+    start_seed(network)
+    desktop, laptop = homes_with_profiles(network, 'desktop', 'laptop')
+    _create_fleet(network, desktop, laptop)
+    laptop.start('starling up').prints(REACHABLE)
+    spare = network.home('spare')
+    spare.write('fleet.key', desktop.read('.local/share/starling/fleet.key'))
+    desktop.power_off()
+
+    spare.run('init seed')
+    spare.run('--restore').prints('joined the fleet as desktop')
+    spare.run('fleet list').prints('removed')

@@ -5,10 +5,12 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.profile.Configuration;
+import dev.starling.cli.profile.FleetBootstrap;
 import dev.starling.cli.profile.SharedKey;
 import dev.starling.cli.profile.Strictness;
 import dev.starling.net.disk.HomeFolder;
 import dev.starling.node.profile.Contacts;
+import dev.starling.node.profile.FleetFile;
 import dev.starling.node.profile.Mistake;
 import dev.starling.node.profile.ProfileFiles;
 import dev.starling.node.profile.RunningCommand;
@@ -110,7 +112,7 @@ final class ConfigurationLoader {
         if (tolerant) {
             content = withRefusedValues(file, content);
         }
-        Map<String, Setting> applied = choose(content.valid());
+        Map<String, Setting> applied = choose(withFleetSeeds(content.valid()));
         MistakeScope scope =
                 new MistakeScope(command, key -> isOverridden("--" + key, applied), unsetRestrictions(applied));
         List<Mistake> own = content.mistakes().stream()
@@ -132,6 +134,15 @@ final class ConfigurationLoader {
             parse(arguments, applied);
         }
         return new Configuration(file, content, applied, own);
+    }
+
+    private List<Setting> withFleetSeeds(List<Setting> inFile) {
+        return UserFolders.of(shell.environment())
+                .filter(_ -> line.getCommandSpec().findOption("--bootstrap") != null)
+                .filter(_ ->
+                        line.<CliCommand>getCommand().namedConfigurationFile().isEmpty())
+                .map(folders -> FleetBootstrap.apply(inFile, new FleetFile(folders)))
+                .orElse(inFile);
     }
 
     private TomlContent read(Path file) {

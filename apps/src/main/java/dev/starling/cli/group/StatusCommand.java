@@ -70,8 +70,11 @@ public final class StatusCommand extends CliCommand {
         TunnelTables.of(configuration()).mistakes().forEach(survey.notices()::addProblem);
         List<String> overview = new ArrayList<>(
                 console.json() ? survey.overview().json() : survey.overview().text(console.paint()));
-        overview.addAll(
-                console.json() ? survey.notices().json() : survey.notices().text());
+        if (console.json()) {
+            overview.addAll(survey.notices().json());
+        } else {
+            overview.addAll(0, survey.notices().text());
+        }
         // Programs written before these events existed expect a host in the first line.
         if (!console.json() && !overview.isEmpty()) {
             console.out()

@@ -130,35 +130,45 @@ public final class ConfigCommand extends CliCommand {
             throw usage(
                     "give KEY and VALUE to set a value, or --unset KEY to remove one; 'starling config' shows all values");
         }
+        String key = name;
+        change(asUsageError(() -> TomlFile.pathOf(key)), console);
+        return ExitCode.DONE;
+    }
+
+    private <T> T asUsageError(Supplier<T> step) {
         try {
-            change(TomlFile.pathOf(name), console);
+            return step.get();
         } catch (CommandFailed | IllegalArgumentException e) {
             throw usage(String.valueOf(e.getMessage()));
         }
-        return ExitCode.DONE;
     }
 
     private void change(List<String> path, Console console) {
         String dotted = String.join(".", path);
         boolean secret = newValues.stream()
                 .anyMatch(value -> !withoutPassword(path.getLast(), value).equals(value));
-        Path changed =
-                ProfileEdit.edit(this, secret ? StagedFile.Access.OWNER_ONLY : StagedFile.Access.DEFAULT, file -> {
-                    if (!unset) {
-                        editor.set(file, path, newValues);
-                    } else if (file.settings().stream()
-                            .anyMatch(one -> Collections.indexOfSubList(one.path(), path) == 0)) {
-                        file.remove(path);
-                    } else {
-                        throw new CommandFailed("the file has no key or table " + dotted
-                                + "; 'starling config' shows the names, and a part with a dot needs double quotes");
-                    }
-                });
+        Path changed = ProfileEdit.editAccess(
+                this,
+                console,
+                secret ? StagedFile.Access.OWNER_ONLY : StagedFile.Access.DEFAULT,
+                file -> asUsageError(() -> edit(file, path)));
         ProfileEdit.reloadUp(this, console);
         String event = unset ? "removed" : "saved";
         console.result(
                 () -> JsonLine.event(event).with("name", dotted).with("config", changed.toString()),
                 () -> TerminalText.inline(event + " " + dotted + " in " + changed));
+    }
+
+    private TomlFile edit(TomlFile file, List<String> path) {
+        if (!unset) {
+            editor.set(file, path, newValues);
+        } else if (file.settings().stream().anyMatch(one -> Collections.indexOfSubList(one.path(), path) == 0)) {
+            file.remove(path);
+        } else {
+            throw new CommandFailed("the file has no key or table " + String.join(".", path)
+                    + "; 'starling config' shows the names, and a part with a dot needs double quotes");
+        }
+        return file;
     }
 
     private int show(Console console) {

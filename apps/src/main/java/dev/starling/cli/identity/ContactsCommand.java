@@ -9,6 +9,7 @@ import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
+import dev.starling.cli.session.LockoutGuard;
 import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.Setting;
 import dev.starling.node.profile.UserFolders;
@@ -175,6 +176,7 @@ public final class ContactsCommand extends ActionsCommand {
                 }
                 console.note(advice);
             }
+            LockoutGuard.checkContacts(this, console, before, before.without(stored));
             Contacts.remove(UserFolders.required(shell().environment()), stored);
             console.result(() -> JsonLine.event("removed").with("name", stored), () -> "removed " + stored);
             if (Contacts.readOrNone(shell().environment()).named(stored).isPresent()) {

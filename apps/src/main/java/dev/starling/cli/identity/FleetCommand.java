@@ -8,20 +8,25 @@ import dev.starling.cli.frame.Commands;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Prompts;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
+import dev.starling.cli.session.LockoutGuard;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.node.fleet.Enrollment;
 import dev.starling.node.fleet.FleetState;
 import dev.starling.node.fleet.Member;
 import dev.starling.node.fleet.Membership;
+import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.FleetFile;
+import dev.starling.node.profile.ProfileFiles;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.reach.Ticket;
-import dev.starling.wormhole.Code;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,7 +38,7 @@ import picocli.CommandLine.Parameters;
         header = "Join your own machines with one code each, and remove a lost one everywhere.",
         synopsisSubcommandLabel = "ACTION",
         description =
-                "The machines of a fleet know each other by name, and 'starling contacts list' shows them. They get only the access that a rule gives to their names or to fleet:all."
+                "The machines of a fleet know each other by name, and 'starling fleet list' shows them. They get only the access that a rule gives to their names or to fleet:all."
                         + " Only the machine with the fleet key can add and remove machines.",
         footer = {
             "  starling fleet create desktop",
@@ -48,17 +53,18 @@ public final class FleetCommand extends ActionsCommand {
                 new Commands(List.of(
                         new Commands.Entry("create", Create::new),
                         new Commands.Entry("add", Add::new),
-                        new Commands.Entry("join", Join::new),
+                        new Commands.Entry("join", JoinFleetCommand::new),
+                        new Commands.Entry("list", Show::new),
                         new Commands.Entry("remove", RemoveMachineCommand::new),
                         new Commands.Entry("leave", Leave::new))),
-                "missing action: specify create, add, join, remove or leave");
+                "missing action: specify create, add, join, list, remove or leave");
     }
 
-    private static FleetFile fileOf(CliCommand command) {
+    static FleetFile fileOf(CliCommand command) {
         return new FleetFile(UserFolders.required(command.shell().environment()));
     }
 
-    private static boolean isMember(FleetState state, Ticket own) {
+    static boolean isMember(FleetState state, Ticket own) {
         return state.active().filter(fleet -> fleet.isMember(own.peerId())).isPresent();
     }
 
@@ -92,6 +98,10 @@ public final class FleetCommand extends ActionsCommand {
             String stored = ContactsCommand.name(name, this);
             Ticket own = OwnTicket.of(shell(), null, bootstrap, List.of());
             FleetFile file = fileOf(this);
+            if (ProfileFiles.mayExist(file.keyPath()) && !ProfileFiles.mayExist(file.path())) {
+                Prompts.warnBefore(
+                        shell(), console, "this machine has the key of another fleet; " + FleetKey.restoreAdvice(file));
+            }
             file.update(state -> {
                 if (isMember(state, own)) {
                     throw new CommandFailed(
@@ -103,7 +113,7 @@ public final class FleetCommand extends ActionsCommand {
                     () -> ContactsCommand.json("created", stored, own)
                             .with("key", file.keyPath().toString()),
                     () -> console.paint().strong("created a fleet, in which this machine is " + stored)
-                            + "\nback up its key to a place outside the fleet: "
+                            + "\nits key is "
                             + TerminalText.inline(file.keyPath().toString())
                             + "\nnext, run 'starling fleet add NAME' for each further machine");
             return ExitCode.DONE;
@@ -152,69 +162,59 @@ public final class FleetCommand extends ActionsCommand {
             console.result(
                     () -> ContactsCommand.json("added", stored, added),
                     () -> console.paint().strong(stored + " has joined the fleet"));
+            console.note(
+                    "back up " + key.file().keyPath() + " to a place outside the fleet; it now names this machine too");
             return ExitCode.DONE;
         }
 
         /** The machine is a member from here on, even if the exchange then fails. */
         private static Membership admit(FleetKey key, String name, Ticket machine, Console console) {
-            Membership next = key.add(name, machine);
+            Membership next = key.add(name, machine, console);
             console.note("the member list now has " + name + " as " + machine.peerId());
             return next;
         }
     }
 
     @Command(
-            header = "Join a fleet with the code of 'starling fleet add'.",
-            description = "With --json one line {\"event\":\"joined\",\"name\",\"peerId\",\"ticket\",\"members\"}.",
-            footer = "  starling fleet join 7-crossover-clockwork")
-    static final class Join extends CliCommand {
-        @Parameters(
-                arity = "0..*",
-                paramLabel = "CODE",
-                description = "The code that the machine with the fleet key has printed.")
-        private List<String> code = new ArrayList<>();
-
-        @Option(
-                names = "--force",
-                order = 1,
-                description = "Replace this machine's present fleet. The rules for fleet:all then admit the new one.")
-        private boolean force;
-
-        @Mixin
-        private final CodeOptions meeting = new CodeOptions();
-
-        Join(Shell shell) {
+            header = "List the machines of the fleet, and its seeds.",
+            description =
+                    "With --json one line {\"event\":\"member\",\"name\",\"peerId\",\"ticket\",\"self\",\"keyHolder\",\"removed\"} for each,"
+                            + " and then {\"event\":\"seeds\",\"addrs\"}.",
+            footer = "  starling fleet list")
+    static final class Show extends CliCommand {
+        Show(Shell shell) {
             super(shell);
         }
 
         @Override
         public int run(Console console) {
-            Code given = CodeOptions.parse(code, this)
-                    .orElseThrow(
-                            () -> usage(
-                                    "missing argument CODE: run 'starling fleet add NAME' on the machine that has created the fleet"));
-            Ticket own = OwnTicket.of(shell(), null, meeting.bootstrap(), List.of());
-            FleetFile file = fileOf(this);
-            if (isMember(file.read(), own) && !force) {
-                throw new CommandFailed("this machine is already in a fleet; add --force to replace it");
+            FleetState state = fileOf(this).read();
+            Membership fleet = FleetKey.activeIn(state);
+            List<Member> all = Stream.concat(fleet.members().stream(), fleet.removed().stream())
+                    .sorted(Comparator.comparing(Member::removed).thenComparing(Member::name))
+                    .toList();
+            int width = all.stream().mapToInt(one -> one.name().length()).max().orElse(0);
+            for (Member one : all) {
+                boolean self = state.self().equals(Optional.of(one.id()));
+                console.result(
+                        () -> ContactsCommand.json("member", one.name(), one.ticket())
+                                .with("self", self)
+                                .with("keyHolder", one.heldKey())
+                                .with("removed", one.removed()),
+                        () -> TerminalText.inline(one.name())
+                                + " ".repeat(width + 2 - one.name().length())
+                                + one.id()
+                                + (self ? "  this one" : "")
+                                + (one.removed() ? "  removed" : "")
+                                + (one.heldKey() ? "  key" : ""));
             }
-            meeting.warnIfPublic(this, console);
-            FleetState state = meeting.meet(
-                    this,
-                    console,
-                    Optional.of(given),
-                    "",
-                    "",
-                    (transfers, named, options) -> transfers.exchange(
-                            Enrollment.PURPOSE, swap -> Enrollment.join(swap, own, file), named, options));
-            String name =
-                    FleetKey.activeIn(state).entry(own.peerId()).orElseThrow().name();
-            List<String> others =
-                    state.others().stream().map(Member::name).sorted().toList();
-            console.result(
-                    () -> ContactsCommand.json("joined", name, own).with("members", others),
-                    () -> console.paint().strong("joined the fleet as " + name) + " (" + own.peerId()
-                            + ")\nits other machines are " + String.join(", ", others));
+            List<String> seeds =
+                    fleet.seeds().current().stream().map(Multiaddr::toString).toList();
+            if (console.json() || !seeds.isEmpty()) {
+                console.result(
+                        () -> JsonLine.event("seeds").with("addrs", seeds),
+                        () -> TerminalText.inline("seeds: " + String.join(", ", seeds)));
+            }
             return ExitCode.DONE;
         }
     }
@@ -231,6 +231,9 @@ public final class FleetCommand extends ActionsCommand {
 
         @Override
         public int run(Console console) {
+            Contacts before = Contacts.readOrNone(shell().environment());
+            LockoutGuard.checkContacts(
+                    this, console, before, before.with(before.fleet().leave()));
             fileOf(this).update(state -> {
                 if (state.membership().isEmpty()) {
                     throw new CommandFailed("this machine is in no fleet, so there is nothing to do");

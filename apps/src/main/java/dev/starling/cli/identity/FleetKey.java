@@ -4,19 +4,25 @@ import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Shell;
+import dev.starling.cli.profile.FleetBootstrap;
+import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.identity.KeyFormat;
 import dev.starling.node.fleet.FleetState;
 import dev.starling.node.fleet.Member;
 import dev.starling.node.fleet.Membership;
+import dev.starling.node.profile.FleetBackup;
 import dev.starling.node.profile.FleetFile;
 import dev.starling.node.profile.ProfileFiles;
 import dev.starling.node.profile.UserFolders;
+import dev.starling.peer.PeerException;
 import dev.starling.reach.Ticket;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /** The fleet key on this machine, and the changes that it signs. */
@@ -25,6 +31,9 @@ record FleetKey(FleetFile file, Identity key, PeerId self) {
     static FleetKey require(Shell shell) {
         FleetFile file = new FleetFile(UserFolders.required(shell.environment()));
         FleetState state = file.read();
+        if (state.active().isEmpty() && ProfileFiles.mayExist(file.keyPath())) {
+            throw new CommandFailed("this machine has a fleet key, but is in no fleet; " + restoreAdvice(file));
+        }
         Membership fleet = activeIn(state);
         Optional<Identity> key = Optional.of(file.keyPath())
                 .filter(ProfileFiles::mayExist)
@@ -43,6 +52,37 @@ record FleetKey(FleetFile file, Identity key, PeerId self) {
         return new FleetKey(file, key.orElseThrow(), state.self().orElseThrow());
     }
 
+    static String restoreAdvice(FleetFile file) {
+        return "to join that key's fleet, run 'starling fleet join --restore FILE --name NAME' with the file "
+                + file.keyPath();
+    }
+
+    /** Makes this machine's new seeds those of the fleet if it has the key, and otherwise says where the fleet overrides them. */
+    static void shareSeeds(Shell shell, Console console, List<String> before, List<String> after) {
+        FleetFile file = new FleetFile(UserFolders.required(shell.environment()));
+        List<Multiaddr> seeds = FleetBootstrap.seedsIn(after);
+        try {
+            FleetState state = file.read();
+            if (state.active().isEmpty() || seeds.isEmpty()) {
+                return;
+            }
+            if (ProfileFiles.mayExist(file.keyPath())) {
+                FleetKey key = require(shell);
+                key.change(
+                        known -> known.merge(
+                                activeIn(known).replaceSeeds(key.key, key.self, FleetBootstrap.seedsIn(before), seeds)),
+                        console);
+                console.note(
+                        "the fleet's other machines will use these seeds too; back up " + file.keyPath() + " again");
+            } else if (seeds.stream().anyMatch(state.seeds()::isRetired)) {
+                console.note(
+                        "the fleet has retired this seed; to use it again, run this command on the machine with the fleet key");
+            }
+        } catch (PeerException | CommandFailed e) {
+            console.note("the fleet's seeds stay as they are: " + e.getMessage());
+        }
+    }
+
     static Membership activeIn(FleetState state) {
         return state.active()
                 .orElseThrow(() ->
@@ -51,24 +91,40 @@ record FleetKey(FleetFile file, Identity key, PeerId self) {
 
     /** Writes a new key. An earlier one is kept under another name, because it may be the only copy. */
     static Identity create(Shell shell, FleetFile file, Console console) {
-        CommandEnvironment.Keys keys = shell.worlds().keys();
-        boolean exists = ProfileFiles.mayExist(file.keyPath());
-        if (exists) {
-            Identity earlier = keys.read(file.keyPath(), true);
-            Path copy = file.keyPath().resolveSibling("fleet-" + earlier.peerId() + ".key");
-            keys.write(copy, earlier, KeyFormat.IDENTITY, /* replace= */ true);
-            console.note("the key of the earlier fleet is now " + copy);
-        }
         Identity key = Identity.generate(new SecureRandom());
-        keys.write(file.keyPath(), key, KeyFormat.IDENTITY, /* replace= */ exists);
+        install(shell, file.keyPath(), "fleet", key, console);
         return key;
     }
 
-    Membership add(String name, Ticket machine) {
-        return activeIn(file.update(state -> state.add(key, name, machine)));
+    /** Writes a key. A different one that is in its place moves to a file whose name begins with the prefix. */
+    static void install(Shell shell, Path path, String prefix, Identity key, Console console) {
+        CommandEnvironment.Keys keys = shell.worlds().keys();
+        boolean exists = ProfileFiles.mayExist(path);
+        Identity earlier = exists ? keys.read(path, true) : key;
+        if (!earlier.peerId().equals(key.peerId())) {
+            Path copy = path.resolveSibling(prefix + "-" + earlier.peerId() + ".key");
+            keys.write(copy, earlier, KeyFormat.IDENTITY, /* replace= */ true);
+            console.note("the key of the earlier " + prefix + " is now " + copy);
+        }
+        keys.write(path, key, KeyFormat.IDENTITY, /* replace= */ exists);
     }
 
-    void remove(PeerId machine) {
-        file.update(state -> state.merge(activeIn(state).remove(key, self, machine)));
+    /** Stores a change, and names the resulting members in the key's file. */
+    Membership change(UnaryOperator<FleetState> change, Console console) {
+        Membership next = activeIn(file.update(change));
+        try {
+            FleetBackup.write(file.keyPath(), key, next);
+        } catch (PeerException e) {
+            console.note(e.getMessage() + "; that file does not name the present members");
+        }
+        return next;
+    }
+
+    Membership add(String name, Ticket machine, Console console) {
+        return change(state -> state.add(key, name, machine), console);
+    }
+
+    void remove(PeerId machine, Console console) {
+        change(state -> state.merge(activeIn(state).remove(key, self, machine)), console);
     }
 }

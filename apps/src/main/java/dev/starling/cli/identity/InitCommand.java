@@ -117,6 +117,7 @@ public final class InitCommand extends CliCommand {
         TomlFile config = TomlFile.readOr(file, TEMPLATE);
         SeedSettings settings = new SeedSettings(config);
         boolean isNew = Files.notExists(file);
+        List<String> earlierBootstrap = settings.values(SharedKey.BOOTSTRAP);
         boolean routerChanged = chooseRouter(config, isNew, console);
         if (node != null || isNew || routerChanged) {
             if (node == null && isNew) {
@@ -134,6 +135,9 @@ public final class InitCommand extends CliCommand {
         List<String> bootstrap = settings.values(SharedKey.BOOTSTRAP);
         boolean created = identity.peerId().equals(fresh.peerId());
         print(console, identity, folders.identityFile(), file, settings, created, reported.isPresent());
+        if (node != null && namedConfigurationFile().isEmpty()) {
+            FleetKey.shareSeeds(shell(), console, earlierBootstrap, bootstrap);
+        }
         if (bootstrap.contains(Configuration.PUBLIC_NETWORK)) {
             console.note(
                     List.of(
@@ -339,7 +343,7 @@ public final class InitCommand extends CliCommand {
                         + (routers.isEmpty()
                                 ? ""
                                 : "\n  IPFS router    " + TerminalText.inline(String.join(", ", routers)))
-                        + "\nnext, make another machine known with 'starling pair NAME', or show your ticket with"
-                        + " 'starling id'");
+                        + "\nnext, connect your own machines with 'starling fleet create NAME',"
+                        + "\nor make a friend's machine known with 'starling pair NAME'");
     }
 }

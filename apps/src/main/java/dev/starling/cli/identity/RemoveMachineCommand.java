@@ -79,7 +79,7 @@ final class RemoveMachineCommand extends CliCommand {
         }
         FleetKey key = FleetKey.require(shell());
         Member machine = find(name, FleetKey.activeIn(key.file().read()));
-        key.remove(machine.id());
+        key.remove(machine.id(), console);
         console.note(machine.name() + " is removed on this machine; waiting for the others");
         if (machine.heldKey()) {
             console.note(

@@ -5,11 +5,9 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.session.ProfileEdit;
 import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.SshConfig;
 import dev.starling.node.profile.UserFolders;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -17,7 +15,7 @@ import picocli.CommandLine.Option;
 @Command(
         header = "Make ssh, scp and rsync reach your contacts by name.",
         description = {
-            "Writes an SSH configuration into the profile, and prints the line that includes it. 'starling up' keeps it current, and opens a port on 127.0.0.1 for each contact, so a login starts no JVM."
+            "Writes an SSH configuration into the profile, and prints the line that includes it. Your other commands keep it current."
                     + " The other machine must expose its SSH server under the name ssh.",
             "",
             "With --json one line {\"event\":\"ssh\",\"file\",\"include\",\"installed\"}."
@@ -36,8 +34,7 @@ final class SshCommand extends CliCommand {
         UserFolders folders = UserFolders.required(shell().environment());
         SshConfig config = new SshConfig(folders);
         String line = config.includeLine();
-        config.write(Contacts.read(folders), Map.of());
-        boolean running = ProfileEdit.reloadUp(this, console);
+        config.write(Contacts.read(folders), shell().environment());
         if (install) {
             config.install(shell().path("~/.ssh/config"));
         }
@@ -49,9 +46,6 @@ final class SshCommand extends CliCommand {
                 () -> install ? "~/.ssh/config includes " + config.path() + ", so 'ssh NAME' reaches a contact" : line);
         if (!install) {
             console.note("put this line at the top of ~/.ssh/config, or add --install");
-        }
-        if (!running) {
-            console.note("until 'starling up' runs, logins are slower and new contacts are not added");
         }
         return ExitCode.DONE;
     }

@@ -98,6 +98,11 @@ final class DialingHost implements AutoCloseable {
         return session.peer();
     }
 
+    /** Returns the identity for which this host acts. */
+    Identity principal() {
+        return principal.orElseGet(peer()::identity);
+    }
+
     /** Gives a service the user's permissions. */
     void delegate(RemoteService service) {
         principal.ifPresent(identity -> service.onBehalfOf(identity, () -> peerOf(identity)));

@@ -29,6 +29,10 @@ public final class DrainOptions {
 
     public DrainOptions() {}
 
+    public Duration timeout() {
+        return timeout;
+    }
+
     /**
      * Drains all parts of a command at once, and reports what they have cut off. A further signal ends the wait.
      *

@@ -3,6 +3,8 @@ package dev.starling.cli.session;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.StopSignal;
+import dev.starling.identity.Identity;
 import dev.starling.node.host.ContactLinks;
 import dev.starling.node.host.FleetService;
 import dev.starling.node.host.HostStatus;
@@ -12,6 +14,7 @@ import dev.starling.node.host.TunnelNotice;
 import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.FleetFile;
 import dev.starling.node.profile.RunningCommand;
+import dev.starling.node.profile.SshConfig;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.node.profile.WatchedContacts;
 import dev.starling.peer.Peer;
@@ -35,12 +38,19 @@ final class HostKeeper {
 
     private static final Duration MEMBER_TIMEOUT = Duration.ofSeconds(30);
 
+    /** The time for which a command that ends waits for the fleet's state. */
+    private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(2);
+
+    private static final Duration SETTLE_INTERVAL = Duration.ofMillis(10);
+
     private record Kept(ProfileHost host, boolean listens, Optional<FleetService> fleet) {}
 
     private final WatchedContacts contacts;
     private final TunnelLog log;
     private volatile boolean fixedAddresses;
     private final Optional<FleetFile> fleetFile;
+    private final Optional<SshConfig> ssh;
+    private final Map<String, String> environment;
     private final Map<ProfileHost, ContactLinks> memberLinks = new ConcurrentHashMap<>();
     private final List<Kept> hosts = new CopyOnWriteArrayList<>();
     private final CountDownLatch stopped = new CountDownLatch(1);
@@ -49,11 +59,14 @@ final class HostKeeper {
     private volatile boolean draining;
     private long polls;
     private String lastProblem = "";
+    private @Nullable Contacts inSshConfig;
 
     /** @param fixedAddresses whether the user chose the listen addresses */
     HostKeeper(Shell shell, Console console, boolean fixedAddresses) {
         this.fixedAddresses = fixedAddresses;
         fleetFile = UserFolders.of(shell.environment()).map(FleetFile::new);
+        environment = shell.environment();
+        ssh = UserFolders.of(environment).map(SshConfig::new);
         contacts = new WatchedContacts(shell.environment(), this::note);
         log = new TunnelLog(console, contacts::last);
     }
@@ -74,13 +87,18 @@ final class HostKeeper {
     /**
      * Starts keeping a peer.
      *
+     * @param member the identity for which it acts
      * @param listens whether it has the profile's identity and accepts connections
      * @param publisher receives the addresses, or null if the process is not part of a profile
      */
     synchronized ProfileHost add(
-            Peer peer, boolean listens, @Nullable ProfileProcess publisher, Consumer<TunnelNotice> notices) {
+            Peer peer,
+            Identity member,
+            boolean listens,
+            @Nullable ProfileProcess publisher,
+            Consumer<TunnelNotice> notices) {
         ProfileHost host = new ProfileHost(peer, contacts::current, notices);
-        hosts.add(new Kept(host, listens, fleetFile.map(file -> new FleetService(host, file, this::note))));
+        hosts.add(new Kept(host, listens, fleetFile.map(file -> new FleetService(host, member, file, this::note))));
         process = publisher;
         polls = 0;
         refresh();
@@ -140,7 +158,7 @@ final class HostKeeper {
         }
     }
 
-    private void refreshAndReport() {
+    private synchronized void refreshAndReport() {
         String problem = "";
         try {
             refresh();
@@ -164,14 +182,13 @@ final class HostKeeper {
             if (fleetFile.filter(file -> Files.exists(file.path())).isPresent()) {
                 kept.fleet()
                         .ifPresent(
-                                kept.listens()
-                                        ? fleet -> followFleet(kept.host(), fleet)
-                                        : FleetService::excludeRemoved);
+                                kept.listens() ? fleet -> followFleet(kept.host(), fleet) : FleetService::pollAsDialer);
             }
         }
         if (process == null || draining) {
             return;
         }
+        ssh.filter(config -> Files.exists(config.path())).ifPresent(this::updateSsh);
         // Addresses change mostly at the start, so an idle host lists them less often.
         if (polls++ < POLLS_AT_START || polls % POLLS_PER_PUBLICATION == 0) {
             process.showAddresses(
@@ -183,6 +200,38 @@ final class HostKeeper {
         } else {
             process.publish();
         }
+    }
+
+    private void updateSsh(SshConfig config) {
+        Contacts current = contacts.current();
+        if (inSshConfig == null || !current.isEquivalent(inSshConfig)) {
+            inSshConfig = current;
+            try {
+                config.update(current, environment);
+            } catch (PeerException e) {
+                note(e.getMessage() + "; SSH keeps the earlier names until you run 'starling contacts ssh'");
+            }
+        }
+    }
+
+    /** Waits briefly until the members that a short command has dialed have sent the fleet's state, and that is stored. */
+    void settle(StopSignal stop) {
+        List<FleetService> dialers = hosts.stream()
+                .filter(kept -> !kept.listens())
+                .flatMap(kept -> kept.fleet().stream())
+                .toList();
+        if (dialers.isEmpty()
+                || fleetFile.filter(file -> Files.exists(file.path())).isEmpty()) {
+            return;
+        }
+        for (long left = SETTLE_TIMEOUT.dividedBy(SETTLE_INTERVAL); left > 0; left--) {
+            refreshAndReport();
+            if (dialers.stream().noneMatch(FleetService::isBusy) || stop.within(SETTLE_INTERVAL)) {
+                break;
+            }
+        }
+        // The last write may have followed the last refresh.
+        refreshAndReport();
     }
 
     /** Stops publishing. Changes of the contacts apply until {@link #stop}. */

@@ -8,6 +8,7 @@ import dev.starling.net.disk.StagedFile;
 import dev.starling.node.host.ControlClient;
 import dev.starling.node.host.ProfileProcess;
 import dev.starling.node.profile.RunningCommand;
+import dev.starling.node.profile.Setting;
 import dev.starling.node.profile.TomlFile;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.peer.PeerException;
@@ -29,7 +30,7 @@ public final class ProfileEdit {
      */
     public static Path edit(CliCommand command, StagedFile.Access access, Consumer<TomlFile> edit) {
         UserFolders folders = UserFolders.required(command.shell().environment());
-        Path file = command.namedConfigurationFile().orElse(folders.configFile());
+        Path file = fileOf(command);
         folders.create(folders.config());
         folders.whileLocked("config", () -> {
             TomlFile content = TomlFile.readOr(file, HEADER);
@@ -39,9 +40,26 @@ public final class ProfileEdit {
         return file;
     }
 
+    /** Edits the file like {@link #edit}, after the {@link LockoutGuard} has seen the result. The edit runs twice. */
+    public static Path editAccess(
+            CliCommand command, Console console, StagedFile.Access access, Consumer<TomlFile> edit) {
+        // The lock must not be held while the user is asked.
+        TomlFile trial = TomlFile.readOr(fileOf(command), HEADER);
+        List<Setting> before = trial.settings();
+        edit.accept(trial);
+        LockoutGuard.checkSettings(command, console, before, trial.settings());
+        return edit(command, access, edit);
+    }
+
+    private static Path fileOf(CliCommand command) {
+        return command.namedConfigurationFile()
+                .orElseGet(() ->
+                        UserFolders.required(command.shell().environment()).configFile());
+    }
+
     /** Stores a tunnel's table, and reports it. */
     public static void saveTunnel(CliCommand command, Console console, List<String> table, Consumer<TomlFile> edit) {
-        Path file = edit(command, StagedFile.Access.DEFAULT, edit);
+        Path file = editAccess(command, console, StagedFile.Access.DEFAULT, edit);
         boolean running = reloadUp(command, console);
         String name = String.join(".", table);
         console.result(

@@ -236,7 +236,8 @@ public final class ProfileSession implements ContactNetwork, AutoCloseable {
         if (host == null) {
             DialingHost opened = new DialingHost(command, console, settings, network, targets, stop);
             dialer = opened;
-            host = keeper.add(opened.peer(), /* listens= */ false, process.orElse(null), notice -> {});
+            host = keeper.add(
+                    opened.peer(), opened.principal(), /* listens= */ false, process.orElse(null), notice -> {});
             host.prepareServices(opened::delegate);
             dialerTunnels = host;
             if (ownHosts.isEmpty()) {
@@ -402,7 +403,7 @@ public final class ProfileSession implements ContactNetwork, AutoCloseable {
                 network,
                 stop,
                 reach,
-                peer -> keeper.add(peer, /* listens= */ true, process.orElse(null), notices));
+                peer -> keeper.add(peer, peer.identity(), /* listens= */ true, process.orElse(null), notices));
         ownHosts.add(host);
         process.ifPresent(self -> self.showStatus(keeper::activity));
         return host;
@@ -474,6 +475,7 @@ public final class ProfileSession implements ContactNetwork, AutoCloseable {
     @Override
     public void close() {
         closed = true;
+        keeper.settle(stop);
         keeper.stop();
         process.ifPresent(ProfileProcess::stopServing);
         List<Runnable> steps = new ArrayList<>();

@@ -95,7 +95,7 @@ public final class ProfileShare implements AutoCloseable {
         if (!listens()) {
             return;
         }
-        ProfileHost host = keeper.add(peer, /* listens= */ true, process, notice -> {});
+        ProfileHost host = keeper.add(peer, peer.identity(), /* listens= */ true, process, notice -> {});
         if (isHost()) {
             process.showStatus(keeper::activity);
             process.serve(host, () -> withdraw(peer));

@@ -75,13 +75,13 @@ public final class Overview {
         return all().map(one -> paint.strong(TerminalText.inline(text(one, "name")))
                         + " ".repeat(width - text(one, "name").length() + 2)
                         + TerminalText.inline(String.join("; ", one.has("role") ? tunnel(one) : contact(one)))
-                        + whyRelayed(one, width + 2))
+                        + whyNotDirect(one, width + 2))
                 .toList();
     }
 
-    /** Returns the reason for a relayed path on indented lines. A tunnel does not repeat that of its contact. */
-    private String whyRelayed(JsonNode event, int indent) {
-        if (!text(event, "path").equals("relayed")
+    /** Returns the reason for a relayed or missing path on indented lines. A tunnel does not repeat that of its contact. */
+    private String whyNotDirect(JsonNode event, int indent) {
+        if (text(event, "path").equals("direct")
                 || texts(event, "peers").stream().anyMatch(contacts::containsKey)) {
             return "";
         }

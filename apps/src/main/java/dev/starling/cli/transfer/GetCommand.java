@@ -8,6 +8,7 @@ import dev.starling.cli.frame.FileAccess;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.PastedCommand;
+import dev.starling.cli.frame.Prompts;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TerminalText;

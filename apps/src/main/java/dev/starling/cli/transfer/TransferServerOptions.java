@@ -4,6 +4,7 @@ import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.OpenDefault;
+import dev.starling.cli.frame.Prompts;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.encoding.Multiaddr;

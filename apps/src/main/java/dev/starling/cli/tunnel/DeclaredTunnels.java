@@ -122,7 +122,7 @@ public final class DeclaredTunnels {
 
     /** Stores an {@code [expose.NAME]} table, which replaces one with the same name. */
     static void save(CliCommand command, Console console, TunnelDeclaration tunnel) {
-        requireOnly(command, "--name", "--allow", "--public");
+        requireOnly(command, "--name", "--allow", "--public", "--add");
         ProfileEdit.saveTunnel(command, console, List.of("expose", tunnel.name()), file -> {
             file.set(List.of("expose", tunnel.name(), "target"), TunnelDeclaration.text(tunnel.target()));
             file.set(

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,6 +41,7 @@ import picocli.CommandLine.Parameters;
         },
         footer = {
             "  starling expose 127.0.0.1:22 --name ssh --allow laptop",
+            "  starling expose --name ssh --allow nas --add",
             "  starling expose 8080 --name web --public",
             "  starling expose 53/udp --name dns --allow laptop",
             "  starling expose unix:/run/app.sock --name app --allow ann --allow bob"
@@ -79,6 +81,13 @@ public final class ExposeCommand extends CliCommand {
     @Option(names = "--save", order = 5, description = "Store the tunnel for 'starling up', and exit.")
     private boolean save;
 
+    @Option(
+            names = "--add",
+            order = 6,
+            description =
+                    "Add the peers of --allow to the stored tunnel NAME, which keeps its target and its other peers, and exit.")
+    private boolean add;
+
     @Mixin
     private final DrainOptions drain = new DrainOptions();
 
@@ -104,6 +113,10 @@ public final class ExposeCommand extends CliCommand {
     @Override
     public int run(Console console) {
         settings.check(this);
+        if (add) {
+            DeclaredTunnels.save(this, console, extended());
+            return ExitCode.DONE;
+        }
         List<TunnelDeclaration> tunnels = declarations(console);
         if (save) {
             DeclaredTunnels.save(this, console, tunnels.getFirst());
@@ -124,6 +137,26 @@ public final class ExposeCommand extends CliCommand {
                             () -> session.serve(drain));
             return ExitCode.DONE;
         }
+    }
+
+    private TunnelDeclaration extended() {
+        if (name == null || allowed.isEmpty() || target != null || everyone) {
+            throw usage("--add takes --name NAME and --allow PEER, and no TARGET");
+        }
+        TunnelDeclaration stored = DeclaredTunnels.of(configuration(), "expose").stream()
+                .filter(table -> table.name().equals(name))
+                .map(table -> DeclaredTunnels.expose(table.requireWellFormed(this)))
+                .findFirst()
+                .orElseThrow(() -> usage("there is no stored tunnel " + name + "; store it with --save first"));
+        if (stored.everyone()) {
+            throw usage(name + " is public, so it admits every peer already");
+        }
+        TunnelDeclaration added =
+                fromArguments(TunnelDeclaration.text(stored.target()), Contacts.read(shell().environment()));
+        List<String> all = Stream.concat(stored.allowed().stream(), added.allowed().stream())
+                .distinct()
+                .toList();
+        return new TunnelDeclaration(stored.name(), stored.target(), all, /* everyone= */ false);
     }
 
     private List<TunnelDeclaration> declarations(Console console) {

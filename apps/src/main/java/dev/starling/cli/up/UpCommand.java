@@ -22,6 +22,7 @@ import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.FolderLocation;
 import dev.starling.node.profile.RunningCommand;
 import dev.starling.node.profile.UserFolders;
+import dev.starling.node.service.Installation;
 import dev.starling.node.service.ServiceProcess;
 import dev.starling.peer.PeerException;
 import java.util.List;
@@ -101,14 +102,18 @@ public final class UpCommand extends CliCommand {
         boolean everywhere = network.listen().isEmpty() && !network.staysOnLoopback(network.bootstrap());
         Optional<FolderLocation> state = configuredState();
         state.ifPresent(FolderLocation::requireDisk);
-        try (ServiceProcess service = new ServiceProcess(shell().environment(), console::note);
+        try (UpWatchdog watchdog = new UpWatchdog(Installation.ofProcess(), shell().err(), Runtime.getRuntime()::halt);
+                ServiceProcess service = new ServiceProcess(shell().environment(), console::note);
                 ProfileSession session = new ProfileSession(this, console, settings, network, RunningCommand.Rank.UP)) {
             session.process().ifPresentOrElse(UpCommand::requireNoOther, () -> checkOtherIdentity(console));
             connect(session);
             UpParts parts = new UpParts(this, console, session);
             state.ifPresent(location -> location.remember(session.log()::note));
             try (UpRun run = new UpRun(this, console, session, settings, initial, applied, parts)) {
-                run.serve(service, () -> ((UpCommand) reread()).currentSettings(run.bootstrap(), keptPort, everywhere));
+                run.serve(
+                        service,
+                        watchdog,
+                        () -> ((UpCommand) reread()).currentSettings(run.bootstrap(), keptPort, everywhere));
                 return ExitCode.DONE;
             }
         }

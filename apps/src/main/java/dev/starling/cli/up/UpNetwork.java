@@ -15,6 +15,9 @@ import dev.starling.node.network.LocalContacts;
 import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.RememberedPeersFile;
 import dev.starling.node.profile.UserFolders;
+import dev.starling.peer.bootstrap.BootstrapStatus;
+import dev.starling.peer.protocol.ProtocolHost;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -74,6 +77,20 @@ final class UpNetwork {
         List<String> problems = network.apply(next.network());
         neighbours.update(kept);
         return problems;
+    }
+
+    /** Returns why other machines may not reach this one. Any thread may call this. */
+    List<String> problems() {
+        List<String> all = new ArrayList<>();
+        if (ProtocolHost.of(host.peer()) instanceof BootstrapStatus bootstrap) {
+            all.addAll(bootstrap.unreachableBootstrapPeers());
+        }
+        if (host.peer().status().counters().containsKey("host.duplicate-identity")) {
+            all.add(
+                    "two live processes have used one identity, which the log of 'starling up' names; on a machine whose disk is a copy,"
+                            + " join with 'starling fleet join --new-identity CODE'");
+        }
+        return all;
     }
 
     /** Starts the reports once there are bootstrap peers, and stores new addresses of contacts. */

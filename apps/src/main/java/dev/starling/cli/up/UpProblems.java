@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 final class UpProblems {
     /** The step that finds a problem, and later its end. */
     enum Source {
+        INSTALLATION,
         RELOAD,
         SETTINGS,
         PARTS

@@ -29,12 +29,10 @@ import dev.starling.node.host.InvalidExposure;
 import dev.starling.node.host.OptionalParts;
 import dev.starling.node.host.ProfileHost;
 import dev.starling.node.host.ProfileProcess;
-import dev.starling.node.host.SshPorts;
 import dev.starling.node.monitoring.ServiceNotifier;
 import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.FileChanges;
 import dev.starling.node.profile.LastSeenFile;
-import dev.starling.node.profile.SshConfig;
 import dev.starling.node.profile.TunnelDeclaration;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.node.service.ServiceProcess;
@@ -68,7 +66,6 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
     private final ProfileSession session;
     private final TunnelLog log;
     private final UpNetwork network;
-    private final Optional<SshPorts> ssh;
     private final Optional<Path> file;
     private final FileChanges changes;
     private final AtomicBoolean hangup = new AtomicBoolean();
@@ -126,7 +123,6 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
         host = session.ownHosts().getFirst();
         running = new OptionalParts(host.world());
         network = new UpNetwork(shell, session, profile, initial.host());
-        ssh = profile.map(own -> new SshPorts(host.tunnels(), new SshConfig(own)));
         services = new DeclaredServices(host.tunnels(), options.joinTimeout(), this);
         links = new ContactLinks(host.world(), host.tunnels(), options.joinTimeout(), saved);
         apply(initial);
@@ -143,6 +139,7 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
         line.with(
                 ProfileStatusFields.PROBLEMS,
                 Stream.of(
+                                network.problems(),
                                 problems.all(),
                                 session.fleetProblems(),
                                 session.process().flatMap(ProfileProcess::problem).stream()
@@ -181,14 +178,13 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
         if (!draining) {
             links.update(current);
             OptionalParts.attempt(() -> failures.addAll(network.apply(options, current, links.kept())), failures::add);
-            OptionalParts.attempt(
-                    () -> ssh.ifPresent(ports -> ports.update(current, links.kept(), options.timeout())),
-                    failures::add);
             failures.addAll(running.start(wanted));
         }
         problems.set(UpProblems.Source.PARTS, failures);
-        if (deferred == null && !current.fleet().self().equals(contacts.fleet().self())) {
-            // The default listeners depend on whether this machine is in a fleet.
+        if (deferred == null
+                && !(current.fleet().self().equals(contacts.fleet().self())
+                        && current.fleet().seeds().equals(contacts.fleet().seeds()))) {
+            // The default listeners and the bootstrap peers depend on the fleet.
             hangup.set(true);
         }
         contacts = current;
@@ -233,7 +229,8 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
      *
      * @param reader reads the configuration again
      */
-    void serve(ServiceProcess service, Supplier<UpSettings> reader) {
+    void serve(ServiceProcess service, UpWatchdog watchdog, Supplier<UpSettings> reader) {
+        watchdog.start(() -> session.stop().isSigterm(), () -> settings.drain().timeout());
         synchronized (this) {
             session.process()
                     .ifPresent(process -> process.onReload(() -> {
@@ -249,6 +246,8 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
         long pollsPerSave = SAVE_INTERVAL.dividedBy(POLL_INTERVAL);
         for (long polls = 1; !session.stop().within(POLL_INTERVAL); polls++) {
             poll(reader, polls % POLLS_PER_RETRY == 0);
+            problems.set(
+                    UpProblems.Source.INSTALLATION, watchdog.problem().stream().toList());
             service.publish(session.stop()::terminate);
             if (polls % pollsPerSave == 0) {
                 saveLastSeen();
@@ -276,7 +275,6 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
         }
         network.poll();
         if (!host.tunnels().refresh().isEquivalent(contacts)
-                || ssh.filter(SshPorts::isOutdated).isPresent()
                 || (retry && (services.hasFailures() || problems.has(UpProblems.Source.PARTS)))) {
             OptionalParts.attempt(
                     () -> apply(settings),
@@ -408,7 +406,6 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
     @Override
     public void close() {
         status.close();
-        OptionalParts.attempt(() -> ssh.ifPresent(SshPorts::close), log::note);
         saveLastSeen();
         links.close();
         running.close();

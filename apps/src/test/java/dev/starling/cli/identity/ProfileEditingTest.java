@@ -119,6 +119,28 @@ final class ProfileEditingTest {
     }
 
     @Test
+    void one_peer_is_added_to_a_stored_rule() {
+        run("expose --name ssh --allow fleet:all --add");
+        assertThat(run("config")).contains("laptop, fleet:all");
+        assertThat(user().call("expose", "--name", "web", "--allow", "laptop", "--add")
+                        .err())
+                .contains("no stored tunnel web");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"config --unset expose.ssh", "expose 22 --name ssh --allow fleet:all --save", "contacts remove laptop"})
+    void a_change_that_removes_the_last_login_asks_on_a_terminal_and_only_warns_in_a_script(String command) {
+        Cli.Result declined = user().onTerminal().reads("n\n").call(command.split(" "));
+        assertThat(declined.exitCode()).isOne();
+        assertThat(file).hasContent(COMMENTED);
+        assertThat(run("contacts list")).contains("laptop");
+
+        Cli.Result scripted = user().call(command.split(" "));
+        assertThat(scripted.exitCode()).isZero();
+        assertThat(scripted.err()).contains("laptop will lose access to ssh, and no peer can then log in");
+    }
+
+    @Test
     void the_ssh_configuration_is_included_once_before_the_users_own() throws IOException {
         Path own = Files.writeString(Files.createDirectory(home.resolve(".ssh")).resolve("config"), "Host work\r\n");
         String include = run("contacts ssh");

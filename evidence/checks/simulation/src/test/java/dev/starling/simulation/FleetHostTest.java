@@ -6,12 +6,16 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.starling.core.Bytes;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Hashes;
 import dev.starling.identity.Identity;
+import dev.starling.node.fleet.CallerProof;
 import dev.starling.node.fleet.FleetState;
+import dev.starling.node.fleet.Member;
 import dev.starling.node.fleet.Membership;
 import dev.starling.node.host.ContactLinks;
+import dev.starling.node.host.FleetRestorer;
 import dev.starling.node.host.FleetService;
 import dev.starling.node.host.ProfileHost;
 import dev.starling.node.host.RestartNotices;
@@ -24,9 +28,11 @@ import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
+import dev.starling.peer.bootstrap.BootstrapStatus;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.reach.Ticket;
 import dev.starling.seed.Seed;
+import dev.starling.sim.Absent;
 import dev.starling.sim.NatConfig;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
@@ -171,6 +177,79 @@ final class FleetHostTest {
         Stream withoutTag = thief.open(desktop.peer.peerId(), FleetService.PROTOCOL);
         withoutTag.write(new byte[64]);
         assertThatThrownBy(withoutTag::read).hasMessageContaining("reset");
+    }
+
+    /** Runs the fleet's service on a temporary identity, as a command without {@code up} does, and returns what it has stored. */
+    private FleetState dialAs(Identity member, FleetState before, Machine to) {
+        FleetState[] stored = {before};
+        Peer dialer = world.peer(_ -> {});
+        FleetService service = new FleetService(
+                new ProfileHost(dialer, () -> Contacts.NONE.with(stored[0]), _ -> {}),
+                member,
+                change -> stored[0] = change.apply(stored[0]),
+                _ -> {});
+        dialer.connect(to.peer.addresses(), ofSeconds(5));
+        for (int polls = 0; polls < 6; polls++) {
+            world.run(ofMillis(500));
+            service.pollAsDialer();
+        }
+        return stored[0];
+    }
+
+    @Test
+    void a_command_with_a_temporary_identity_learns_of_a_removal_and_confirms_it_unless_it_was_removed() {
+        world.crash(nas.peer);
+        world.crash(laptop.peer);
+        removeLaptop();
+
+        assertThat(dialAs(nas.peer.identity(), nas.state, desktop).revoked()).containsExactly(laptop.peer.peerId());
+        assertThat(desktop.fleet().unconfirmed(laptop.peer.peerId())).isEmpty();
+        assertThat(dialAs(laptop.peer.identity(), laptop.state, desktop)).isEqualTo(laptop.state);
+    }
+
+    @Test
+    void a_proof_serves_only_the_caller_that_it_names() {
+        Bytes fleet = key.publicKey();
+        Bytes proof = CallerProof.sign(nas.peer.identity(), fleet, desktop.peer.peerId());
+        assertThat(CallerProof.verify(proof, fleet, desktop.peer.peerId())).contains(nas.peer.peerId());
+        assertThat(CallerProof.verify(proof, fleet, laptop.peer.peerId())).isEmpty();
+        assertThat(CallerProof.verify(proof, nas.peer.identity().publicKey(), desktop.peer.peerId()))
+                .isEmpty();
+    }
+
+    @Test
+    void the_key_and_one_running_member_suffice_to_replace_the_key_holder() {
+        world.crash(laptop.peer);
+        removeLaptop();
+        world.run(ofSeconds(3));
+        world.crash(desktop.peer);
+        Peer fresh = world.peer(options -> options.bootstrap(seed.address()));
+        Ticket own = Ticket.parse(fresh.peerId().toString());
+        FleetRestorer restorer = new FleetRestorer(fresh, key, own, ofSeconds(10));
+        assertThatThrownBy(() -> restorer.fetch(List.of(desktop.ticket))).hasMessageContaining("no member");
+
+        restorer.fetch(List.of(desktop.ticket, nas.ticket));
+        Membership restored = restorer.claim("desktop");
+        world.run(ofSeconds(2));
+
+        assertThat(restored.members()).map(Member::name).containsExactlyInAnyOrder("desktop", "nas");
+        assertThat(nas.state.revoked()).containsExactlyInAnyOrder(desktop.peer.peerId(), laptop.peer.peerId());
+        assertThat(Contacts.NONE.with(nas.state).named("desktop")).contains(own);
+    }
+
+    @Test
+    void a_seed_that_cannot_be_reached_is_named_while_members_are_connected() {
+        BootstrapStatus status = (BootstrapStatus) ProtocolHost.of(nas.peer);
+        assertThat(status.unreachableBootstrapPeers()).isEmpty();
+        Absent absent = world.leave(seed.peer());
+        world.run(ofMinutes(1));
+        assertThat(status.unreachableBootstrapPeers())
+                .singleElement()
+                .asString()
+                .contains("is not connected");
+        world.restart(absent);
+        world.run(ofMinutes(1));
+        assertThat(status.unreachableBootstrapPeers()).isEmpty();
     }
 
     @Test

@@ -24,6 +24,8 @@ public record FleetState(Optional<PeerId> self, Optional<Membership> membership,
     public static final FleetState NONE = new FleetState(Optional.empty(), Optional.empty(), Set.of());
 
     private static final int ID_BYTES_MAX = 64;
+    private static final String NEW_IDENTITY =
+            "create a new code, and run 'starling fleet join --new-identity CODE' on the joining machine";
 
     /** Stores the state of a machine. Implementations are thread-safe. */
     public interface Store {
@@ -42,6 +44,10 @@ public record FleetState(Optional<PeerId> self, Optional<Membership> membership,
                 .flatMap(known -> known.members().stream())
                 .filter(one -> !self.equals(Optional.of(one.id())) && !revoked.contains(one.id()))
                 .toList();
+    }
+
+    public FleetSeeds seeds() {
+        return active().map(Membership::seeds).orElse(FleetSeeds.NONE);
     }
 
     /** Replaces this machine's fleet with a new one, whose list has the earlier removals. */
@@ -86,7 +92,16 @@ public record FleetState(Optional<PeerId> self, Optional<Membership> membership,
                             + (revoked.contains(id)
                                     ? " has been removed, which is permanent"
                                     : " is the same on both machines")
-                            + "; on the joining machine, delete identity.key, run 'starling init', and join again");
+                            + "; " + NEW_IDENTITY);
+        }
+        Optional<Member> present = membership.orElseThrow().entry(id).filter(one -> !one.hasName(name));
+        if (present.isPresent()) {
+            throw new PeerException(
+                    PeerException.Code.UNSUPPORTED,
+                    "the joining machine has the identity of the member "
+                            + present.get().name()
+                            + ". If it is a copy of that machine's disk, " + NEW_IDENTITY
+                            + ". If it is that machine, use 'starling contacts rename'");
         }
         return merge(membership.orElseThrow().add(fleetKey, self.orElseThrow(), name, machine));
     }
@@ -100,6 +115,19 @@ public record FleetState(Optional<PeerId> self, Optional<Membership> membership,
                             + " would gain its access; choose another name");
         }
         return merge(membership.orElseThrow().add(fleetKey, self.orElseThrow(), name, member.ticket()));
+    }
+
+    /** Signs a list in which this machine has a name, which may be that of a removed machine that it replaces. */
+    public FleetState claim(Identity fleetKey, String name, Ticket own) {
+        return merge(membership.orElseThrow().add(fleetKey, own.peerId(), name, own));
+    }
+
+    /** Returns this state with what an older one knows, so that it has the removals of both. */
+    public FleetState including(FleetState older) {
+        Set<PeerId> all = new TreeSet<>(revoked);
+        all.addAll(older.revoked);
+        FleetState both = new FleetState(self, membership, Collections.unmodifiableSet(all));
+        return older.membership.map(both::merge).orElse(both);
     }
 
     public FleetState leave() {

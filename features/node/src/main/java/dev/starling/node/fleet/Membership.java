@@ -1,6 +1,7 @@
 package dev.starling.node.fleet;
 
 import dev.starling.core.Bytes;
+import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.encoding.ProtoReader;
 import dev.starling.encoding.ProtoWriter;
@@ -60,6 +61,21 @@ public final class Membership {
 
     public long version() {
         return lists.isEmpty() ? 0 : lists.getLast().version();
+    }
+
+    /** Returns the seeds of the latest list that names any. A restored key may have signed a later one without knowing them. */
+    public FleetSeeds seeds() {
+        return lists.reversed().stream()
+                .map(MemberList::seeds)
+                .filter(seeds -> !seeds.equals(FleetSeeds.NONE))
+                .findFirst()
+                .orElse(FleetSeeds.NONE);
+    }
+
+    /** Signs a list with the key holder's new seeds, unless they are the fleet's already. */
+    public Membership replaceSeeds(Identity fleetKey, PeerId signer, List<Multiaddr> ownBefore, List<Multiaddr> next) {
+        FleetSeeds replaced = seeds().replace(ownBefore, next);
+        return replaced.equals(seeds()) ? this : sign(fleetKey, signer, replaced);
     }
 
     public List<Member> members() {
@@ -156,6 +172,10 @@ public final class Membership {
     }
 
     private Membership sign(Identity fleetKey, PeerId signer, Member... changes) {
+        return sign(fleetKey, signer, seeds(), changes);
+    }
+
+    private Membership sign(Identity fleetKey, PeerId signer, FleetSeeds seeds, Member... changes) {
         if (!fleetKey.publicKey().equals(fleet)) {
             throw refused("the key is that of another fleet; restore this fleet's key from its backup");
         }
@@ -167,7 +187,8 @@ public final class Membership {
                 signer,
                 (_, own) ->
                         new Member(own.name(), own.ticket(), own.removed(), /* heldKey= */ true, own.formerNames()));
-        return new Membership(fleet, List.of(MemberList.sign(fleetKey, version() + 1, next)), confirmations.values());
+        return new Membership(
+                fleet, List.of(MemberList.sign(fleetKey, version() + 1, next, seeds)), confirmations.values());
     }
 
     private static PeerException refused(String message) {

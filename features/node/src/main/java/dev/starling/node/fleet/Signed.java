@@ -6,7 +6,7 @@ import dev.starling.identity.PublicKey;
 
 /** A payload with an Ed25519 signature, which also covers a domain and the fleet's public key. */
 record Signed(Bytes payload, Bytes signature) {
-    private static final int SIGNATURE_BYTES = 64;
+    static final int SIGNATURE_BYTES = 64;
 
     static Signed by(Identity signer, String domain, Bytes fleet, Bytes payload) {
         return new Signed(payload, Bytes.wrap(signer.sign(message(domain, fleet, payload))));

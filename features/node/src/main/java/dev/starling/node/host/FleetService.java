@@ -4,6 +4,7 @@ import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Hashes;
 import dev.starling.identity.Identity;
+import dev.starling.node.fleet.CallerProof;
 import dev.starling.node.fleet.FleetState;
 import dev.starling.node.fleet.Membership;
 import dev.starling.peer.Connection;
@@ -34,6 +35,9 @@ import java.util.stream.Collectors;
 public final class FleetService {
     public static final String PROTOCOL = "/starling/fleet/1.0.0";
 
+    /** The same exchange for a caller with a temporary identity, which sends a {@link CallerProof} instead of the tag. */
+    private static final String DELEGATED_PROTOCOL = "/starling/fleet/delegated/1.0.0";
+
     private static final int HASH_BYTES = 32;
     private static final byte EQUAL = 0;
     private static final byte DIFFERENT = 1;
@@ -53,6 +57,7 @@ public final class FleetService {
 
     private final ProfileHost profile;
     private final ProtocolHost host;
+    private final Identity member;
     private final FleetState.Store store;
     private final Consumer<String> notes;
     private final Map<Long, Progress> byConnection = new HashMap<>();
@@ -68,7 +73,13 @@ public final class FleetService {
 
     /** @param notes receives each problem once, and must not block */
     public FleetService(ProfileHost profile, FleetState.Store store, Consumer<String> notes) {
+        this(profile, profile.peer().identity(), store, notes);
+    }
+
+    /** @param member the identity for which the host acts, if its own is a temporary one */
+    public FleetService(ProfileHost profile, Identity member, FleetState.Store store, Consumer<String> notes) {
         this.profile = profile;
+        this.member = member;
         this.store = store;
         this.notes = notes;
         host = ProtocolHost.of(profile.peer());
@@ -77,13 +88,33 @@ public final class FleetService {
     /** Applies the current state, and starts the exchanges that are due. Call this about twice a second. */
     public synchronized void poll() {
         FleetState state = excludeRemoved();
-        if (state.self().filter(id -> !id.equals(profile.peer().peerId())).isPresent()) {
-            report(
-                    "this host does not have the identity that has joined the fleet, so it does not learn of removals; use the profile's identity, or join again");
+        if (isOtherIdentity(state)) {
+            report("this host does not have the identity that has joined the fleet, so it does not learn of removals;"
+                    + " restart it with the profile's identity, or join again");
             return;
         }
         state.membership().ifPresent(this::storeIfChanged);
         state.active().ifPresent(this::spread);
+    }
+
+    /** Like {@link #poll}, for a host that only dials. Such a host may have another identity on purpose. */
+    public synchronized void pollAsDialer() {
+        if (!isOtherIdentity(excludeRemoved())) {
+            poll();
+        }
+    }
+
+    private boolean isOtherIdentity(FleetState state) {
+        return state.self().filter(id -> !id.equals(member.peerId())).isPresent();
+    }
+
+    private boolean isDelegate() {
+        return !member.peerId().equals(profile.peer().peerId());
+    }
+
+    /** Returns whether an exchange or a write is running, for which a command that ends should wait briefly. */
+    public synchronized boolean isBusy() {
+        return storing || byConnection.values().stream().anyMatch(progress -> progress.running);
     }
 
     /** Returns why this host may miss or forget a removal. */
@@ -98,8 +129,7 @@ public final class FleetService {
         }
     }
 
-    /** Applies the current state without spreading it, which suits a host that only dials, and returns that state. */
-    public synchronized FleetState excludeRemoved() {
+    private FleetState excludeRemoved() {
         FleetState state = profile.refresh().fleet();
         for (PeerId removed : state.revoked()) {
             if (excluded.add(removed)) {
@@ -135,9 +165,9 @@ public final class FleetService {
 
     /** The confirmation is published only through the store, so a member never confirms what a restart would undo. */
     private void store(Membership applied) {
-        Identity self = host.identity();
         try {
-            store.update(state -> state.merge(applied.hasConfirmed(self.peerId()) ? applied : applied.confirm(self)));
+            store.update(
+                    state -> state.merge(applied.hasConfirmed(member.peerId()) ? applied : applied.confirm(member)));
             synchronized (this) {
                 stored = Optional.of(applied);
                 problem = Optional.empty();
@@ -152,12 +182,13 @@ public final class FleetService {
     }
 
     private void spread(Membership known) {
-        if (!serving) {
+        if (!serving && !isDelegate()) {
             serving = true;
             profile.peer().handle(PROTOCOL, this::respond);
+            profile.peer().handle(DELEGATED_PROTOCOL, this::respondToDelegate);
         }
         List<HostConnection> members = host.connections().stream()
-                .filter(one -> known.isMember(one.remote()) && one.supportsProtocol(PROTOCOL))
+                .filter(one -> known.isMember(one.remote()) && one.supportsProtocol(protocol()))
                 .toList();
         byConnection.keySet().retainAll(members.stream().map(Connection::number).collect(Collectors.toSet()));
         for (Connection connection : members) {
@@ -177,12 +208,20 @@ public final class FleetService {
         progress.retryNs = host.eventLoop().nowNs() + RETRIES.delayNs(Math.max(1, progress.failures));
     }
 
+    private String protocol() {
+        return isDelegate() ? DELEGATED_PROTOCOL : PROTOCOL;
+    }
+
     /** Returns the state that the other side now includes, or empty after a failure. */
-    private Optional<Membership> request(Connection connection, Membership known) {
-        try (Stream stream = connection.open(TIMEOUT, PROTOCOL)) {
+    Optional<Membership> request(Connection connection, Membership known) {
+        try (Stream stream = connection.open(TIMEOUT, protocol())) {
             stream.timeout(TIMEOUT);
             byte[] encoded = known.encode().toArray();
-            stream.write(tag(known, profile.peer().peerId()));
+            PeerId caller = profile.peer().peerId();
+            stream.write(
+                    isDelegate()
+                            ? CallerProof.sign(member, known.fleet(), caller).toArray()
+                            : tag(known, caller));
             stream.write(Hashes.sha256(encoded));
             if (stream.readExactly(1)[0] != EQUAL) {
                 stream.write(encoded);
@@ -204,15 +243,29 @@ public final class FleetService {
         PeerId caller = stream.connection().remote();
         stream.timeout(TIMEOUT);
         byte[] tag = stream.readExactly(HASH_BYTES);
-        Membership known = profile.refresh().fleet().active().orElse(null);
-        if (known == null || !MessageDigest.isEqual(tag, tag(known, caller))) {
-            refuse(stream);
-        } else if (known.isMember(caller)) {
-            exchange(stream, known);
+        profile.refresh()
+                .fleet()
+                .active()
+                .filter(known -> MessageDigest.isEqual(tag, tag(known, caller)))
+                .ifPresentOrElse(known -> serve(stream, known, caller), () -> refuse(stream));
+    }
+
+    private void respondToDelegate(Stream stream) {
+        stream.timeout(TIMEOUT);
+        Bytes proof = Bytes.wrap(stream.readExactly(CallerProof.BYTES));
+        Optional<Membership> known = profile.refresh().fleet().active();
+        known.flatMap(fleet -> CallerProof.verify(
+                        proof, fleet.fleet(), stream.connection().remote()))
+                .ifPresentOrElse(caller -> serve(stream, known.orElseThrow(), caller), () -> refuse(stream));
+    }
+
+    private void serve(Stream stream, Membership known, PeerId caller) {
+        if (known.isMember(caller)) {
+            exchange(stream, known, caller);
         } else {
             admitUnlisted(stream);
             try {
-                exchange(stream, known);
+                exchange(stream, known, caller);
             } finally {
                 synchronized (this) {
                     unlisted.remove(stream);
@@ -230,7 +283,7 @@ public final class FleetService {
     }
 
     /** The caller's state comes first, because it may hold the list that admits the caller. */
-    private void exchange(Stream stream, Membership known) {
+    private void exchange(Stream stream, Membership known, PeerId caller) {
         boolean equal = Arrays.equals(
                 stream.readExactly(HASH_BYTES), Hashes.sha256(known.encode().toArray()));
         stream.write(new byte[] {equal ? EQUAL : DIFFERENT});
@@ -239,7 +292,7 @@ public final class FleetService {
             profile.refresh()
                     .fleet()
                     .active()
-                    .filter(merged -> merged.isMember(stream.connection().remote()))
+                    .filter(merged -> merged.isMember(caller))
                     .ifPresentOrElse(merged -> stream.write(merged.encode().toArray()), () -> refuse(stream));
         }
     }

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The user's names for other peers, as they were when the file was read. Names are local, and their case is ignored. A damaged entry
@@ -90,6 +91,13 @@ public final class Contacts {
         return state.equals(fleet) ? this : new Contacts(paired, damaged, state, readable);
     }
 
+    /** Returns these contacts without an entry of the contacts file. */
+    public Contacts without(String name) {
+        SortedMap<String, Ticket> rest = new TreeMap<>(paired);
+        rest.remove(normalize(name));
+        return new Contacts(rest, damaged, fleet, readable);
+    }
+
     public FleetState fleet() {
         return fleet;
     }
@@ -126,6 +134,7 @@ public final class Contacts {
                         && paired.equals(other.paired)
                         && fleet.others().equals(other.fleet.others())
                         && fleet.revoked().equals(other.fleet.revoked())
+                        && fleet.seeds().equals(other.fleet.seeds())
                         && fleet.self().equals(other.fleet.self()));
     }
 
@@ -273,6 +282,9 @@ public final class Contacts {
     /** Returns how to admit a refused contact to a tunnel. Other peers are never recommended, because they may be removed contacts. */
     public String adviceForRefused(PeerId peer) {
         Optional<String> name = nameOf(peer);
+        if (!knowsRemovals()) {
+            return "the fleet's list cannot be read, so no contact has access until that file is repaired";
+        }
         if (!readable) {
             return "the contacts cannot be read, so none of them has access until that file is repaired";
         }
@@ -289,6 +301,13 @@ public final class Contacts {
                         + ", repair that entry with 'starling contacts add NAME TICKET'";
     }
 
+    /** Returns the present and former names of the machines that the fleet has removed. */
+    Stream<String> removedNames() {
+        return fleet.membership().stream()
+                .flatMap(known -> known.removed().stream())
+                .flatMap(member -> Stream.concat(Stream.of(member.name()), member.formerNames().stream()));
+    }
+
     /** Returns the error message for a name that is not a contact. */
     public String unknown(String name) {
         String problem = damaged.get(normalize(name));
@@ -299,6 +318,9 @@ public final class Contacts {
         if (entry != null && isRevoked(entry.peerId())) {
             return name + " has been removed from your fleet; free its name with 'starling contacts remove " + name
                     + "'";
+        }
+        if (removedNames().anyMatch(normalize(name)::equals)) {
+            return name + " has been removed from your fleet; 'starling fleet list' shows its machines";
         }
         return "there is no contact \"" + name + "\""
                 + (byName.isEmpty() || byName.size() > 10

@@ -11,10 +11,14 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.zip.CRC32C;
 
-/** The file with a profile's {@link FleetState}: a header line, the CRC-32C of the state, and the state. */
+/**
+ * The file with a profile's {@link FleetState}: a header line, the CRC-32C of the state, and the state. A spare copy is written first, so it
+ * has every removal that the file has had.
+ */
 public record FleetFile(UserFolders folders) implements FleetState.Store {
     private static final Bytes HEADER = Bytes.utf8("starling-fleet 1\n");
 
@@ -27,27 +31,65 @@ public record FleetFile(UserFolders folders) implements FleetState.Store {
         return folders.data().resolve("fleet.key");
     }
 
-    /** Reads the state, or throws with {@code STORAGE}. */
+    private Path sparePath() {
+        return folders.data().resolve("fleet.spare");
+    }
+
+    /** Reads the state, from the spare copy if the file is damaged, or throws with {@code STORAGE}. */
     public FleetState read() {
         if (!ProfileFiles.mayExist(path())) {
             return FleetState.NONE;
         }
-        try (InputStream in = Files.newInputStream(path())) {
+        return readFrom(path())
+                .or(this::readSpare)
+                .orElseThrow(() -> new PeerException(
+                        PeerException.Code.STORAGE,
+                        path() + " is damaged, and so is its spare copy; restore it from this machine's backup,"
+                                + " or delete it and join the fleet again"));
+    }
+
+    private Optional<FleetState> readSpare() {
+        return ProfileFiles.mayExist(sparePath()) ? readFrom(sparePath()) : Optional.empty();
+    }
+
+    /** Returns empty if the file is damaged. */
+    private static Optional<FleetState> readFrom(Path file) {
+        try (InputStream in = Files.newInputStream(file)) {
             Bytes header = Bytes.wrap(in.readNBytes(HEADER.length() + Integer.BYTES));
             Bytes state = Bytes.wrap(in.readNBytes(2 * Membership.ENCODED_BYTES_MAX));
-            if (!header.equals(headerOf(state))) {
-                throw new IllegalArgumentException("its header or its checksum is wrong");
-            }
-            return FleetState.decode(state);
+            return header.equals(headerOf(state)) ? Optional.of(FleetState.decode(state)) : Optional.empty();
         } catch (IOException e) {
-            throw new PeerException(
-                    PeerException.Code.STORAGE, "cannot read " + path() + ": " + FileProblems.text(e), e);
-        } catch (IllegalArgumentException e) {
-            throw new PeerException(
-                    PeerException.Code.STORAGE,
-                    path() + " is damaged (" + e.getMessage()
-                            + "); restore it from this machine's backup, or delete it and join the fleet again",
-                    e);
+            throw new PeerException(PeerException.Code.STORAGE, "cannot read " + file + ": " + FileProblems.text(e), e);
+        } catch (IllegalArgumentException damaged) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Restores a damaged file, and brings the spare copy up to date, which an earlier release does not write.
+     *
+     * @param remembered the state that this process has read last
+     * @return whether the file was damaged and is whole again
+     * @throws PeerException with {@code STORAGE} if a file cannot be read or written
+     */
+    public boolean repair(FleetState remembered) {
+        if (!ProfileFiles.mayExist(path())
+                || readFrom(path())
+                        .filter(state -> readSpare().equals(Optional.of(state)))
+                        .isPresent()) {
+            return false;
+        }
+        try (LockFile _ = folders.lock("fleet")) {
+            Optional<FleetState> stored = readFrom(path());
+            if (stored.isPresent()) {
+                writeTo(sparePath(), stored.get());
+                return false;
+            }
+            Optional<FleetState> restored = readSpare()
+                    .map(spare -> spare.including(remembered))
+                    .or(() -> Optional.of(remembered).filter(state -> !state.equals(FleetState.NONE)));
+            restored.ifPresent(this::write);
+            return restored.isPresent();
         }
     }
 
@@ -67,14 +109,24 @@ public record FleetFile(UserFolders folders) implements FleetState.Store {
             FleetState before = read();
             FleetState after = change.apply(before);
             if (!after.equals(before)) {
-                Bytes state = after.encode();
-                StagedFile.replace(
-                        path(), Bytes.concat(headerOf(state), state).toArray(), StagedFile.Access.OWNER_ONLY);
+                write(after);
             }
             return after;
+        }
+    }
+
+    private void write(FleetState state) {
+        writeTo(sparePath(), state);
+        writeTo(path(), state);
+    }
+
+    private static void writeTo(Path file, FleetState state) {
+        Bytes encoded = state.encode();
+        try {
+            StagedFile.replace(file, Bytes.concat(headerOf(encoded), encoded).toArray(), StagedFile.Access.OWNER_ONLY);
         } catch (IOException e) {
             throw new PeerException(
-                    PeerException.Code.STORAGE, "cannot write " + path() + ": " + FileProblems.text(e), e);
+                    PeerException.Code.STORAGE, "cannot write " + file + ": " + FileProblems.text(e), e);
         }
     }
 }

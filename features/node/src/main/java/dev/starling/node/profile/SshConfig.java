@@ -1,23 +1,31 @@
 package dev.starling.node.profile;
 
 import dev.starling.core.Bytes;
-import dev.starling.encoding.PeerId;
 import dev.starling.net.FileProblems;
 import dev.starling.net.disk.StagedFile;
 import dev.starling.node.fleet.Member;
 import dev.starling.peer.PeerException;
+import dev.starling.platform.CommandShell;
 import dev.starling.platform.Platform;
-import dev.starling.reach.Ticket;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
-/** The OpenSSH configuration that leads each contact's name to its service {@code ssh}. While the file exists, {@code starling up} maintains it. */
+/** The OpenSSH configuration that leads each contact's name to its service {@code ssh}. While the file exists, each command that uses the contacts maintains it. */
 public record SshConfig(UserFolders folders) {
     public static final String SERVICE = "ssh";
+
+    private static final String HEADER =
+            "# Starling rewrites this file. Delete it to stop that, and put your own options into ~/.ssh/config.\n";
+    private static final String PROGRAM = "# Program: ";
 
     public Path path() {
         return folders.data().resolve("ssh_config");
@@ -36,42 +44,75 @@ public record SshConfig(UserFolders folders) {
         return "Include \"" + text + "\"";
     }
 
-    /**
-     * Writes the file, or throws with {@code STORAGE}.
-     *
-     * @param ports the local ports of {@code up}. A contact without one is reached through {@code starling forward}
-     */
-    public void write(Contacts contacts, Map<PeerId, Integer> ports) {
-        String program = Platform.of(path()).launcher();
-        StringBuilder text = new StringBuilder(
-                "# Starling rewrites this file. Delete it to stop that, and put your own options into ~/.ssh/config.\n");
-        Map<String, Ticket> hosts = new TreeMap<>(contacts.all());
-        contacts.fleet().others().stream()
-                .flatMap(member -> member.formerNames().stream())
-                .filter(Member.NAME.asMatchPredicate())
-                .forEach(name -> contacts.named(name).ifPresent(ticket -> hosts.put(name, ticket)));
-        hosts.forEach((name, ticket) -> {
-            Integer port = ports.get(ticket.peerId());
-            List<String> options = port == null
-                    ? List.of("ProxyCommand " + program + " forward " + name + " " + SERVICE + " --stdio")
-                    // Without these options, a setting for all hosts could skip the host key's check, use a proxy,
-                    // or reuse the connection to another contact.
-                    : List.of(
-                            "HostName 127.0.0.1",
-                            "Port " + port,
-                            "NoHostAuthenticationForLocalhost no",
-                            "CheckHostIP no",
-                            "ProxyCommand none",
-                            "ControlPath none");
-            text.append("\nHost ")
-                    .append(name)
-                    .append("\n    HostKeyAlias ")
-                    .append(name)
-                    .append('\n');
-            options.forEach(option -> text.append("    ").append(option).append('\n'));
-        });
+    /** Writes the file, or throws with {@code STORAGE}. SSH will start the launcher and the profile that the environment names. */
+    public void write(Contacts contacts, Map<String, String> environment) {
         folders.create(folders.data());
-        TomlFile.write(path(), text.toString(), StagedFile.Access.OWNER_ONLY);
+        TomlFile.write(path(), text(contacts, program(environment)), StagedFile.Access.OWNER_ONLY);
+    }
+
+    /**
+     * Brings the names up to date if the file exists, or throws with {@code STORAGE}. While a contact cannot be read, its name stays, because
+     * SSH would otherwise look for it in the DNS.
+     */
+    public void update(Contacts contacts, Map<String, String> environment) {
+        if (!contacts.isComplete() || !Files.exists(path())) {
+            return;
+        }
+        String before = new String(TomlFile.bytesOf(path()), StandardCharsets.UTF_8);
+        String program = before.lines()
+                .filter(line -> line.startsWith(PROGRAM))
+                .map(line -> line.substring(PROGRAM.length()))
+                .findFirst()
+                .orElseGet(() -> program(environment));
+        String after = text(contacts, program);
+        if (!after.equals(before)) {
+            TomlFile.write(path(), after, StagedFile.Access.OWNER_ONLY);
+        }
+    }
+
+    /** SSH may run with another {@code PATH}, as under cron. Only the launcher for POSIX systems passes its own path. */
+    private String program(Map<String, String> environment) {
+        String launcher = environment.getOrDefault("STARLING_LAUNCHER", "");
+        if (launcher.isEmpty()) {
+            return Platform.of(path()).launcher();
+        }
+        List<String> words = new ArrayList<>();
+        if (!environment.getOrDefault(UserFolders.HOME_VARIABLE, "").isEmpty()) {
+            words.addAll(List.of("env", UserFolders.HOME_VARIABLE + "=" + folders.data()));
+        }
+        words.add(Path.of(launcher).toAbsolutePath().toString());
+        String command = words.stream().map(CommandShell.POSIX::quote).collect(Collectors.joining(" "));
+        return command.matches("\\P{Cc}*")
+                ? command.replace("%", "%%")
+                : Platform.of(path()).launcher();
+    }
+
+    private static String text(Contacts contacts, String program) {
+        Set<String> names = new TreeSet<>(contacts.all().keySet());
+        contacts.fleet().others().forEach(member -> names.addAll(member.formerNames()));
+        // The name of a removed machine must fail, and not lead to whatever the local network calls by that name.
+        contacts.removedNames().forEach(names::add);
+        StringBuilder text = new StringBuilder(HEADER + PROGRAM + program + "\n");
+        names.stream()
+                .filter(Member.NAME.asMatchPredicate())
+                .forEach(name -> text.append(block(name, contacts.named(name).isPresent(), program)));
+        return text.toString();
+    }
+
+    /**
+     * Unlike {@code Host}, {@code Match host} ignores the letter case; the line {@code Host} serves shell completion. A proxy command ignores the
+     * port. The other options keep a setting for all hosts from redirecting the login, or from reusing another host's connection.
+     */
+    private static String block(String name, boolean listed, String program) {
+        return (listed ? "\nHost " + name : "") + """
+
+                Match host %1$s
+                    HostName %1$s
+                    HostKeyAlias %1$s
+                    ProxyCommand %2$s forward %1$s %3$s --stdio
+                    ProxyUseFdpass no
+                    ControlPath none
+                """.formatted(name, program, SERVICE);
     }
 
     /** Makes {@link #includeLine} the first line of the user's configuration, unless that has it already. The other bytes stay. */

@@ -1,5 +1,6 @@
 package dev.starling.node.profile;
 
+import dev.starling.node.fleet.FleetState;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ public final class WatchedContacts {
     private final Consumer<String> notes;
     private volatile Contacts last = Contacts.NONE;
     private List<String> reported = List.of();
+    private FleetState rememberedFleet = FleetState.NONE;
 
     /** The versions of the files that {@link #last} reflects, or null if they must be read. */
     private @Nullable List<Optional<ProfileFiles.Version>> version;
@@ -69,7 +71,9 @@ public final class WatchedContacts {
             return last;
         }
         try {
+            repairFleet();
             last = reader.get();
+            rememberedFleet = last.fleet();
             version = now;
             report(last.problems());
         } catch (RuntimeException | LinkageError | VirtualMachineError e) {
@@ -81,6 +85,15 @@ public final class WatchedContacts {
                     + "; all contacts are refused until the file can be read"));
         }
         return last;
+    }
+
+    private void repairFleet() {
+        try {
+            fleet.filter(file -> file.repair(rememberedFleet))
+                    .ifPresent(file -> notes.accept(file.path() + " was damaged, and has been restored"));
+        } catch (PeerException fullOrUnreadable) {
+            // The read that follows uses the spare copy, or reports the problem.
+        }
     }
 
     /** An unreadable contacts file must neither undo the fleet's removals nor lock its members out. */

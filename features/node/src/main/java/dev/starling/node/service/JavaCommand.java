@@ -42,7 +42,7 @@ final class JavaCommand {
         return words;
     }
 
-    private static Path ownJar() {
+    static Path ownJar() {
         return Path.of(URI.create(JavaCommand.class
                 .getProtectionDomain()
                 .getCodeSource()

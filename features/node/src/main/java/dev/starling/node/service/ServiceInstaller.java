@@ -5,9 +5,7 @@ import dev.starling.net.disk.FileTrees;
 import dev.starling.net.disk.StagedFile;
 import dev.starling.node.host.ControlClient;
 import dev.starling.node.host.ProfileProcess;
-import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.RunningCommand;
-import dev.starling.node.profile.SshConfig;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
@@ -17,7 +15,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -129,17 +126,13 @@ public final class ServiceInstaller {
         }
     }
 
-    /** Names any other {@code up}. Without one, SSH must not use the ports of a service that was killed. */
+    /** Names any other {@code up}. */
     private void inspectProfile() {
         UserFolders.of(service.environment).ifPresent(folders -> {
             try (ProfileProcess profile = observe(folders)) {
                 names(profile)
                         .forEach(up -> warnings.accept(
                                 up + " was not started by this service, so it still runs with its tunnels"));
-                SshConfig ssh = new SshConfig(folders);
-                if (names(profile).isEmpty() && Files.exists(ssh.path())) {
-                    ssh.write(Contacts.readOrNone(service.environment), Map.of());
-                }
             }
         });
     }

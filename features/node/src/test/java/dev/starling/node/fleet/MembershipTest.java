@@ -95,7 +95,10 @@ final class MembershipTest {
     @Test
     void a_member_cannot_change_the_list() {
         MemberList forged = MemberList.sign(
-                laptop, 99, new TreeMap<>(Map.of(nas.peerId(), new Member("nas", ticket(nas), true, false))));
+                laptop,
+                99,
+                new TreeMap<>(Map.of(nas.peerId(), new Member("nas", ticket(nas), true, false))),
+                FleetSeeds.NONE);
         assertThatThrownBy(() -> three.merge(with(three, 2, forged.signed()))).hasMessageContaining("signature");
         assertThatThrownBy(() -> FleetState.NONE.join(nas.peerId(), with(three, 2, forged.signed())))
                 .hasMessageContaining("signature");
@@ -168,8 +171,8 @@ final class MembershipTest {
             Identity machine = Identity.generate(random);
             entries.put(machine.peerId(), new Member("machine-" + entries.size(), ticket(machine), false, false));
         }
-        Membership full =
-                three.merge(with(three, 2, MemberList.sign(key, 9, entries).signed()));
+        Membership full = three.merge(
+                with(three, 2, MemberList.sign(key, 9, entries, FleetSeeds.NONE).signed()));
         Deque<String> sent = new ArrayDeque<>();
         Enrollment.invite(
                 text -> {

@@ -3,9 +3,12 @@ package dev.starling.node.profile;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
+import dev.starling.net.KeyFile;
 import dev.starling.net.tunnel.TunnelAddress;
+import dev.starling.node.fleet.FleetSeeds;
 import dev.starling.node.fleet.FleetState;
 import dev.starling.node.fleet.Membership;
 import dev.starling.node.host.AppliedSettings;
@@ -14,6 +17,7 @@ import dev.starling.reach.Ticket;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +26,8 @@ import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class FleetAccessTest {
     private static final TunnelAddress TARGET = TunnelAddress.parse("22");
@@ -122,9 +128,100 @@ final class FleetAccessTest {
         // The rest is a valid message, without the removal.
         byte[] whole = Files.readAllBytes(file.path());
         Files.write(file.path(), Arrays.copyOf(whole, whole.length - 40));
+        Files.write(folder.resolve("fleet.spare"), new byte[0]);
+        watched = new WatchedContacts(Map.of("STARLING_HOME", folder.toString()), _ -> {});
         assertThat(watched.current().all()).isEmpty();
         assertThat(admitted(watched.current(), laptop.peerId().toString())).isEmpty();
         assertThatThrownBy(() -> file.update(_ -> fleet)).hasMessageContaining("damaged");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_damaged_list_is_restored_with_its_removals(boolean fromMemory, @TempDir Path folder) throws IOException {
+        FleetFile file = new FleetFile(new UserFolders(folder, folder));
+        List<String> notes = new ArrayList<>();
+        WatchedContacts watched = new WatchedContacts(Map.of("STARLING_HOME", folder.toString()), notes::add);
+        file.update(_ -> fleet);
+        watched.current();
+        file.update(_ -> lost);
+        if (fromMemory) {
+            watched.current();
+            Files.delete(folder.resolve("fleet.spare"));
+        }
+
+        Files.write(file.path(), new byte[0]);
+
+        assertThat(watched.current().all()).containsOnlyKeys("nas");
+        assertThat(notes).singleElement().asString().contains("has been restored");
+        Files.delete(folder.resolve("fleet.spare"));
+        assertThat(file.read()).isEqualTo(lost);
+    }
+
+    @Test
+    void the_spare_copy_follows_a_removal_that_an_earlier_release_has_stored(@TempDir Path folder) throws IOException {
+        FleetFile file = new FleetFile(new UserFolders(folder, folder));
+        file.update(_ -> fleet);
+        byte[] outdated = Files.readAllBytes(file.path());
+        file.update(_ -> lost);
+        Files.write(folder.resolve("fleet.spare"), outdated);
+        assertThat(file.repair(FleetState.NONE)).isFalse();
+
+        Files.write(file.path(), new byte[0]);
+
+        assertThat(file.read()).isEqualTo(lost);
+    }
+
+    @Test
+    void a_copy_of_a_member_cannot_join_under_another_name() {
+        assertThatThrownBy(() -> fleet.add(key, "pi", nas)).hasMessageContainingAll("member nas", "--new-identity");
+        assertThat(fleet.add(key, "nas", nas).others()).hasSize(2);
+    }
+
+    @Test
+    void the_seeds_are_signed_and_outlast_other_changes() {
+        Multiaddr first = Multiaddr.parse("/ip4/192.0.2.1/tcp/9001");
+        Multiaddr second = Multiaddr.parse("/ip4/192.0.2.2/tcp/9001");
+        FleetState moved = fleet.merge(
+                fleet.active().orElseThrow().replaceSeeds(key, self.peerId(), List.of(first), List.of(second)));
+        FleetSeeds expected = new FleetSeeds(List.of(second), List.of(first));
+
+        assertThat(FleetState.decode(moved.add(key, "pi", friend).encode()).seeds())
+                .isEqualTo(expected);
+        // A restored key has signed a later list without them.
+        assertThat(moved.merge(lost.add(key, "pi", friend)
+                                .active()
+                                .orElseThrow()
+                                .remove(key, self.peerId(), nas.peerId()))
+                        .seeds())
+                .isEqualTo(expected);
+        assertThat(Contacts.NONE.with(moved).isEquivalent(Contacts.NONE.with(fleet)))
+                .isFalse();
+    }
+
+    @Test
+    void the_backup_is_a_key_file_that_names_the_members(@TempDir Path folder) {
+        Path backup = folder.resolve("fleet.key");
+        FleetBackup.write(backup, key, lost.active().orElseThrow());
+        assertThat(KeyFile.read(backup, false).peerId()).isEqualTo(key.peerId());
+        assertThat(FleetBackup.members(backup)).containsExactlyInAnyOrder(self, nas);
+    }
+
+    @Test
+    void the_ssh_configuration_follows_the_fleet_and_keeps_its_program(@TempDir Path folder) {
+        SshConfig ssh = new SshConfig(new UserFolders(folder, folder));
+        ssh.update(Contacts.NONE.with(fleet), Map.of());
+        assertThat(ssh.path()).doesNotExist();
+        ssh.write(Contacts.NONE.with(fleet), Map.of("STARLING_LAUNCHER", "/my 100%/starling"));
+
+        ssh.update(Contacts.UNREADABLE, Map.of());
+        assertThat(ssh.path()).content().contains("Host laptop\n");
+        ssh.update(Contacts.NONE.with(lost), Map.of());
+
+        assertThat(ssh.path())
+                .content()
+                .contains("Match host laptop\n", "starling' forward nas ssh --stdio", "my 100%%")
+                .doesNotContain("Host laptop\n", "127.0.0.1");
+        assertThat(Contacts.NONE.with(lost).unknown("Laptop")).contains("has been removed");
     }
 
     @Test

@@ -2,12 +2,16 @@ package dev.starling.peer.bootstrap;
 
 import dev.starling.peer.Peer;
 import dev.starling.peer.protocol.ProtocolHost;
+import java.util.List;
 import java.util.Optional;
 
 /** The state of a host's attempts to reach its bootstrap peers. Implementations are thread-safe and do not block. */
 public interface BootstrapStatus {
     /** Returns the cause and a remedy if the host has bootstrap addresses but no connection at all. */
     Optional<String> bootstrapProblem();
+
+    /** Returns the cause and a remedy for each bootstrap peer whose last dial has failed. */
+    List<String> unreachableBootstrapPeers();
 
     /** Reports that a bootstrap peer with a reservation has disconnected. Call this on the host's event loop. */
     void onBootstrapRelayLost();

@@ -83,7 +83,7 @@ final class BootstrapDialer {
 
     private final Consumer<? super String> onWrongPeer;
     private final ProblemLog log;
-    private BootstrapProblems problems;
+    private volatile BootstrapProblems problems;
     /** The configured name of each address that the latest lookup has returned. */
     private final Map<Multiaddr, Multiaddr> namesByAddress = new HashMap<>();
 
@@ -284,6 +284,11 @@ final class BootstrapDialer {
         }
         return Optional.of("no bootstrap peer is connected" + cause
                 + (fallbackFailed ? "; the peers that are known by their IP addresses cannot be reached either" : ""));
+    }
+
+    /** Describes each bootstrap peer that cannot be reached. Any thread may call this. */
+    List<String> unreachable() {
+        return problems.unreachable();
     }
 
     private String unanswered(String reason) {

@@ -235,6 +235,11 @@ record DefaultProtocolHost(
     }
 
     @Override
+    public List<String> unreachableBootstrapPeers() {
+        return swarm.bootstrap().unreachable();
+    }
+
+    @Override
     public Optional<String> bootstrapProblem() {
         return swarm.bootstrap().diagnosis();
     }

@@ -45,7 +45,7 @@ public final class BootstrapProblems {
         Entry entry = byAddress.get(configured);
         if (entry != null) {
             entry.peer = peer;
-            entry.problem.update(false);
+            entry.update(false);
         }
     }
 
@@ -54,7 +54,7 @@ public final class BootstrapProblems {
         Entry entry = byAddress.get(configured);
         if (entry != null && !entry.isConnected()) {
             entry.cause = cause;
-            entry.problem.update(true);
+            entry.update(true);
         }
     }
 
@@ -63,17 +63,27 @@ public final class BootstrapProblems {
         Entry entry = byAddress.get(configured);
         if (entry != null && !entry.isConnected()) {
             entry.cause = ": " + warning;
+            entry.failing = true;
             entry.problem.failPermanently();
         }
     }
 
     /** Notices bootstrap peers that have connected in another manner than by a bootstrap dial. */
     public void connectionsChanged() {
-        byAddress.values().stream().filter(Entry::isConnected).forEach(entry -> entry.problem.update(false));
+        byAddress.values().stream().filter(Entry::isConnected).forEach(entry -> entry.update(false));
     }
 
     public boolean areAllConnected() {
         return byAddress.values().stream().allMatch(Entry::isConnected);
+    }
+
+    /** Returns a sentence for each bootstrap peer whose last dial has failed. Any thread may call this. */
+    public List<String> unreachable() {
+        return byAddress.values().stream()
+                .distinct()
+                .filter(entry -> entry.failing)
+                .map(entry -> "the bootstrap peer " + entry.address + " is not connected" + entry.cause)
+                .toList();
     }
 
     public void cancel() {
@@ -87,7 +97,8 @@ public final class BootstrapProblems {
         @Nullable
         PeerId peer;
 
-        String cause = "";
+        volatile String cause = "";
+        volatile boolean failing;
 
         Entry(ProblemLog log, LinkLoop loop, Multiaddr address) {
             this.address = address;
@@ -99,6 +110,11 @@ public final class BootstrapProblems {
                             GRACE_NS,
                             this::warning,
                             () -> "the bootstrap peer " + address + " is reachable again"));
+        }
+
+        void update(boolean nowFailing) {
+            failing = nowFailing;
+            problem.update(nowFailing);
         }
 
         boolean isConnected() {

@@ -1,8 +1,5 @@
-package dev.starling.cli.transfer;
+package dev.starling.cli.frame;
 
-import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.TerminalText;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -10,11 +7,11 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** Prompts the user on the terminal. */
-final class Prompts {
+public final class Prompts {
     private Prompts() {}
 
     /** Prints a prompt on stderr and reads a line from stdin. Returns empty at the end of the input. */
-    static Optional<String> ask(Shell shell, String question) {
+    public static Optional<String> ask(Shell shell, String question) {
         Console.write(shell, TerminalText.block(question) + " ");
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         try {
@@ -36,7 +33,7 @@ final class Prompts {
     }
 
     /** Asks a yes-or-no question. An empty answer means {@code usual}, and the end of the input means no. */
-    static boolean confirm(Shell shell, String question, boolean defaultAnswer) {
+    public static boolean confirm(Shell shell, String question, boolean defaultAnswer) {
         while (true) {
             Optional<String> answer =
                     ask(shell, question + (defaultAnswer ? " [Y/n]" : " [y/N]")).map(String::strip);
@@ -57,6 +54,24 @@ final class Prompts {
                     // Ask again.
                 }
             }
+        }
+    }
+
+    /**
+     * Warns of a change's consequence, and on a terminal asks whether to make it. A script is not asked, and neither is a user whose input has
+     * ended.
+     *
+     * @throws CommandFailed if the user declines
+     */
+    public static void warnBefore(Shell shell, Console console, String consequence) {
+        console.note(consequence);
+        if (shell.outIsTerminal()
+                && shell.errIsTerminal()
+                && !console.json()
+                && ask(shell, "Continue? [y/N]")
+                        .filter(answer -> !answer.strip().matches("(?i)y|yes"))
+                        .isPresent()) {
+            throw new CommandFailed("nothing was changed");
         }
     }
 }

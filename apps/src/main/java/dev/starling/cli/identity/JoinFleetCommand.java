@@ -1,0 +1,202 @@
+package dev.starling.cli.identity;
+
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.session.DhtMode;
+import dev.starling.cli.session.HostSession;
+import dev.starling.cli.session.HostSettings;
+import dev.starling.cli.session.ProfileIdentity;
+import dev.starling.identity.Identity;
+import dev.starling.node.fleet.Enrollment;
+import dev.starling.node.fleet.FleetState;
+import dev.starling.node.fleet.Member;
+import dev.starling.node.fleet.Membership;
+import dev.starling.node.host.FleetRestorer;
+import dev.starling.node.profile.FleetBackup;
+import dev.starling.node.profile.FleetFile;
+import dev.starling.node.profile.IdentityUse;
+import dev.starling.peer.PeerException;
+import dev.starling.reach.Ticket;
+import dev.starling.wormhole.Code;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code starling fleet join}. */
+@Command(
+        header = "Join a fleet with the code of 'starling fleet add', or with the backup of its key.",
+        description = "With --json one line {\"event\":\"joined\",\"name\",\"peerId\",\"ticket\",\"members\"}.",
+        footer = {
+            "  starling fleet join 7-crossover-clockwork",
+            "  starling fleet join --restore /media/stick/fleet.key --name desktop --force"
+        })
+final class JoinFleetCommand extends CliCommand {
+    @Parameters(
+            arity = "0..*",
+            paramLabel = "CODE",
+            description = "The code that the machine with the fleet key has printed.")
+    private List<String> code = new ArrayList<>();
+
+    @Option(
+            names = "--force",
+            order = 1,
+            description = "Replace this machine's present fleet, whose rules for fleet:all then admit the new one."
+                    + " With --restore, also remove the member that has the name.")
+    private boolean force;
+
+    @Option(
+            names = "--new-identity",
+            order = 2,
+            description =
+                    "First give this machine a new identity, because its disk is a copy or the fleet has removed it.")
+    private boolean newIdentity;
+
+    @Option(
+            names = "--restore",
+            paramLabel = "FILE",
+            order = 3,
+            description = "Join with this backup of fleet.key instead of a code.")
+    private @Nullable Path backup;
+
+    @Option(names = "--name", paramLabel = "NAME", order = 4, description = "With --restore, the name of this machine.")
+    private @Nullable String name;
+
+    @Option(
+            names = "--member",
+            paramLabel = "PEER",
+            order = 5,
+            description =
+                    "With --restore, the ticket or the peer id of a running member. Default: those that the backup names.")
+    private List<String> members = new ArrayList<>();
+
+    @Mixin
+    private final CodeOptions meeting = new CodeOptions();
+
+    JoinFleetCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    public int run(Console console) {
+        Optional<Code> given = CodeOptions.parse(code, this);
+        Path key = backup;
+        if (key == null && given.isEmpty()) {
+            throw usage(
+                    "missing argument CODE: run 'starling fleet add NAME' on the machine that has created the fleet");
+        }
+        if (key == null ? name != null || !members.isEmpty() : name == null || given.isPresent()) {
+            throw usage("give either CODE, or --restore FILE with --name NAME");
+        }
+        FleetFile file = FleetCommand.fileOf(this);
+        Ticket own = ownTicket(file, console);
+        FleetState state = key == null ? enroll(given, own, file, console) : restore(key, own, file, console);
+        String joined =
+                FleetKey.activeIn(state).entry(own.peerId()).orElseThrow().name();
+        List<String> others = state.others().stream().map(Member::name).sorted().toList();
+        console.result(
+                () -> ContactsCommand.json("joined", joined, own).with("members", others),
+                () -> console.paint().strong("joined the fleet as " + joined) + " (" + own.peerId()
+                        + ")\nits other machines are " + String.join(", ", others));
+        return ExitCode.DONE;
+    }
+
+    private Ticket ownTicket(FleetFile file, Console console) {
+        Ticket own = OwnTicket.of(shell(), null, meeting.bootstrap(), List.of());
+        if (newIdentity) {
+            FleetKey.install(
+                    shell(), file.folders().identityFile(), "identity", Identity.generate(new SecureRandom()), console);
+            console.note("this machine has a new identity; restart 'starling up' if it runs");
+            return OwnTicket.of(shell(), null, meeting.bootstrap(), List.of());
+        }
+        FleetState state = file.read();
+        if (FleetCommand.isMember(state, own) && !force) {
+            throw new CommandFailed(
+                    "this machine is already in a fleet, as "
+                            + FleetKey.activeIn(state)
+                                    .entry(own.peerId())
+                                    .orElseThrow()
+                                    .name()
+                            + ". If its disk is a copy of that machine's, add --new-identity; to replace the fleet, add --force");
+        }
+        return own;
+    }
+
+    private FleetState enroll(Optional<Code> given, Ticket own, FleetFile file, Console console) {
+        meeting.warnIfPublic(this, console);
+        return meeting.meet(
+                this,
+                console,
+                given,
+                "",
+                "",
+                (transfers, named, options) -> transfers.exchange(
+                        Enrollment.PURPOSE, swap -> Enrollment.join(swap, own, file), named, options));
+    }
+
+    private FleetState restore(Path keyFile, Ticket own, FleetFile file, Console console) {
+        String wanted = ContactsCommand.name(name, this);
+        // A USB stick has no permissions.
+        Identity key = shell().worlds().keys().read(keyFile, /* evenIfLoose= */ true);
+        List<Ticket> machines = machines(keyFile, own);
+        HostSettings settings = new HostSettings().as(IdentityUse.NONE);
+        settings.identity(ProfileIdentity.stored(shell()).orElseThrow());
+        settings.dials(meeting.bootstrap(), List.of());
+        Membership fleet;
+        try (HostSession session = HostSession.open(shell(), console, settings, options -> {
+            options.outboundOnly(true);
+            meeting.bootstrap().forEach(seed -> options.bootstrap(seed.toString()));
+        })) {
+            if (!meeting.bootstrap().isEmpty()) {
+                DhtMode.CLIENT.join(session.peer(), /* privateAddresses= */ false);
+            }
+            FleetRestorer restorer = new FleetRestorer(session.peer(), key, own, settings.joinTimeout());
+            console.note("asking the fleet's machines for its list");
+            if (FleetRestorer.holderOf(fetch(session, restorer, machines), wanted, own)
+                            .isPresent()
+                    && !force) {
+                throw new CommandFailed("another machine of the fleet is or was named " + wanted
+                        + "; add --force to remove that machine, or choose another name");
+            }
+            fleet = session.await("the members", () -> restorer.claim(wanted));
+        }
+        FleetKey.install(shell(), file.keyPath(), "fleet", key, console);
+        new FleetKey(file, key, own.peerId()).change(state -> state.join(own.peerId(), fleet), console);
+        return file.read();
+    }
+
+    private List<Ticket> machines(Path keyFile, Ticket own) {
+        List<Ticket> all = new ArrayList<>(FleetBackup.members(keyFile));
+        try {
+            members.forEach(text -> all.add(Ticket.parse(text)));
+        } catch (PeerException e) {
+            throw usage("--member: " + e.getMessage());
+        }
+        all.removeIf(machine -> machine.peerId().equals(own.peerId()));
+        if (all.isEmpty()) {
+            throw new CommandFailed(
+                    keyFile + " is a key, but names no members, because it is from an earlier release or from before"
+                            + " any had joined; add --member with the peer id of any member, which 'starling id' prints there");
+        }
+        return all;
+    }
+
+    private static Membership fetch(HostSession session, FleetRestorer restorer, List<Ticket> machines) {
+        try {
+            return session.await("the members", () -> restorer.fetch(machines));
+        } catch (PeerException e) {
+            throw new CommandFailed(
+                    e.getMessage()
+                            + "; check that 'starling up' runs on a member and that this machine has the fleet's seed, or name a later member with --member");
+        }
+    }
+}

@@ -1,0 +1,75 @@
+package dev.starling.cli.identity;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.cli.Cli;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.identity.Identity;
+import dev.starling.net.KeyFile;
+import dev.starling.node.profile.FleetFile;
+import dev.starling.node.profile.UserFolders;
+import dev.starling.reach.Ticket;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The fleet's commands that need no second machine. */
+@Tag("large")
+final class FleetCommandTest {
+    private final Path home;
+    private final FleetFile fleet;
+
+    FleetCommandTest(@TempDir Path home) throws IOException {
+        this.home = home;
+        fleet = new FleetFile(new UserFolders(home, home));
+        Files.writeString(home.resolve("config.toml"), "bootstrap = [\"127.0.0.1:1\", \"127.0.0.1:2\"]\n");
+        call("init");
+        assertThat(call("fleet create desktop").exitCode()).isZero();
+    }
+
+    private Cli.Result call(String command) {
+        return new Cli()
+                .variables(Map.of("STARLING_HOME", home.toString(), "HOME", home.toString()))
+                .call(command.split(" "));
+    }
+
+    private static Multiaddr seed(int port) {
+        return Multiaddr.parse("/ip4/127.0.0.1/tcp/" + port);
+    }
+
+    @Test
+    void the_list_shows_this_machine_and_the_key_holder() {
+        assertThat(call("fleet list").out().strip()).matches("desktop +12D3\\w+  this one  key");
+    }
+
+    @Test
+    void a_member_is_offered_a_new_identity_before_it_joins_again() {
+        assertThat(call("fleet join 7-crossover-clockwork").err()).contains("as desktop", "--new-identity");
+    }
+
+    @Test
+    void a_key_without_members_is_recognized_and_the_message_says_what_else_it_needs() throws IOException {
+        Files.delete(fleet.path());
+        assertThat(call("fleet remove laptop").err()).contains("fleet join --restore");
+        assertThat(call("fleet join --name desktop --restore " + fleet.keyPath())
+                        .err())
+                .contains("add --member");
+    }
+
+    @Test
+    void commands_use_the_fleets_seeds_in_place_of_the_retired_ones() {
+        Identity key = KeyFile.read(fleet.keyPath(), false);
+        fleet.update(state -> state.merge(state.active()
+                .orElseThrow()
+                .replaceSeeds(key, state.self().orElseThrow(), List.of(seed(1)), List.of(seed(3)))));
+
+        String ticket = call("id --json").out().replaceFirst("(?s).*\"ticket\":\"([^\"]*)\".*", "$1");
+
+        assertThat(Ticket.parse(ticket).bootstrap()).containsExactly(seed(2), seed(3));
+    }
+}

@@ -1,0 +1,41 @@
+package dev.starling.node.fleet;
+
+import dev.starling.encoding.Multiaddr;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The seeds and relays that the key holder has chosen for all members.
+ *
+ * @param retired those that it has replaced, the latest first. They may still be in a member's configuration
+ */
+public record FleetSeeds(List<Multiaddr> current, List<Multiaddr> retired) {
+    public static final FleetSeeds NONE = new FleetSeeds(List.of(), List.of());
+
+    private static final int RETIRED_MAX = 32;
+
+    /** Returns the seeds after the key holder has replaced its own. */
+    FleetSeeds replace(List<Multiaddr> ownBefore, List<Multiaddr> next) {
+        return new FleetSeeds(
+                List.copyOf(next),
+                Stream.of(ownBefore, current, retired)
+                        .flatMap(List::stream)
+                        .filter(seed -> !includes(next, seed))
+                        .distinct()
+                        .limit(RETIRED_MAX)
+                        .toList());
+    }
+
+    public boolean isRetired(Multiaddr seed) {
+        return includes(retired, seed);
+    }
+
+    /** Returns the current seeds that a member's own ones do not include. */
+    public List<Multiaddr> missingFrom(List<Multiaddr> own) {
+        return current.stream().filter(seed -> !includes(own, seed)).toList();
+    }
+
+    private static boolean includes(List<Multiaddr> seeds, Multiaddr seed) {
+        return seeds.stream().anyMatch(one -> one.withoutPeerId().equals(seed.withoutPeerId()));
+    }
+}
