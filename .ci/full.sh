@@ -74,6 +74,7 @@ step command-line alone 1200 evidence/manual/run command-line
 part system
 step nat-matrix 80 1200 evidence/system/nat/run
 step fuzzer 120 1200 evidence/checks/fuzz/run 4
+step office 70 600 evidence/system/tunnels/office
 step ipv6 100 600 evidence/system/ipv6/run
 step offline 60 900 evidence/system/offline/run
 step crash 100 600 evidence/system/crash/run 20 300

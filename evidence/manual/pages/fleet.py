@@ -1,6 +1,6 @@
 from machine import Machine
 from network import Network
-from premises import CODE, REACHABLE, homes_with_profiles, log_in, start_seed, start_ssh_server
+from premises import CODE, REACHABLE, SEED_READY, homes_with_profiles, log_in, start_seed, start_ssh_server
 
 
 def _create_fleet(network: Network, desktop: Machine, laptop: Machine) -> None:
@@ -62,3 +62,37 @@ def replace_the_machine_with_the_key(network: Network) -> None:
     spare.run('init seed')
     spare.run('--restore').prints('joined the fleet as desktop')
     spare.run('fleet list').prints('removed')
+
+
+def replace_the_fleet_after_a_theft_of_its_key(network: Network) -> None:
+    start_seed(network)
+    spare, laptop = homes_with_profiles(network, 'spare', 'laptop')
+    spare.shell('starling fleet create desktop')
+    add = spare.start_shell('starling fleet add laptop')
+    laptop.shell(f'starling fleet join {add.prints(CODE)}')
+    add.exits()
+
+    spare.run('fleet leave')
+    spare.run('fleet create')
+    add = spare.start('fleet add laptop')
+    network.placeholders['7-crossover-clockwork'] = add.shows(CODE)
+    laptop.run('join --force').prints('joined the fleet as laptop')
+    add.exits()
+
+
+def use_a_seed_on_port_443(network: Network) -> None:
+    server = network.server('seed')
+    server.start_shell('sysctl net.ipv4.ip_unprivileged_port_start=0', as_root=True).exits()
+    server.start('--listen 192.0.2.7:443').prints(SEED_READY)
+    desktop, laptop = network.home('desktop'), network.home('laptop')
+    for machine in (desktop, laptop):
+        machine.run('init seed.example.org:443')
+    _create_fleet(network, desktop, laptop)
+
+
+def restart_after_an_upgrade(network: Network) -> None:
+    start_seed(network)
+    desktop, = homes_with_profiles(network, 'desktop')
+    desktop.shell('starling service install')
+    desktop.run('service install')
+    desktop.run('starling status').prints('up')

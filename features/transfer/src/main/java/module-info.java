@@ -11,7 +11,8 @@ module dev.starling.transfer {
     exports dev.starling.transfer;
     exports dev.starling.transfer.address to
             dev.starling.apps,
-            dev.starling.chat;
+            dev.starling.chat,
+            dev.starling.seed;
     exports dev.starling.wormhole.json to
             dev.starling.apps,
             dev.starling.chat;

@@ -9,8 +9,10 @@ import dev.starling.cli.frame.OpenDefault;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.node.profile.IdentityUse;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.PeerOptions;
 import dev.starling.transfer.TransferOptions;
 import dev.starling.transfer.Transfers;
 import dev.starling.transfer.address.MailboxUrl;
@@ -97,21 +99,40 @@ final class CodeOptions {
                 () -> JsonLine.event("code").with("code", code.text()),
                 () -> "code: " + console.paint().strong(code.text()) + "\non the other machine, " + instruction + code
                         + mailbox.map(url -> " --relay-url " + url).orElse(""));
+        List<Multiaddr> seeds =
+                mailbox.map(url -> fallbackSeeds(url, given.isPresent())).orElse(List.of());
         try (HostSession session =
-                HostSession.open(command.shell(), console, new HostSettings().as(IdentityUse.NONE), options -> {})) {
+                HostSession.open(command.shell(), console, new HostSettings().as(IdentityUse.NONE), reaching(seeds))) {
             Transfers transfers = Transfers.on(session.peer());
             return session.await(
                     "the other side",
                     () -> exchange.run(
                             transfers,
                             given.isPresent() ? _ -> {} : named,
-                            options -> apply(options, given, mailbox, console)));
+                            options -> apply(options.fallbackSeeds(seeds), given, mailbox, console)));
         } catch (PeerException e) {
             throw new CommandFailed(e.getMessage()
                     + (e.code() == PeerException.Code.UNREACHABLE
                             ? "; name another mailbox server with --relay-url" + alternative
                             : ""));
         }
+    }
+
+    /** The side that prints the code stays with a mailbox server that is not at a seed, because the other side may not know the seeds. */
+    private List<Multiaddr> fallbackSeeds(URI mailbox, boolean hasCode) {
+        List<Multiaddr> seeds = bootstrap.stream()
+                .filter(seed -> !seed.has(MultiaddrProtocol.DNSADDR))
+                .toList();
+        boolean atSeed =
+                seeds.stream().anyMatch(seed -> SeedSettings.hostOf(seed).equalsIgnoreCase(MailboxUrl.host(mailbox)));
+        return hasCode || atSeed ? seeds : List.of();
+    }
+
+    /** Returns the options of a peer that only asks seeds. They are its bootstrap peers, so that the user's proxy applies to them. */
+    static Consumer<PeerOptions> reaching(List<Multiaddr> seeds) {
+        return options -> seeds.stream()
+                .filter(seed -> !seed.has(MultiaddrProtocol.DNSADDR))
+                .forEach(seed -> options.outboundOnly(true).bootstrap(seed.toString()));
     }
 
     void warnIfPublic(CliCommand command, Console console) {

@@ -291,7 +291,7 @@ public final class InitCommand extends CliCommand {
 
     private Optional<ServiceDirectory> ask(Multiaddr node, Console console) {
         HostSettings settings = new HostSettings().as(IdentityUse.NONE);
-        try (HostSession session = HostSession.open(shell(), console, settings, options -> {})) {
+        try (HostSession session = HostSession.open(shell(), console, settings, CodeOptions.reaching(List.of(node)))) {
             Optional<ServiceDirectory> services = session.await("the seed", () -> {
                 Connection connection = session.peer().connect(node, timeout);
                 try {

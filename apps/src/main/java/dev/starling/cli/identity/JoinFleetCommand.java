@@ -95,7 +95,7 @@ final class JoinFleetCommand extends CliCommand {
                     "missing argument CODE: run 'starling fleet add NAME' on the machine that has created the fleet");
         }
         if (key == null ? name != null || !members.isEmpty() : name == null || given.isPresent()) {
-            throw usage("give either CODE, or --restore FILE with --name NAME");
+            throw usage("give either CODE, or --restore FILE with --name NAME; --member needs --restore");
         }
         FleetFile file = FleetCommand.fileOf(this);
         Ticket own = ownTicket(file, console);

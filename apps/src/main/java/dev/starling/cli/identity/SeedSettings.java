@@ -184,7 +184,7 @@ final class SeedSettings {
         });
     }
 
-    private static String hostOf(Multiaddr address) {
+    static String hostOf(Multiaddr address) {
         String name = address.components().getFirst().text();
         return name.contains(":") ? "[" + name + "]" : name;
     }

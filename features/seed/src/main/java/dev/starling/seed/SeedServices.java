@@ -20,10 +20,12 @@ import dev.starling.peer.link.Listening;
 import dev.starling.peer.listen.VirtualHost;
 import dev.starling.peer.problems.LimitLog;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.protocol.TextStreams;
 import dev.starling.peer.serving.InFlight;
 import dev.starling.reach.RelayService;
 import dev.starling.transfer.Mailboxes;
 import dev.starling.transfer.TransitRelay;
+import dev.starling.transfer.address.MailboxUrl;
 import dev.starling.turn.TurnServerMachine;
 import dev.starling.turn.TurnUsers;
 import java.io.IOException;
@@ -172,6 +174,7 @@ final class SeedServices {
         server.configure(options.mailboxLimits, options.mailboxConnections, options.mailboxPolicy);
         server.onRefusal(options.refusals);
         mailboxes = Optional.of(server);
+        TextStreams.serve(ProtocolHost.of(peer), MailboxUrl.SEED_PROTOCOL, server);
         Endpoint local = ports.of(SeedService.MAILBOX);
         try {
             if (simulated.isPresent()) {

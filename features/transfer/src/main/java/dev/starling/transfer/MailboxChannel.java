@@ -69,11 +69,19 @@ final class MailboxChannel {
      * @throws PeerException if it fails
      */
     Agreed agree() {
+        return agree(/* waits= */ true).orElseThrow();
+    }
+
+    /** Returns empty if {@code waits} is false and the other side is not at this server. */
+    Optional<Agreed> agree(boolean waits) {
         while (true) {
             switch (next()) {
                 case WormholeOutput.Named(Code code) -> named.accept(code);
                 case WormholeOutput.Notice(String text) -> options.notes().accept(text);
                 case WormholeOutput.NobodyYet nobody -> {
+                    if (!waits) {
+                        return Optional.empty();
+                    }
                     if (!waitingReported) {
                         options.notes()
                                 .accept(
@@ -82,7 +90,7 @@ final class MailboxChannel {
                     waitingReported = true;
                 }
                 case WormholeOutput.Agreed(WormholeKeys keys, Map<?, ?> versions) -> {
-                    return new Agreed(keys, RemoteStarling.of(versions), versions);
+                    return Optional.of(new Agreed(keys, RemoteStarling.of(versions), versions));
                 }
                 case WormholeOutput.Heard early -> unexpected(early);
                 case WormholeOutput.Closed over -> unexpected(over);

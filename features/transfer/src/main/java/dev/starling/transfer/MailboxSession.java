@@ -10,6 +10,7 @@ import dev.starling.peer.link.LoopEnv;
 import dev.starling.peer.link.TextLink;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.retry.Timeouts;
+import dev.starling.transfer.address.MailboxUrl;
 import dev.starling.wormhole.WormholeInput;
 import dev.starling.wormhole.WormholeMachine;
 import dev.starling.wormhole.WormholeOutput;
@@ -58,8 +59,16 @@ final class MailboxSession implements AutoCloseable {
     /** The reason why the last attempt at the first connection failed, or an empty string. */
     private String lastFailure = "";
 
+    private final boolean waits;
+
     MailboxSession(ProtocolHost host, TransferOptions options, WormholePlan plan) {
+        this(host, options, plan, /* waits= */ true);
+    }
+
+    /** @param waits whether to claim a nameplate at which nobody waits yet, instead of ending the session */
+    MailboxSession(ProtocolHost host, TransferOptions options, WormholePlan plan, boolean waits) {
         this.host = host;
+        this.waits = waits;
         addresses = options.serverAddresses();
         firstTimeout = options.serverTimeout()
                 .map(total -> total.dividedBy(addresses.size()))
@@ -80,8 +89,8 @@ final class MailboxSession implements AutoCloseable {
     // ---- on the host's event loop
 
     private void retryFor(Duration timeout) {
-        failureAtDeadline = "the mailbox server " + addresses.getLast().getHost() + " could not be reached within "
-                + Timeouts.text(timeout);
+        failureAtDeadline = "the mailbox server " + MailboxUrl.host(addresses.getLast())
+                + " could not be reached within " + Timeouts.text(timeout);
         deadlineTimer.at(host.eventLoop().nowNs() + timeout.toNanos());
     }
 
@@ -120,7 +129,14 @@ final class MailboxSession implements AutoCloseable {
             }
             case WormholeOutput.Notice o -> events.put(o);
             case WormholeOutput.Named o -> events.put(o);
-            case WormholeOutput.NobodyYet o -> events.put(o);
+            case WormholeOutput.NobodyYet o -> {
+                if (waits) {
+                    events.put(o);
+                } else {
+                    perform(new WormholeOutput.Disconnect());
+                    end(o);
+                }
+            }
             case WormholeOutput.Agreed o -> events.put(o);
             case WormholeOutput.Heard o -> events.put(o);
             case WormholeOutput.Closed o -> end(o);

@@ -209,6 +209,7 @@ public final class Mailboxes implements TextServer {
     }
 
     /** Accounts for a received message, and returns how long the transport must wait before it reads the next one. */
+    @Override
     public Duration throttleDelay(int bytes) {
         monitor.add("bytes", bytes);
         long nowNs = host.eventLoop().nowNs();
@@ -222,6 +223,7 @@ public final class Mailboxes implements TextServer {
     }
 
     /** Adds a client. It is dismissed if the allow-list excludes its address or the server is full. */
+    @Override
     public Visit enter(Visitor visitor, IpAddress address) {
         return enter(visitor, Optional.of(address));
     }

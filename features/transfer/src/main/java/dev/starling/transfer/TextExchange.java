@@ -1,7 +1,7 @@
 package dev.starling.transfer;
 
+import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.wormhole.Code;
 import dev.starling.wormhole.WormholeOutput;
 import dev.starling.wormhole.WormholePlan;
@@ -20,9 +20,9 @@ final class TextExchange {
 
     private TextExchange() {}
 
-    static String run(ProtocolHost host, String text, Consumer<Code> named, TransferOptions options) {
+    static String run(Peer peer, String text, Consumer<Code> named, TransferOptions options) {
         requireShort(text);
-        return run(host, TEXT, swap -> swap.apply(text), named, options);
+        return run(peer, TEXT, swap -> swap.apply(text), named, options);
     }
 
     private static void requireShort(String text) {
@@ -35,7 +35,7 @@ final class TextExchange {
     }
 
     static <T> T run(
-            ProtocolHost host,
+            Peer peer,
             String purpose,
             Function<UnaryOperator<String>, T> dialogue,
             Consumer<Code> named,
@@ -48,9 +48,9 @@ final class TextExchange {
                 /* shared= */ false,
                 /* lasting= */ false,
                 Map.of(purpose, true));
-        try (MailboxSession mailbox = new MailboxSession(host, options, plan)) {
-            MailboxChannel channel = new MailboxChannel(mailbox, options, named);
-            MailboxChannel.Agreed agreed = channel.agree();
+        MailboxSearch.Meeting meeting = new MailboxSearch(peer, options, plan, named).run();
+        try (MailboxSession mailbox = meeting.mailbox()) {
+            MailboxChannel.Agreed agreed = meeting.agreed();
             // The code of a file transfer must not lead to the text.
             if (!agreed.versions().containsKey(purpose)) {
                 mailbox.send(Map.of(
@@ -59,7 +59,7 @@ final class TextExchange {
                         PeerException.Code.PROTOCOL,
                         "the other side uses this code for a file transfer or another purpose; both sides must run the same command");
             }
-            channel.verify(agreed.keys(), reason -> mailbox.send(Map.of("error", reason)));
+            meeting.channel().verify(agreed.keys(), reason -> mailbox.send(Map.of("error", reason)));
             T received = converse(mailbox, dialogue);
             mailbox.send(Map.of(CONFIRMED, "yes"));
             field(mailbox, CONFIRMED);

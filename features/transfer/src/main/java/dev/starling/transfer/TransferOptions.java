@@ -1,5 +1,6 @@
 package dev.starling.transfer;
 
+import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.concurrent.MessageQueue;
 import dev.starling.wormhole.Code;
 import dev.starling.wormhole.transit.Hints;
@@ -25,6 +26,7 @@ public final class TransferOptions {
     private static final Duration PEER_TIMEOUT_MIN = Duration.ofMinutes(1);
 
     private URI server = PUBLIC_SERVER;
+    private List<Multiaddr> seeds = List.of();
     private Optional<Hints.Place> relay = Optional.of(PUBLIC_RELAY);
     private Optional<Code> code = Optional.empty();
     private String from = "";
@@ -41,6 +43,15 @@ public final class TransferOptions {
     /** Sets the mailbox server, as {@code ws://HOST:PORT/v1}. The default is {@link #PUBLIC_SERVER}. */
     public TransferOptions server(URI value) {
         server = value;
+        return this;
+    }
+
+    /**
+     * Sets the seeds whose mailbox servers {@link Transfers#exchange} tries in turn, through their libp2p addresses. It does so if
+     * the {@link #server} cannot be reached, or if nobody waits there with the given code.
+     */
+    public TransferOptions fallbackSeeds(List<Multiaddr> value) {
+        seeds = List.copyOf(value);
         return this;
     }
 
@@ -116,6 +127,10 @@ public final class TransferOptions {
         }
         timeout = Optional.of(value.compareTo(MessageQueue.FOREVER) < 0 ? value : MessageQueue.FOREVER);
         return this;
+    }
+
+    List<Multiaddr> seeds() {
+        return seeds;
     }
 
     Optional<Duration> serverTimeout() {

@@ -102,7 +102,7 @@ public final class Transfers {
      *     {@code TIMEOUT} or {@code RESET} if the other side does not finish
      */
     public String exchange(String text, Consumer<Code> named, Consumer<? super TransferOptions> options) {
-        return TextExchange.run(host, text, named, set(options));
+        return TextExchange.run(peer, text, named, set(options));
     }
 
     /**
@@ -118,7 +118,7 @@ public final class Transfers {
             Function<UnaryOperator<String>, T> dialogue,
             Consumer<Code> named,
             Consumer<? super TransferOptions> options) {
-        return TextExchange.run(host, purpose, dialogue, named, set(options));
+        return TextExchange.run(peer, purpose, dialogue, named, set(options));
     }
 
     private static TransferOptions set(Consumer<? super TransferOptions> options) {

@@ -184,8 +184,7 @@ final class TransitConnector implements AutoCloseable {
                         .at(host.eventLoop().nowNs() + RELAYS_AFTER.toNanos());
             }
         };
-        // Through a proxy, the link's remote address is the proxy's, so the dialer must check the addresses of the
-        // name.
+        // Through a proxy, the link's remote address is still the name, so the dialer must check its addresses.
         dialings.add(ProxyDialer.of(host)
                 .dialThroughProxy(
                         hint.host(),

@@ -234,12 +234,10 @@ final class ResumeService implements CarrierHost.StreamOwner, StreamRetirement {
     }
 
     @Override
-    public void endOlder(Connection newer, Predicate<Bytes> ids, String reason) {
+    public void end(PeerId remote, Predicate<Connection> connections, Predicate<Bytes> ids, String reason) {
         retire(
-                newer.remote(),
-                stream -> !stream.key.opener()
-                        && ids.test(stream.key.id())
-                        && stream.connection().number() < newer.number(),
+                remote,
+                stream -> !stream.key.opener() && ids.test(stream.key.id()) && connections.test(stream.connection()),
                 reason);
     }
 

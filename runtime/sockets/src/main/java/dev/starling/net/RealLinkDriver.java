@@ -222,6 +222,11 @@ final class RealLinkDriver
     }
 
     @Override
+    public boolean hasProxyFor(String host, int port) {
+        return SocketLinkDriver.hasProxyFor(new ProxySettings(Variables.ofProcess()), host, port);
+    }
+
+    @Override
     public Optional<Dialing> dialThroughProxy(
             String host, int port, Predicate<IpAddress> allowed, LinkAcceptor connected, Dialing.Failure failure) {
         return sockets.dialThroughProxy(

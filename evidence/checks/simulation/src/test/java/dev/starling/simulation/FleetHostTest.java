@@ -272,6 +272,20 @@ final class FleetHostTest {
     }
 
     @Test
+    void the_start_of_a_clone_does_not_end_the_logins_of_its_original() {
+        RestartNotices.announce(laptop.peer);
+        world.run(ofSeconds(1));
+        laptop.login(nas);
+
+        Machine clone = new Machine(laptop.peer.identity());
+        clone.state = laptop.state;
+        RestartNotices.announce(clone.peer);
+        world.run(ofMinutes(1));
+
+        assertThat(nas.sessions).isEqualTo(1);
+    }
+
+    @Test
     void a_host_that_stops_says_so() {
         Stream session = laptop.login(nas);
         nas.peer.close();

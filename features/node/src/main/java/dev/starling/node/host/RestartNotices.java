@@ -14,6 +14,7 @@ import dev.starling.resumable.ResumableStreams;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Tells other hosts which run of {@code starling up} is the current one, so that they end the streams of a killed run. A profile has only one
@@ -24,6 +25,7 @@ public final class RestartNotices implements HostProtocol {
     private static final Bytes MARKER = Bytes.utf8("SUP1");
     private static final int PREFIX_BYTES = 9;
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration PING_TIMEOUT = Duration.ofSeconds(2);
 
     private final ProtocolHost host;
     private final StreamRetirement streams;
@@ -45,13 +47,30 @@ public final class RestartNotices implements HostProtocol {
         peer.handle(PROTOCOL, stream -> {
             stream.timeout(TIMEOUT);
             Bytes current = Bytes.wrap(stream.readExactly(PREFIX_BYTES));
+            Connection newer = stream.connection();
+            // A copy of the machine's disk has the same identity, and its original still responds.
+            Set<Long> alive = peer.connections().stream()
+                    .filter(one -> one.remote().equals(newer.remote()) && one.number() < newer.number())
+                    .filter(RestartNotices::responds)
+                    .map(Connection::number)
+                    .collect(Collectors.toSet());
             ProtocolHost.of(peer)
                     .findProtocol(StreamRetirement.class)
-                    .ifPresent(streams -> streams.endOlder(
-                            stream.connection(),
+                    .ifPresent(streams -> streams.end(
+                            newer.remote(),
+                            last -> last.number() < newer.number() && !alive.contains(last.number()),
                             id -> startsWith(id, MARKER) && !startsWith(id, current),
                             "'starling up' has restarted on the other side"));
         });
+    }
+
+    private static boolean responds(Connection connection) {
+        try {
+            connection.ping(PING_TIMEOUT);
+            return true;
+        } catch (PeerException silent) {
+            return false;
+        }
     }
 
     private static boolean startsWith(Bytes id, Bytes prefix) {

@@ -123,6 +123,7 @@ public final class Libp2pHost implements AutoCloseable {
         handlers = new StreamHandlerRunner(driver, this.driver.observers(), failures, this::count);
         inFlight = new InFlight(() -> new Pending<>(waitPoint()), links.hostLoop()::nowNs);
         swarm = new SwarmDriver(this, links, options);
+        links.setSeeds(swarm.bootstrap()::addresses);
         protocols = new ProtocolRegistry(links, links.hostLoop()::execute, this::protocolFailed);
         protocolHost = new DefaultProtocolHost(
                 this, options.identity(), links.hostLoop(), links, driver, swarm, new Alarms(links.hostLoop()));

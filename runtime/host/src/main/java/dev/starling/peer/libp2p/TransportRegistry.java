@@ -21,6 +21,7 @@ import dev.starling.peer.link.Transport;
 import dev.starling.peer.link.WebQuestion;
 import dev.starling.peer.names.TxtRecords;
 import dev.starling.peer.names.TxtResolver;
+import dev.starling.peer.proxy.ProxiedSeeds;
 import dev.starling.peer.proxy.ProxyDialer;
 import dev.starling.peerstore.PeerBook;
 import java.net.URI;
@@ -30,9 +31,11 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Routes each address to its transport. The transports that protocols provide take precedence over those of the world.
@@ -64,10 +67,20 @@ final class TransportRegistry implements LinkDriver, TxtResolver, ProxyDialer {
     /** The public IP addresses to which a listening port may have sent packets. */
     private final LruCache<IpAddress, Boolean> contacted = new LruCache<>(CONTACTED_MAX);
 
+    private volatile Supplier<List<Multiaddr>> seeds = List::of;
+    private final ProxiedSeeds proxied;
+
     /** @param failed receives the exceptions that the protocols' transports throw */
     TransportRegistry(LinkDriver world, BiConsumer<String, RuntimeException> failed) {
         this.world = world;
         this.failed = failed;
+        proxied = new ProxiedSeeds(world, () -> seeds.get());
+        others.add(proxied);
+    }
+
+    /** Sets the source of the bootstrap addresses, which are dialed through the user's proxy. */
+    void setSeeds(Supplier<List<Multiaddr>> addresses) {
+        seeds = addresses;
     }
 
     ListenIp listenIp() {
@@ -256,6 +269,11 @@ final class TransportRegistry implements LinkDriver, TxtResolver, ProxyDialer {
     }
 
     @Override
+    public boolean hasProxyFor(String host, int port) {
+        return ProxyDialer.of(world).hasProxyFor(host, port);
+    }
+
+    @Override
     public Optional<Dialing> dialThroughProxy(
             String host, int port, Predicate<IpAddress> allowed, LinkAcceptor connected, Dialing.Failure failure) {
         return ProxyDialer.of(world).dialThroughProxy(host, port, allowed, connected, failure);
@@ -285,13 +303,24 @@ final class TransportRegistry implements LinkDriver, TxtResolver, ProxyDialer {
 
     @Override
     public Resolving resolve(Multiaddr address, Consumer<? super DnsaddrOutput.Done> answer) {
-        return world.resolve(address, answer);
+        return proxied.dials(address) ? leaveToProxy(address, answer) : world.resolve(address, answer);
     }
 
     @Override
     public Resolving resolve(
             Multiaddr address, Consumer<List<Multiaddr>> early, Consumer<? super DnsaddrOutput.Done> answer) {
-        return world.resolve(address, early, answer);
+        return proxied.dials(address) ? leaveToProxy(address, answer) : world.resolve(address, early, answer);
+    }
+
+    /** Resolves a name to itself. */
+    private Resolving leaveToProxy(Multiaddr name, Consumer<? super DnsaddrOutput.Done> answer) {
+        AtomicBoolean cancelled = new AtomicBoolean();
+        hostLoop().execute(() -> {
+            if (!cancelled.get()) {
+                answer.accept(new DnsaddrOutput.Done(List.of(name), List.of()));
+            }
+        });
+        return () -> cancelled.set(true);
     }
 
     @Override

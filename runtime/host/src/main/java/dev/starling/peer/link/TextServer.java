@@ -1,5 +1,8 @@
 package dev.starling.peer.link;
 
+import dev.starling.core.IpAddress;
+import java.time.Duration;
+
 /**
  * A server for text messages that is independent of the transport. The code that owns the connections passes their
  * events to it, usually on each connection's event loop. An implementation must be thread-safe and must not block.
@@ -7,6 +10,16 @@ package dev.starling.peer.link;
 public interface TextServer {
     /** Called when a client has connected. Returns the receiver for that client's messages. */
     Visit enter(Visitor visitor);
+
+    /** Called instead of {@link #enter(Visitor)} if the client's address is known. */
+    default Visit enter(Visitor visitor, IpAddress address) {
+        return enter(visitor);
+    }
+
+    /** Accounts for a received message, and returns how long the transport must wait before it reads the next one. */
+    default Duration throttleDelay(int bytes) {
+        return Duration.ZERO;
+    }
 
     /**
      * The server's handle to a client connection. The server may call it from any thread, and its methods must not

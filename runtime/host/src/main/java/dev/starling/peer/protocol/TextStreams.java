@@ -1,5 +1,7 @@
 package dev.starling.peer.protocol;
 
+import dev.starling.core.Endpoint;
+import dev.starling.core.IpAddress;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Subscription;
@@ -12,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,8 +42,7 @@ public final class TextStreams {
      * the event loop of each client's connection.
      */
     public static Subscription serve(ProtocolHost host, String protocol, TextServer server) {
-        StreamService service =
-                connection -> new StreamUse<>(new TextFrames(), new ServerEnd(connection.loop(), server));
+        StreamService service = connection -> new StreamUse<>(new TextFrames(), new ServerEnd(connection, server));
         return host.add(new HostProtocol() {
             @Override
             public Map<String, StreamService> serves() {
@@ -103,6 +105,12 @@ public final class TextStreams {
             }
         }
 
+        void reading(boolean wanted) {
+            if (stream != null) {
+                stream.reading(wanted);
+            }
+        }
+
         void finish() {
             OpenedStream open = stream;
             stream = null;
@@ -114,17 +122,31 @@ public final class TextStreams {
 
     private static final class ServerEnd extends StreamEnd implements TextServer.Visitor {
         private final LinkLoop loop;
+        private final Optional<IpAddress> address;
         private final TextServer server;
         private TextServer.@Nullable Visit visit;
 
-        ServerEnd(LinkLoop loop, TextServer server) {
-            this.loop = loop;
+        ServerEnd(HostConnection connection, TextServer server) {
+            loop = connection.loop();
+            address = connection.relayed()
+                    ? Optional.empty()
+                    : connection.remoteAddress().endpoint().map(Endpoint::ip);
             this.server = server;
         }
 
         @Override
         public void ready(Boolean value) {
-            visit = server.enter(this);
+            visit = address.map(ip -> server.enter(this, ip)).orElseGet(() -> server.enter(this));
+        }
+
+        @Override
+        public void received(ByteBuffer message) {
+            Duration delay = server.throttleDelay(message.remaining());
+            super.received(message);
+            if (delay.isPositive()) {
+                reading(false);
+                loop.timer(() -> reading(true)).at(loop.nowNs() + delay.toNanos());
+            }
         }
 
         @Override

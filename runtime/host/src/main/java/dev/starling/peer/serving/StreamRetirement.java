@@ -11,8 +11,8 @@ public interface StreamRetirement extends HostProtocol {
     /** Makes the ids of the streams that this host opens from now on begin with these bytes, of which there are at most ten. */
     void prefixIds(Bytes prefix);
 
-    /** Ends the streams with matching ids that a peer has opened, and that last used an older connection than the given one. */
-    void endOlder(Connection newer, Predicate<Bytes> ids, String reason);
+    /** Ends the streams with matching ids that a peer has opened, and that last used a matching connection. */
+    void end(PeerId remote, Predicate<Connection> connections, Predicate<Bytes> ids, String reason);
 
     /** Ends all streams with a peer. */
     void endAll(PeerId remote, String reason);

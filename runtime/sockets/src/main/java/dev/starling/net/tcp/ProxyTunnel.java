@@ -1,6 +1,8 @@
 package dev.starling.net.tcp;
 
+import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
+import dev.starling.encoding.Multiaddr;
 import dev.starling.net.http.HttpUrl;
 import dev.starling.net.http.ProxySettings;
 import dev.starling.net.http.TcpConnector;
@@ -50,12 +52,20 @@ record ProxyTunnel(ProxySettings proxies, HttpUrl destination) {
         }
     }
 
+    private Multiaddr address() {
+        try {
+            return Multiaddr.of(new Endpoint(IpAddress.parse(destination.host()), destination.port()), "tcp");
+        } catch (IllegalArgumentException name) {
+            return Multiaddr.parse("/dns/" + destination.host() + "/tcp/" + destination.port());
+        }
+    }
+
     /** Connects on a thread of its own, and completes the dial. */
     void open(Predicate<IpAddress> allowed, TcpDialAttempt dialing) {
         TcpConnector connector = new TcpConnector(proxies, allowed, Optional.empty(), TIMEOUT);
         Thread.ofVirtual().name("proxy tunnel").start(() -> {
             try {
-                dialing.adopt(connector.connect(destination));
+                dialing.adopt(connector.connect(destination), address());
             } catch (IOException e) {
                 dialing.failed(LinkFault.REFUSED, LinkFault.text(e));
             } catch (PeerException filtered) {

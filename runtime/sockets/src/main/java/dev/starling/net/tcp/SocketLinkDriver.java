@@ -261,6 +261,11 @@ public final class SocketLinkDriver
         return dial(address, connected, failure, TcpDialAttempt::beginFromAnyPort);
     }
 
+    /** Returns whether the settings name a proxy for a host. */
+    public static boolean hasProxyFor(ProxySettings proxies, String host, int port) {
+        return ProxyTunnel.to(host, port, proxies).isPresent();
+    }
+
     /** Implements {@link dev.starling.peer.proxy.ProxyDialer} with the given settings. */
     public Optional<Dialing> dialThroughProxy(
             ProxySettings proxies,

@@ -1,6 +1,7 @@
 package dev.starling.net.tcp;
 
 import dev.starling.core.IpAddress;
+import dev.starling.encoding.Multiaddr;
 import dev.starling.net.loop.DriverLoop;
 import dev.starling.net.loop.EventLoops;
 import dev.starling.peer.link.Dialing;
@@ -116,20 +117,21 @@ final class TcpDialAttempt implements Dialing, ChannelFutureListener {
         }
     }
 
-    /** Takes over a socket that is already connected. The loop must use NIO. Thread-safe. */
-    void adopt(java.nio.channels.SocketChannel connected) throws IOException {
-        if (driver.isClosing() || !loop.submit(() -> register(connected))) {
+    /** Takes over a socket that is already connected to a proxy's tunnel. The loop must use NIO. Thread-safe. */
+    void adopt(java.nio.channels.SocketChannel connected, Multiaddr destination) throws IOException {
+        if (driver.isClosing() || !loop.submit(() -> register(connected, destination))) {
             connected.close();
         }
     }
 
-    private void register(java.nio.channels.SocketChannel connected) {
+    private void register(java.nio.channels.SocketChannel connected, Multiaddr destination) {
         try {
             SocketChannel made = new NioSocketChannel(connected);
             channel = made;
             driver.track(made);
             driver.configure(made);
             link = new TcpLink(driver, loop, made);
+            link.tunnelsTo(destination);
             made.pipeline().addLast(link);
             ChannelFuture registered = loop.io().register(made);
             driver.registered(made);

@@ -43,6 +43,7 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
     final SendQueue sendQueue;
 
     private @Nullable LinkHandler handler;
+    private volatile @Nullable Multiaddr tunnelDestination;
     private boolean begun;
     private boolean reading = true;
     private boolean unpaused;
@@ -106,7 +107,13 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
 
     @Override
     public final Multiaddr remoteAddress() {
-        return address(channel.remoteAddress());
+        Multiaddr destination = tunnelDestination;
+        return destination != null ? destination : address(channel.remoteAddress());
+    }
+
+    /** Makes the remote address that of a tunnel's far end, so that the remote peer does not get the trust of the proxy's network. */
+    final void tunnelsTo(Multiaddr destination) {
+        tunnelDestination = destination;
     }
 
     private Multiaddr address(InetSocketAddress socket) {

@@ -92,6 +92,11 @@ public record DelayedLinkDriver(LinkDriver links, PathDelay delay) implements Li
     }
 
     @Override
+    public boolean hasProxyFor(String host, int port) {
+        return ProxyDialer.of(links).hasProxyFor(host, port);
+    }
+
+    @Override
     public Optional<Dialing> dialThroughProxy(
             String host, int port, Predicate<IpAddress> allowed, LinkAcceptor connected, Dialing.Failure failure) {
         return ProxyDialer.of(links).dialThroughProxy(host, port, allowed, connected, failure);
