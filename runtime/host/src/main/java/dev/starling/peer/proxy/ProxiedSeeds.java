@@ -1,5 +1,11 @@
 package dev.starling.peer.proxy;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.link.LinkHandler;
+import dev.starling.peer.link.Link;
+import static dev.starling.util.Nanos.SECOND;
+
 import dev.starling.discovery.DnsaddrMachine;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
@@ -20,6 +26,9 @@ import java.util.function.Supplier;
  * often has no DNS. Many proxies allow only port 443, so the peer is dialed directly if the proxy fails.
  */
 public final class ProxiedSeeds implements Transport {
+    /** A network that requires its proxy drops direct connections, and the caller must still learn why the proxy has failed. */
+    private static final long DIRECT_TIMEOUT_NS = 3 * SECOND;
+
     private final LinkDriver world;
     private final Supplier<List<Multiaddr>> seeds;
 
@@ -74,6 +83,7 @@ public final class ProxiedSeeds implements Transport {
         private final Dialing.Failure failure;
         private final List<String> reasons = new ArrayList<>();
         private final Queue<Multiaddr> remaining = new ArrayDeque<>();
+        private final AtomicBoolean over = new AtomicBoolean();
         private Dialing step = () -> {};
 
         Attempt(Multiaddr location, LinkAcceptor connected, Dialing.Failure failure) {
@@ -89,28 +99,51 @@ public final class ProxiedSeeds implements Transport {
         }
 
         private void onProxyFailure(String code, String reason) {
-            if (!DnsaddrMachine.isNamed(location)) {
+            LinkLoop loop = world.hostLoop();
+            loop.timer(() -> {
+                        step.cancel();
+                        reasons.add("there is no response");
+                        fail(code);
+                    })
+                    .at(loop.nowNs() + DIRECT_TIMEOUT_NS);
+            reasons.add(reason);
+            if (DnsaddrMachine.isNamed(location)) {
+                step = world.resolve(location, answer -> {
+                    remaining.addAll(answer.addresses());
+                    dialNext(code);
+                })::cancel;
+            } else {
                 remaining.add(location);
-                dialNext(code, reason);
-                return;
+                dialNext(code);
             }
-            step = world.resolve(location, answer -> {
-                remaining.addAll(answer.addresses());
-                dialNext(code, reason);
-            })::cancel;
         }
 
-        private void dialNext(String code, String reason) {
-            reasons.add(reason);
+        private void dialNext(String code) {
             Multiaddr next = remaining.poll();
             if (next == null) {
+                fail(code);
+                return;
+            }
+            step = world.dial(next, this::onConnected, (directCode, reason) -> {
+                reasons.add(reason);
+                dialNext(directCode);
+            });
+        }
+
+        /** Runs on the link's event loop. */
+        private LinkHandler onConnected(Link link) {
+            over.set(true);
+            return connected.accepted(link);
+        }
+
+        private void fail(String code) {
+            if (!over.getAndSet(true)) {
                 failure.failed(code, String.join("; without the proxy, ", reasons));
-            } else {
-                step = world.dial(next, connected, this::dialNext);
             }
         }
 
         void cancel() {
+            over.set(true);
             step.cancel();
         }
     }
