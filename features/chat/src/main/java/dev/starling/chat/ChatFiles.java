@@ -39,7 +39,6 @@ import org.jspecify.annotations.Nullable;
  * the sender runs one: over libp2p for other chats, which works through NATs, and over WebSocket for {@code starling get}.
  */
 public final class ChatFiles implements AutoCloseable {
-    private static final String MAILBOX_PROTOCOL = "/starling/mailbox/1.0.0";
     private static final int RECEIVERS_MAX = 1_000;
     private static final int OFFERS_MAX = 100;
     /** The code can be long, because it is never typed. */
@@ -172,8 +171,8 @@ public final class ChatFiles implements AutoCloseable {
         if (mailboxServer == null) {
             Mailboxes mailboxes = Mailboxes.on(peer, MailboxLimits.DEFAULT, "");
             mailboxServer = environment.serve(mailboxes, at);
-            TextStreams.serve(host, MAILBOX_PROTOCOL, mailboxes);
-            successor.onValue(next -> TextStreams.serve(ProtocolHost.of(next), MAILBOX_PROTOCOL, mailboxes));
+            TextStreams.serve(host, MailboxUrl.STREAM_PROTOCOL, mailboxes);
+            successor.onValue(next -> TextStreams.serve(ProtocolHost.of(next), MailboxUrl.STREAM_PROTOCOL, mailboxes));
         }
         return URI.create("ws://" + environment.urlHost(at) + ":" + mailboxServer.port() + "/v1");
     }
@@ -231,7 +230,7 @@ public final class ChatFiles implements AutoCloseable {
         boolean isHere =
                 isLoopback(webSocket) && sender.filter(ChatFiles::isLoopback).isPresent();
         URI server = sender.filter(any -> !isHere)
-                .map(connection -> TextStreams.url(connection.remote(), MAILBOX_PROTOCOL))
+                .map(connection -> TextStreams.url(connection.remote(), MailboxUrl.STREAM_PROTOCOL))
                 .orElse(webSocket);
         if (sender.isEmpty()) {
             refuseForeignLoopback(offer, webSocket);

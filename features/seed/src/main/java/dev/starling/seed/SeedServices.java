@@ -174,7 +174,7 @@ final class SeedServices {
         server.configure(options.mailboxLimits, options.mailboxConnections, options.mailboxPolicy);
         server.onRefusal(options.refusals);
         mailboxes = Optional.of(server);
-        TextStreams.serve(ProtocolHost.of(peer), MailboxUrl.SEED_PROTOCOL, server);
+        TextStreams.serve(ProtocolHost.of(peer), MailboxUrl.STREAM_PROTOCOL, server);
         Endpoint local = ports.of(SeedService.MAILBOX);
         try {
             if (simulated.isPresent()) {

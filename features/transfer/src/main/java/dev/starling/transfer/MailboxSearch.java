@@ -75,9 +75,9 @@ final class MailboxSearch {
             if (connection
                     .identified()
                     .await(TURN)
-                    .filter(remote -> remote.message().protocols().contains(MailboxUrl.SEED_PROTOCOL))
+                    .filter(remote -> remote.message().protocols().contains(MailboxUrl.STREAM_PROTOCOL))
                     .isPresent()) {
-                return Optional.of(TextStreams.url(connection.remote(), MailboxUrl.SEED_PROTOCOL));
+                return Optional.of(TextStreams.url(connection.remote(), MailboxUrl.STREAM_PROTOCOL));
             }
             seedFailures.add("the seed " + seed + " serves no mailboxes on that port");
         } catch (PeerException e) {

@@ -7,8 +7,8 @@ import java.util.Optional;
 
 /** The URL of a mailbox server, as {@code send}, {@code get} and {@code chat} accept it. */
 public final class MailboxUrl {
-    /** The libp2p protocol under which a seed also serves its mailboxes, for clients that cannot reach their port. */
-    public static final String SEED_PROTOCOL = "/starling/mailbox/1.0.0";
+    /** The libp2p protocol under which a seed or a chat serves its mailboxes, for clients that cannot reach their port. */
+    public static final String STREAM_PROTOCOL = "/starling/mailbox/1.0.0";
 
     private MailboxUrl() {}
 
