@@ -58,19 +58,17 @@ public final class Prompts {
     }
 
     /**
-     * Warns of a change's consequence, and on a terminal asks whether to make it. A script is not asked, and neither is a user whose input has
-     * ended.
+     * Warns of a change's consequence, and on a terminal asks whether to make it. A script whose input or output is redirected is not asked.
      *
      * @throws CommandFailed if the user declines
      */
     public static void warnBefore(Shell shell, Console console, String consequence) {
         console.note(consequence);
-        if (shell.outIsTerminal()
+        if (shell.worlds().isInteractive()
+                && shell.outIsTerminal()
                 && shell.errIsTerminal()
                 && !console.json()
-                && ask(shell, "Continue? [y/N]")
-                        .filter(answer -> !answer.strip().matches("(?i)y|yes"))
-                        .isPresent()) {
+                && !confirm(shell, "Continue?", /* defaultAnswer= */ false)) {
             throw new CommandFailed("nothing was changed");
         }
     }

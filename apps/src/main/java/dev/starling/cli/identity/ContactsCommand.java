@@ -111,6 +111,7 @@ public final class ContactsCommand extends ActionsCommand {
                 throw usage(String.valueOf(e.getMessage()));
             }
             Contacts.add(UserFolders.required(shell().environment()), stored, ticket, force);
+            SshCommand.updateNames(this, console);
             console.result(() -> json("contact", stored, ticket), () -> stored + " is " + ticket.peerId());
             return ExitCode.DONE;
         }

@@ -159,6 +159,7 @@ public final class FleetCommand extends ActionsCommand {
                             swap -> Enrollment.invite(swap, machine -> admit(key, stored, machine, console)),
                             named,
                             options));
+            SshCommand.updateNames(this, console);
             console.result(
                     () -> ContactsCommand.json("added", stored, added),
                     () -> console.paint().strong(stored + " has joined the fleet"));

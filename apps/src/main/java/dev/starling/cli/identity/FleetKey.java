@@ -125,6 +125,11 @@ record FleetKey(FleetFile file, Identity key, PeerId self) {
     }
 
     void remove(PeerId machine, Console console) {
-        change(state -> state.merge(activeIn(state).remove(key, self, machine)), console);
+        change(state -> without(machine, state), console);
+    }
+
+    /** Returns the state after a removal, and does not store it. */
+    FleetState without(PeerId machine, FleetState state) {
+        return state.merge(activeIn(state).remove(key, self, machine));
     }
 }

@@ -41,6 +41,9 @@ import picocli.CommandLine.Parameters;
             "  starling fleet join --restore /media/stick/fleet.key --name desktop --force"
         })
 final class JoinFleetCommand extends CliCommand {
+    /** The fleet key, the name that this machine takes, and the machines to ask for the list. */
+    private record Backup(Identity key, String name, List<Ticket> machines) {}
+
     @Parameters(
             arity = "0..*",
             paramLabel = "CODE",
@@ -98,8 +101,11 @@ final class JoinFleetCommand extends CliCommand {
             throw usage("give either CODE, or --restore FILE with --name NAME; --member needs --restore");
         }
         FleetFile file = FleetCommand.fileOf(this);
+        // An unusable backup must be found before the identity is replaced.
+        Backup restored = key == null ? null : readBackup(key);
         Ticket own = ownTicket(file, console);
-        FleetState state = key == null ? enroll(given, own, file, console) : restore(key, own, file, console);
+        FleetState state = restored == null ? enroll(given, own, file, console) : restore(restored, own, file, console);
+        SshCommand.updateNames(this, console);
         String joined =
                 FleetKey.activeIn(state).entry(own.peerId()).orElseThrow().name();
         List<String> others = state.others().stream().map(Member::name).sorted().toList();
@@ -143,11 +149,17 @@ final class JoinFleetCommand extends CliCommand {
                         Enrollment.PURPOSE, swap -> Enrollment.join(swap, own, file), named, options));
     }
 
-    private FleetState restore(Path keyFile, Ticket own, FleetFile file, Console console) {
+    private Backup readBackup(Path keyFile) {
         String wanted = ContactsCommand.name(name, this);
         // A USB stick has no permissions.
         Identity key = shell().worlds().keys().read(keyFile, /* evenIfLoose= */ true);
-        List<Ticket> machines = machines(keyFile, own);
+        return new Backup(key, wanted, machines(keyFile));
+    }
+
+    private FleetState restore(Backup restored, Ticket own, FleetFile file, Console console) {
+        String wanted = restored.name();
+        Identity key = restored.key();
+        List<Ticket> machines = restored.machines();
         HostSettings settings = new HostSettings().as(IdentityUse.NONE);
         settings.identity(ProfileIdentity.stored(shell()).orElseThrow());
         settings.dials(meeting.bootstrap(), List.of());
@@ -174,14 +186,17 @@ final class JoinFleetCommand extends CliCommand {
         return file.read();
     }
 
-    private List<Ticket> machines(Path keyFile, Ticket own) {
+    private List<Ticket> machines(Path keyFile) {
         List<Ticket> all = new ArrayList<>(FleetBackup.members(keyFile));
         try {
             members.forEach(text -> all.add(Ticket.parse(text)));
         } catch (PeerException e) {
             throw usage("--member: " + e.getMessage());
         }
-        all.removeIf(machine -> machine.peerId().equals(own.peerId()));
+        if (!newIdentity) {
+            Ticket own = OwnTicket.of(shell(), null, meeting.bootstrap(), List.of());
+            all.removeIf(machine -> machine.peerId().equals(own.peerId()));
+        }
         if (all.isEmpty()) {
             throw new CommandFailed(
                     keyFile + " is a key, but names no members, because it is from an earlier release or from before"

@@ -102,6 +102,7 @@ public final class PairCommand extends CliCommand {
                             + " If its profile is a copy of this one, move that copy away and run 'starling init' there first");
         }
         Contacts.add(folders, contact, other, force);
+        SshCommand.updateNames(this, console);
         console.result(
                 () -> ContactsCommand.json("paired", contact, other),
                 () -> console.paint().strong("paired: " + contact + " is " + other.peerId())

@@ -8,11 +8,13 @@ import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.profile.Strictness;
 import dev.starling.cli.session.HostSettings;
+import dev.starling.cli.session.LockoutGuard;
 import dev.starling.cli.session.ProfileSession;
 import dev.starling.cli.session.TunnelHostOptions;
 import dev.starling.cli.status.Notices;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
+import dev.starling.node.fleet.FleetState;
 import dev.starling.node.fleet.Member;
 import dev.starling.node.fleet.Membership;
 import dev.starling.node.profile.Contacts;
@@ -78,7 +80,10 @@ final class RemoveMachineCommand extends CliCommand {
             throw usage("missing argument NAME: specify the machine to remove, such as laptop");
         }
         FleetKey key = FleetKey.require(shell());
-        Member machine = find(name, FleetKey.activeIn(key.file().read()));
+        FleetState state = key.file().read();
+        Member machine = find(name, FleetKey.activeIn(state));
+        Contacts before = Contacts.readOrNone(shell().environment());
+        LockoutGuard.checkContacts(this, console, before, before.with(key.without(machine.id(), state)));
         key.remove(machine.id(), console);
         console.note(machine.name() + " is removed on this machine; waiting for the others");
         if (machine.heldKey()) {

@@ -65,6 +65,7 @@ final class RenameContactCommand extends CliCommand {
         } else {
             renamePaired(folders, from, to, console);
         }
+        SshCommand.updateNames(this, console);
         console.result(
                 () -> JsonLine.event("renamed").with("name", to).with("from", from), () -> from + " is now " + to);
         return ExitCode.DONE;

@@ -8,6 +8,7 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.SshConfig;
 import dev.starling.node.profile.UserFolders;
+import dev.starling.peer.PeerException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -48,5 +49,16 @@ final class SshCommand extends CliCommand {
             console.note("put this line at the top of ~/.ssh/config, or add --install");
         }
         return ExitCode.DONE;
+    }
+
+    /** Passes new names on to SSH, which would otherwise look for them in the DNS until a host runs. */
+    static void updateNames(CliCommand command, Console console) {
+        UserFolders folders = UserFolders.required(command.shell().environment());
+        try {
+            new SshConfig(folders)
+                    .update(Contacts.read(folders), command.shell().environment());
+        } catch (PeerException e) {
+            console.note(e.getMessage() + "; SSH keeps the earlier names until you run 'starling contacts ssh'");
+        }
     }
 }

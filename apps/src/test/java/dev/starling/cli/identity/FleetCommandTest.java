@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,9 +34,15 @@ final class FleetCommandTest {
     }
 
     private Cli.Result call(String command) {
-        return new Cli()
-                .variables(Map.of("STARLING_HOME", home.toString(), "HOME", home.toString()))
-                .call(command.split(" "));
+        return user().call(command.split(" "));
+    }
+
+    private Cli user() {
+        return new Cli().variables(Map.of("STARLING_HOME", home.toString(), "HOME", home.toString()));
+    }
+
+    private static Ticket otherMachine() {
+        return Ticket.parse(Identity.generate(new SplittableRandom(1)).peerId().toString());
     }
 
     private static Multiaddr seed(int port) {
@@ -71,5 +78,37 @@ final class FleetCommandTest {
         String ticket = call("id --json").out().replaceFirst("(?s).*\"ticket\":\"([^\"]*)\".*", "$1");
 
         assertThat(Ticket.parse(ticket).bootstrap()).containsExactly(seed(2), seed(3));
+    }
+
+    @Test
+    void a_removal_of_the_last_machine_that_can_log_in_asks_first() {
+        fleet.update(state -> state.add(KeyFile.read(fleet.keyPath(), false), "laptop", otherMachine()));
+        call("expose 22 --name ssh --allow laptop --save");
+
+        Cli.Result declined = user().onTerminal().types("n\n").call("fleet", "remove", "laptop");
+
+        assertThat(declined.err()).contains("laptop will lose access to ssh");
+        assertThat(fleet.read().revoked()).isEmpty();
+    }
+
+    @Test
+    void a_missing_backup_does_not_cost_the_machine_its_identity() {
+        Path identity = fleet.folders().identityFile();
+        Identity before = KeyFile.read(identity, false);
+
+        assertThat(call("fleet join --new-identity --name spare --restore " + home.resolve("missing.key"))
+                        .exitCode())
+                .isNotZero();
+
+        assertThat(KeyFile.read(identity, false).peerId()).isEqualTo(before.peerId());
+    }
+
+    @Test
+    void ssh_knows_a_new_name_without_a_running_host() {
+        call("contacts ssh");
+        call("contacts add ann " + otherMachine());
+        assertThat(home.resolve("ssh_config")).content().contains("Match host ann\n");
+        call("contacts rename ann anna");
+        assertThat(home.resolve("ssh_config")).content().contains("Match host anna\n");
     }
 }

@@ -130,7 +130,7 @@ final class ProfileEditingTest {
     @ParameterizedTest
     @CsvSource({"config --unset expose.ssh", "expose 22 --name ssh --allow fleet:all --save", "contacts remove laptop"})
     void a_change_that_removes_the_last_login_asks_on_a_terminal_and_only_warns_in_a_script(String command) {
-        Cli.Result declined = user().onTerminal().reads("n\n").call(command.split(" "));
+        Cli.Result declined = user().onTerminal().types("n\n").call(command.split(" "));
         assertThat(declined.exitCode()).isOne();
         assertThat(file).hasContent(COMMENTED);
         assertThat(run("contacts list")).contains("laptop");
@@ -138,6 +138,15 @@ final class ProfileEditingTest {
         Cli.Result scripted = user().call(command.split(" "));
         assertThat(scripted.exitCode()).isZero();
         assertThat(scripted.err()).contains("laptop will lose access to ssh, and no peer can then log in");
+    }
+
+    @Test
+    void the_end_of_typed_input_declines_and_the_input_of_a_script_is_no_answer() {
+        String[] command = {"config", "--unset", "expose.ssh"};
+        assertThat(user().onTerminal().types("").call(command).exitCode()).isOne();
+        assertThat(file).hasContent(COMMENTED);
+        assertThat(user().onTerminal().reads("next line\n").call(command).exitCode())
+                .isZero();
     }
 
     @Test

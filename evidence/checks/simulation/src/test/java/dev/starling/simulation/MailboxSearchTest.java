@@ -5,6 +5,8 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.starling.admission.AllowList;
+import dev.starling.admission.ServicePolicy;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Addresses;
 import dev.starling.peer.Peer;
@@ -16,6 +18,7 @@ import dev.starling.sim.SimulatedWorld;
 import dev.starling.transfer.TransferOptions;
 import dev.starling.transfer.Transfers;
 import dev.starling.wormhole.Code;
+import dev.starling.wormhole.mailbox.MailboxLimits;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +43,15 @@ class MailboxSearchTest {
         int blocked = first.mailboxUrl().getPort();
         world.simulator().add(packet -> packet.to().port() == blocked ? Rule.Verdict.DROP : Rule.Verdict.PASS);
         assertThatTheyMeet(using(first), using(first));
+    }
+
+    @Test
+    void the_allow_list_sees_the_addresses_of_clients_on_the_port_of_the_relay() {
+        ServicePolicy policy = new ServicePolicy(AllowList.parse(List.of("11.0.0.0/8")), 0);
+        Seed restricted = Seed.start(world, options -> options.mailbox(MailboxLimits.DEFAULT, 10, policy));
+        int blocked = restricted.mailboxUrl().getPort();
+        world.simulator().add(packet -> packet.to().port() == blocked ? Rule.Verdict.DROP : Rule.Verdict.PASS);
+        assertThatTheyMeet(using(restricted), using(restricted));
     }
 
     @Test

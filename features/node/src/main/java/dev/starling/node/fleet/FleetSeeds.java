@@ -36,6 +36,13 @@ public record FleetSeeds(List<Multiaddr> current, List<Multiaddr> retired) {
     }
 
     private static boolean includes(List<Multiaddr> seeds, Multiaddr seed) {
-        return seeds.stream().anyMatch(one -> one.withoutPeerId().equals(seed.withoutPeerId()));
+        return seeds.stream().anyMatch(one -> isSame(one, seed));
+    }
+
+    /** A seed that was reinstalled has the same address and another peer id. */
+    private static boolean isSame(Multiaddr one, Multiaddr other) {
+        return (one.peerId().isPresent() && other.peerId().isPresent())
+                ? one.equals(other)
+                : one.withoutPeerId().equals(other.withoutPeerId());
     }
 }

@@ -19,6 +19,8 @@ public final class FleetBackup {
     /** This many of the longest tickets fit into a key file. */
     private static final int MEMBERS_MAX = 24;
 
+    private static final int TICKET_CHARS_MAX = 2048;
+
     private FleetBackup() {}
 
     /** Writes the key and the members, or throws with {@code STORAGE}. */
@@ -34,10 +36,11 @@ public final class FleetBackup {
     }
 
     private static Ticket withSeeds(Member member, Membership fleet) {
-        return fleet.seeds().current().isEmpty()
+        Ticket current = Ticket.of(
+                member.id(), member.ticket().addresses(), fleet.seeds().current());
+        return fleet.seeds().current().isEmpty() || current.toString().length() > TICKET_CHARS_MAX
                 ? member.ticket()
-                : Ticket.of(
-                        member.id(), member.ticket().addresses(), fleet.seeds().current());
+                : current;
     }
 
     /** Returns the members that a key file names. A file of an earlier release names none. */

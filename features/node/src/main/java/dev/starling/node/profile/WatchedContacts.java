@@ -79,6 +79,7 @@ public final class WatchedContacts {
         } catch (RuntimeException | LinkageError | VirtualMachineError e) {
             // Without memory or file descriptors, even loading a class of the parser can fail.
             last = onlyFleet();
+            rememberedFleet = last.knowsRemovals() ? last.fleet() : rememberedFleet;
             boolean invalidContent = e instanceof PeerException && !(e.getCause() instanceof IOException);
             version = invalidContent ? now : null;
             report(List.of((e instanceof PeerException ? e.getMessage() : "cannot read the contacts: " + e)

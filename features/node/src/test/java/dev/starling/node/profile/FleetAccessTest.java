@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -169,6 +170,66 @@ final class FleetAccessTest {
         Files.write(file.path(), new byte[0]);
 
         assertThat(file.read()).isEqualTo(lost);
+    }
+
+    @Test
+    void an_outdated_spare_copy_does_not_undo_a_remembered_removal(@TempDir Path folder) throws IOException {
+        FleetFile file = new FleetFile(new UserFolders(folder, folder));
+        file.update(_ -> fleet);
+        Files.write(file.path(), new byte[0]);
+
+        assertThat(file.repair(lost)).isTrue();
+
+        assertThat(file.read()).isEqualTo(lost);
+    }
+
+    @Test
+    void a_removal_is_remembered_while_the_contacts_file_is_unreadable(@TempDir Path folder) throws IOException {
+        FleetFile file = new FleetFile(new UserFolders(folder, folder));
+        WatchedContacts watched = new WatchedContacts(Map.of("STARLING_HOME", folder.toString()), _ -> {});
+        file.update(_ -> fleet);
+        watched.current();
+        Files.createDirectory(file.folders().contactsFile());
+        file.update(_ -> lost);
+        watched.current();
+
+        Files.write(file.path(), new byte[0]);
+        Files.write(folder.resolve("fleet.spare"), new byte[0]);
+
+        assertThat(watched.current().fleet()).isEqualTo(lost);
+    }
+
+    @Test
+    void a_seed_that_was_reinstalled_at_its_address_replaces_its_earlier_identity() {
+        Multiaddr place = Multiaddr.parse("/ip4/192.0.2.1/tcp/9001");
+        Multiaddr earlier = Multiaddr.parse(place + "/p2p/" + machine().peerId());
+        Multiaddr later = Multiaddr.parse(place + "/p2p/" + machine().peerId());
+
+        FleetSeeds seeds = fleet.active()
+                .orElseThrow()
+                .replaceSeeds(key, self.peerId(), List.of(earlier), List.of(later))
+                .seeds();
+
+        assertThat(List.of(earlier, later)).filteredOn(seeds::isRetired).containsExactly(earlier);
+        assertThat(seeds.missingFrom(List.of(earlier))).containsExactly(later);
+        assertThat(seeds.missingFrom(List.of(place))).isEmpty();
+    }
+
+    @Test
+    void the_backup_stays_readable_with_many_long_seeds(@TempDir Path folder) {
+        List<Multiaddr> seeds = IntStream.range(0, 16)
+                .mapToObj(i -> Multiaddr.parse("/dns/" + "subdomain.".repeat(20) + "example/tcp/" + (9000 + i)))
+                .toList();
+        FleetState large = alone;
+        for (int i = 0; i < 23; i++) {
+            large = large.add(key, "machine-" + i, machine());
+        }
+        Path backup = folder.resolve("fleet.key");
+
+        FleetBackup.write(backup, key, large.active().orElseThrow().replaceSeeds(key, self.peerId(), List.of(), seeds));
+
+        assertThat(KeyFile.read(backup, false).peerId()).isEqualTo(key.peerId());
+        assertThat(FleetBackup.members(backup)).isNotEmpty();
     }
 
     @Test
