@@ -57,8 +57,12 @@ record FleetKey(FleetFile file, Identity key, PeerId self) {
                 + file.keyPath();
     }
 
-    /** Makes this machine's new seeds those of the fleet if it has the key, and otherwise says where the fleet overrides them. */
-    static void shareSeeds(Shell shell, Console console, List<String> before, List<String> after) {
+    /**
+     * Makes this machine's new seeds those of the fleet if it has the key, and otherwise says where the fleet overrides them.
+     *
+     * @param responsive the new seeds that have just responded
+     */
+    static void shareSeeds(Shell shell, Console console, List<String> before, List<String> after, List<Multiaddr> responsive) {
         FleetFile file = new FleetFile(UserFolders.required(shell.environment()));
         List<Multiaddr> seeds = FleetBootstrap.seedsIn(after);
         try {
@@ -67,6 +71,11 @@ record FleetKey(FleetFile file, Identity key, PeerId self) {
                 return;
             }
             if (ProfileFiles.mayExist(file.keyPath())) {
+                if (!state.seeds().canReplace(FleetBootstrap.seedsIn(before), seeds, responsive)) {
+                    console.note("the fleet's other machines keep their seeds, because they might not reach the new ones;"
+                            + " run this command again with a seed that responds, and that is as public as the earlier ones");
+                    return;
+                }
                 FleetKey key = require(shell);
                 key.change(
                         known -> known.merge(

@@ -1,5 +1,6 @@
 package dev.starling.cli.identity;
 
+import java.util.concurrent.CopyOnWriteArrayList;
 import dev.starling.cli.address.SeedAddressConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
@@ -72,6 +73,7 @@ public final class InitCommand extends CliCommand {
     private List<String> seedTexts = new ArrayList<>();
 
     private List<Multiaddr> seeds = List.of();
+    private final List<Multiaddr> responsive = new CopyOnWriteArrayList<>();
 
     @Option(
             names = "--only",
@@ -136,7 +138,7 @@ public final class InitCommand extends CliCommand {
         boolean created = identity.peerId().equals(fresh.peerId());
         print(console, identity, folders.identityFile(), file, settings, created, reported.isPresent());
         if (node != null && namedConfigurationFile().isEmpty()) {
-            FleetKey.shareSeeds(shell(), console, earlierBootstrap, bootstrap);
+            FleetKey.shareSeeds(shell(), console, earlierBootstrap, bootstrap, responsive);
         }
         if (bootstrap.contains(Configuration.PUBLIC_NETWORK)) {
             console.note(
@@ -294,6 +296,7 @@ public final class InitCommand extends CliCommand {
         try (HostSession session = HostSession.open(shell(), console, settings, CodeOptions.reaching(List.of(node)))) {
             Optional<ServiceDirectory> services = session.await("the seed", () -> {
                 Connection connection = session.peer().connect(node, timeout);
+                responsive.add(node);
                 try {
                     return Optional.of(ServiceDirectory.query(connection, timeout));
                 } catch (PeerException notAStarlingSeed) {

@@ -1,5 +1,8 @@
 package dev.starling.cli.identity;
 
+import dev.starling.cli.session.LockoutGuard;
+import dev.starling.node.profile.Contacts;
+import dev.starling.node.profile.ProfileFiles;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -85,6 +88,8 @@ final class JoinFleetCommand extends CliCommand {
     @Mixin
     private final CodeOptions meeting = new CodeOptions();
 
+    private boolean undelivered;
+
     JoinFleetCommand(Shell shell) {
         super(shell);
     }
@@ -113,6 +118,9 @@ final class JoinFleetCommand extends CliCommand {
                 () -> ContactsCommand.json("joined", joined, own).with("members", others),
                 () -> console.paint().strong("joined the fleet as " + joined) + " (" + own.peerId()
                         + ")\nits other machines are " + String.join(", ", others));
+        if (undelivered) {
+            throw new CommandFailed("no member has learned this machine's name, or of a removal; run 'starling up' until 'starling status' shows that");
+        }
         return ExitCode.DONE;
     }
 
@@ -121,7 +129,9 @@ final class JoinFleetCommand extends CliCommand {
         if (newIdentity) {
             FleetKey.install(
                     shell(), file.folders().identityFile(), "identity", Identity.generate(new SecureRandom()), console);
-            console.note("this machine has a new identity; restart 'starling up' if it runs");
+            console.note("this machine has a new identity; restart 'starling up' if it runs. If its disk is a copy, delete the earlier key"
+                    + (ProfileFiles.mayExist(file.keyPath()) ? " and " + file.keyPath() : "")
+                    + ", because this machine could otherwise act as the original");
             return OwnTicket.of(shell(), null, meeting.bootstrap(), List.of());
         }
         FleetState state = file.read();
@@ -133,6 +143,10 @@ final class JoinFleetCommand extends CliCommand {
                                     .orElseThrow()
                                     .name()
                             + ". If its disk is a copy of that machine's, add --new-identity; to replace the fleet, add --force");
+        }
+        if (backup == null) {
+            Contacts before = Contacts.readOrNone(shell().environment());
+            LockoutGuard.checkContacts(this, console, before, before.with(before.fleet().leave()));
         }
         return own;
     }
@@ -180,6 +194,7 @@ final class JoinFleetCommand extends CliCommand {
                         + "; add --force to remove that machine, or choose another name");
             }
             fleet = session.await("the members", () -> restorer.claim(wanted));
+            undelivered = !restorer.isClaimDelivered();
         }
         FleetKey.install(shell(), file.keyPath(), "fleet", key, console);
         new FleetKey(file, key, own.peerId()).change(state -> state.join(own.peerId(), fleet), console);

@@ -1,5 +1,6 @@
 package dev.starling.cli.identity;
 
+import dev.starling.node.fleet.FleetSeeds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.cli.Cli;
@@ -66,6 +67,20 @@ final class FleetCommandTest {
         assertThat(call("fleet join --name desktop --restore " + fleet.keyPath())
                         .err())
                 .contains("add --member");
+    }
+
+    @Test
+    void a_mistyped_seed_does_not_replace_those_of_the_other_members() {
+        assertThat(call("init 127.0.0.1:3 --timeout 200ms").err()).contains("keep their seeds");
+        assertThat(fleet.read().seeds().retired()).isEmpty();
+    }
+
+    @Test
+    void a_seed_in_the_key_holders_lan_does_not_replace_a_public_one() {
+        List<Multiaddr> before = List.of(Multiaddr.parse("/dns/seed.example.org/tcp/9001"));
+        List<Multiaddr> lan = List.of(Multiaddr.parse("/ip4/192.168.1.2/tcp/9001"));
+        assertThat(FleetSeeds.NONE.canReplace(before, lan, lan)).isFalse();
+        assertThat(FleetSeeds.NONE.canReplace(lan, before, before)).isTrue();
     }
 
     @Test

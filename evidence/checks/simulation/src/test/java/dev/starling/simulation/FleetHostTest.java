@@ -230,6 +230,7 @@ final class FleetHostTest {
 
         restorer.fetch(List.of(desktop.ticket, nas.ticket));
         Membership restored = restorer.claim("desktop");
+        assertThat(restorer.isClaimDelivered()).isTrue();
         world.run(ofSeconds(2));
 
         assertThat(restored.members()).map(Member::name).containsExactlyInAnyOrder("desktop", "nas");

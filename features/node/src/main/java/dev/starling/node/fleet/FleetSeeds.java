@@ -1,5 +1,6 @@
 package dev.starling.node.fleet;
 
+import dev.starling.netcheck.AddressScope;
 import dev.starling.encoding.Multiaddr;
 import java.util.List;
 import java.util.stream.Stream;
@@ -24,6 +25,17 @@ public record FleetSeeds(List<Multiaddr> current, List<Multiaddr> retired) {
                         .distinct()
                         .limit(RETIRED_MAX)
                         .toList());
+    }
+
+    /**
+     * Returns whether a replacement leaves the members a seed. A seed is retired only for one that has responded, and that can be reached from
+     * as far away, so that neither a typo nor a seed in the key holder's LAN strands a remote member.
+     */
+    public boolean canReplace(List<Multiaddr> ownBefore, List<Multiaddr> next, List<Multiaddr> responsive) {
+        return Stream.concat(ownBefore.stream(), current.stream())
+                .filter(seed -> !includes(next, seed))
+                .allMatch(dropped -> responsive.stream()
+                        .anyMatch(seed -> AddressScope.of(seed).compareTo(AddressScope.of(dropped)) <= 0));
     }
 
     public boolean isRetired(Multiaddr seed) {

@@ -30,6 +30,7 @@ public final class FleetRestorer {
     private final AtomicReference<FleetState> state;
     private final ProfileHost host;
     private final FleetService service;
+    private volatile boolean claimDelivered;
 
     /**
      * @param peer has this machine's identity
@@ -79,12 +80,18 @@ public final class FleetRestorer {
                 .orElse(fetched);
         update(before -> before.merge(freed).claim(key, name, own));
         update(claimed -> claimed.merge(claimed.membership().orElseThrow().confirm(peer.identity())));
-        var _ = exchangeWith(known().members().stream()
+        List<Ticket> connected = known().members().stream()
                 .filter(member ->
                         peer.connections().stream().anyMatch(one -> one.remote().equals(member.id())))
                 .map(Member::ticket)
-                .toList());
+                .toList();
+        claimDelivered = exchangeWith(connected).size() < connected.size();
         return known();
+    }
+
+    /** Returns whether {@link #claim} has reached a member. */
+    public boolean isClaimDelivered() {
+        return claimDelivered;
     }
 
     /** Returns the other member that has or has had a name. */
