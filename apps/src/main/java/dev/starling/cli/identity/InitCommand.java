@@ -1,5 +1,6 @@
 package dev.starling.cli.identity;
 
+import java.util.concurrent.CopyOnWriteArrayList;
 import dev.starling.cli.address.SeedAddressConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
@@ -72,6 +73,7 @@ public final class InitCommand extends CliCommand {
     private List<String> seedTexts = new ArrayList<>();
 
     private List<Multiaddr> seeds = List.of();
+    private final List<Multiaddr> responsive = new CopyOnWriteArrayList<>();
 
     @Option(
             names = "--only",
@@ -117,6 +119,7 @@ public final class InitCommand extends CliCommand {
         TomlFile config = TomlFile.readOr(file, TEMPLATE);
         SeedSettings settings = new SeedSettings(config);
         boolean isNew = Files.notExists(file);
+        List<String> earlierBootstrap = settings.values(SharedKey.BOOTSTRAP);
         boolean routerChanged = chooseRouter(config, isNew, console);
         if (node != null || isNew || routerChanged) {
             if (node == null && isNew) {
@@ -134,6 +137,9 @@ public final class InitCommand extends CliCommand {
         List<String> bootstrap = settings.values(SharedKey.BOOTSTRAP);
         boolean created = identity.peerId().equals(fresh.peerId());
         print(console, identity, folders.identityFile(), file, settings, created, reported.isPresent());
+        if (node != null && namedConfigurationFile().isEmpty()) {
+            FleetKey.shareSeeds(shell(), console, earlierBootstrap, bootstrap, responsive);
+        }
         if (bootstrap.contains(Configuration.PUBLIC_NETWORK)) {
             console.note(
                     List.of(
@@ -287,9 +293,10 @@ public final class InitCommand extends CliCommand {
 
     private Optional<ServiceDirectory> ask(Multiaddr node, Console console) {
         HostSettings settings = new HostSettings().as(IdentityUse.NONE);
-        try (HostSession session = HostSession.open(shell(), console, settings, options -> {})) {
+        try (HostSession session = HostSession.open(shell(), console, settings, CodeOptions.reaching(List.of(node)))) {
             Optional<ServiceDirectory> services = session.await("the seed", () -> {
                 Connection connection = session.peer().connect(node, timeout);
+                responsive.add(node);
                 try {
                     return Optional.of(ServiceDirectory.query(connection, timeout));
                 } catch (PeerException notAStarlingSeed) {
@@ -339,7 +346,7 @@ public final class InitCommand extends CliCommand {
                         + (routers.isEmpty()
                                 ? ""
                                 : "\n  IPFS router    " + TerminalText.inline(String.join(", ", routers)))
-                        + "\nnext, make another machine known with 'starling pair NAME', or show your ticket with"
-                        + " 'starling id'");
+                        + "\nnext, connect your own machines with 'starling fleet create NAME',"
+                        + "\nor make a friend's machine known with 'starling pair NAME'");
     }
 }

@@ -5,11 +5,10 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.session.ProfileEdit;
 import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.SshConfig;
 import dev.starling.node.profile.UserFolders;
-import java.util.Map;
+import dev.starling.peer.PeerException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -17,7 +16,7 @@ import picocli.CommandLine.Option;
 @Command(
         header = "Make ssh, scp and rsync reach your contacts by name.",
         description = {
-            "Writes an SSH configuration into the profile, and prints the line that includes it. 'starling up' keeps it current, and opens a port on 127.0.0.1 for each contact, so a login starts no JVM."
+            "Writes an SSH configuration into the profile, and prints the line that includes it. Your other commands keep it current."
                     + " The other machine must expose its SSH server under the name ssh.",
             "",
             "With --json one line {\"event\":\"ssh\",\"file\",\"include\",\"installed\"}."
@@ -36,8 +35,7 @@ final class SshCommand extends CliCommand {
         UserFolders folders = UserFolders.required(shell().environment());
         SshConfig config = new SshConfig(folders);
         String line = config.includeLine();
-        config.write(Contacts.read(folders), Map.of());
-        boolean running = ProfileEdit.reloadUp(this, console);
+        config.write(Contacts.read(folders), shell().environment());
         if (install) {
             config.install(shell().path("~/.ssh/config"));
         }
@@ -50,9 +48,17 @@ final class SshCommand extends CliCommand {
         if (!install) {
             console.note("put this line at the top of ~/.ssh/config, or add --install");
         }
-        if (!running) {
-            console.note("until 'starling up' runs, logins are slower and new contacts are not added");
-        }
         return ExitCode.DONE;
+    }
+
+    /** Passes new names on to SSH, which would otherwise look for them in the DNS until a host runs. */
+    static void updateNames(CliCommand command, Console console) {
+        UserFolders folders = UserFolders.required(command.shell().environment());
+        try {
+            new SshConfig(folders)
+                    .update(Contacts.read(folders), command.shell().environment());
+        } catch (PeerException e) {
+            console.note(e.getMessage() + "; SSH keeps the earlier names until you run 'starling contacts ssh'");
+        }
     }
 }

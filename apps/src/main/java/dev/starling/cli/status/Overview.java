@@ -79,9 +79,9 @@ public final class Overview {
                 .toList();
     }
 
-    /** Returns the reason for the choice of a path on indented lines. A tunnel does not repeat that of its contact. */
+    /** Returns the reason for the choice of a path, or for its absence, on indented lines. A tunnel does not repeat that of its contact. */
     private String reason(JsonNode event, int indent) {
-        if (text(event, "path").equals("none") || texts(event, "peers").stream().anyMatch(contacts::containsKey)) {
+        if (texts(event, "peers").stream().anyMatch(contacts::containsKey)) {
             return "";
         }
         return WRAPPED_LINE

@@ -235,6 +235,11 @@ record DefaultProtocolHost(
     }
 
     @Override
+    public List<String> unreachableBootstrapPeers() {
+        return swarm.bootstrap().unreachable();
+    }
+
+    @Override
     public Optional<String> bootstrapProblem() {
         return swarm.bootstrap().diagnosis();
     }
@@ -466,6 +471,11 @@ record DefaultProtocolHost(
     @Override
     public Listening listenPlainly(Multiaddr address, LinkAcceptor acceptor) {
         return links.listen(address, acceptor);
+    }
+
+    @Override
+    public boolean hasProxyFor(String host, int port) {
+        return ProxyDialer.of(links).hasProxyFor(host, port);
     }
 
     @Override
