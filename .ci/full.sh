@@ -46,7 +46,7 @@ step fresh-seeds 190 1200 "${seeds[@]}" 'Fleet*Test,Inbox*Test,PrivateChat*Test,
 part community
 community=(evidence/test -Xmx4g -XX:MarkSweepDeadRatio=0)
 step day 110 1200 "${community[@]}" -Dcommunity.members=15 -Dcommunity.spaces=5 CommunityDay
-step large 110 1800 "${community[@]}" -Dcommunity.hours=2 -Dcommunity.round-minutes=1 CommunityDay
+step large 110 1200 "${community[@]}" -Dcommunity.hours=2 -Dcommunity.round-minutes=1 CommunityDay
 
 part release
 step libraries 150 1200 evidence/checks/package/libraries

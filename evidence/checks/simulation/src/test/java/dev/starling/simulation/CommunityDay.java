@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -34,8 +35,8 @@ class CommunityDay {
 
     @Test
     void the_community_stays_converged_and_its_heap_state_and_idle_traffic_stay_level() {
-        CommunityRounds rounds = new CommunityRounds(
-                world, Integer.getInteger("community.members", 60), Integer.getInteger("community.spaces", 100));
+        int spaces = Integer.getInteger("community.spaces", 100);
+        CommunityRounds rounds = new CommunityRounds(world, Integer.getInteger("community.members", 60), spaces);
         List<Level> levels = new ArrayList<>();
         Duration roundTime = ofMinutes(Integer.getInteger("community.round-minutes", 120));
         Duration end = ofHours(Integer.getInteger("community.hours", 24));
@@ -50,8 +51,9 @@ class CommunityDay {
         }
         assertLevel("the heap", levels, Level::heapBytes, 1.25, 0);
         assertLevel("the idle traffic", levels, Level::idleBytesPerMinute, 1.25, 0);
-        // A member keeps the history of its documents, and compacts its logs only when they have grown.
-        assertLevel("a state folder", levels, Level::stateBytes, 1.25, levels.size() * 20 * 1024L);
+        // Each round writes to every space. A member keeps the history of its documents, and compacts its logs only
+        // when they are full.
+        assertLevel("a state folder", levels, Level::stateBytes, 1.25, levels.size() * spaces * 4096L);
     }
 
     private Level measure(Community community) {
@@ -65,10 +67,12 @@ class CommunityDay {
         world.simulator().remove(meter);
         System.gc();
         Runtime runtime = Runtime.getRuntime();
+        long usedBytes = runtime.totalMemory() - runtime.freeMemory();
+        LongSummaryStatistics folders =
+                community.members.stream().mapToLong(Member::stateBytes).summaryStatistics();
+        // The simulated disks are in the heap, with a durable and a cached copy of each file.
         return new Level(
-                runtime.totalMemory() - runtime.freeMemory(),
-                community.members.stream().mapToLong(Member::stateBytes).max().orElseThrow(),
-                sentBytes[0] / 5 / community.members.size());
+                usedBytes - 2 * folders.getSum(), folders.getMax(), sentBytes[0] / 5 / community.members.size());
     }
 
     /** Compares the last quarter of the run with the second. The first one fills caches and tables. */
