@@ -62,7 +62,8 @@ record FleetKey(FleetFile file, Identity key, PeerId self) {
      *
      * @param responsive the new seeds that have just responded
      */
-    static void shareSeeds(Shell shell, Console console, List<String> before, List<String> after, List<Multiaddr> responsive) {
+    static void shareSeeds(
+            Shell shell, Console console, List<String> before, List<String> after, List<Multiaddr> responsive) {
         FleetFile file = new FleetFile(UserFolders.required(shell.environment()));
         List<Multiaddr> seeds = FleetBootstrap.seedsIn(after);
         try {
@@ -72,8 +73,9 @@ record FleetKey(FleetFile file, Identity key, PeerId self) {
             }
             if (ProfileFiles.mayExist(file.keyPath())) {
                 if (!state.seeds().canReplace(FleetBootstrap.seedsIn(before), seeds, responsive)) {
-                    console.note("the fleet's other machines keep their seeds, because they might not reach the new ones;"
-                            + " run this command again with a seed that responds, and that is as public as the earlier ones");
+                    console.note(
+                            "the fleet's other machines keep their seeds, because they might not reach the new ones;"
+                                    + " run this command again with a seed that responds, and that is as public as the earlier ones");
                     return;
                 }
                 FleetKey key = require(shell);

@@ -1,8 +1,5 @@
 package dev.starling.cli.identity;
 
-import dev.starling.cli.session.LockoutGuard;
-import dev.starling.node.profile.Contacts;
-import dev.starling.node.profile.ProfileFiles;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -11,6 +8,7 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.session.DhtMode;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
+import dev.starling.cli.session.LockoutGuard;
 import dev.starling.cli.session.ProfileIdentity;
 import dev.starling.identity.Identity;
 import dev.starling.node.fleet.Enrollment;
@@ -18,9 +16,11 @@ import dev.starling.node.fleet.FleetState;
 import dev.starling.node.fleet.Member;
 import dev.starling.node.fleet.Membership;
 import dev.starling.node.host.FleetRestorer;
+import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.FleetBackup;
 import dev.starling.node.profile.FleetFile;
 import dev.starling.node.profile.IdentityUse;
+import dev.starling.node.profile.ProfileFiles;
 import dev.starling.peer.PeerException;
 import dev.starling.reach.Ticket;
 import dev.starling.wormhole.Code;
@@ -64,7 +64,7 @@ final class JoinFleetCommand extends CliCommand {
             names = "--new-identity",
             order = 2,
             description =
-                    "First give this machine a new identity, because its disk is a copy or the fleet has removed it.")
+                    "Give this machine a new identity when it has joined, because its disk is a copy or the fleet has removed it.")
     private boolean newIdentity;
 
     @Option(
@@ -106,10 +106,24 @@ final class JoinFleetCommand extends CliCommand {
             throw usage("give either CODE, or --restore FILE with --name NAME; --member needs --restore");
         }
         FleetFile file = FleetCommand.fileOf(this);
-        // An unusable backup must be found before the identity is replaced.
         Backup restored = key == null ? null : readBackup(key);
-        Ticket own = ownTicket(file, console);
-        FleetState state = restored == null ? enroll(given, own, file, console) : restore(restored, own, file, console);
+        Ticket present = OwnTicket.of(shell(), null, meeting.bootstrap(), List.of());
+        Identity identity = newIdentity
+                ? Identity.generate(new SecureRandom())
+                : ProfileIdentity.stored(shell()).orElseThrow();
+        Ticket own = newIdentity ? Ticket.of(identity.peerId(), List.of(), meeting.bootstrap()) : present;
+        checkReplacement(file, own, console);
+        FleetState state;
+        try {
+            state = restored == null
+                    ? enroll(given, own, file, console)
+                    : restore(restored, identity, own, file, console);
+        } finally {
+            // A failed attempt must leave the machine its identity, by which the other members reach it.
+            if (newIdentity && FleetCommand.isMember(file.read(), own)) {
+                adopt(identity, file, console);
+            }
+        }
         SshCommand.updateNames(this, console);
         String joined =
                 FleetKey.activeIn(state).entry(own.peerId()).orElseThrow().name();
@@ -119,21 +133,21 @@ final class JoinFleetCommand extends CliCommand {
                 () -> console.paint().strong("joined the fleet as " + joined) + " (" + own.peerId()
                         + ")\nits other machines are " + String.join(", ", others));
         if (undelivered) {
-            throw new CommandFailed("no member has learned this machine's name, or of a removal; run 'starling up' until 'starling status' shows that");
+            throw new CommandFailed(
+                    "no member has learned this machine's name, or of a removal; run 'starling up' until 'starling status' shows that");
         }
         return ExitCode.DONE;
     }
 
-    private Ticket ownTicket(FleetFile file, Console console) {
-        Ticket own = OwnTicket.of(shell(), null, meeting.bootstrap(), List.of());
-        if (newIdentity) {
-            FleetKey.install(
-                    shell(), file.folders().identityFile(), "identity", Identity.generate(new SecureRandom()), console);
-            console.note("this machine has a new identity; restart 'starling up' if it runs. If its disk is a copy, delete the earlier key"
-                    + (ProfileFiles.mayExist(file.keyPath()) ? " and " + file.keyPath() : "")
-                    + ", because this machine could otherwise act as the original");
-            return OwnTicket.of(shell(), null, meeting.bootstrap(), List.of());
-        }
+    private void adopt(Identity identity, FleetFile file, Console console) {
+        FleetKey.install(shell(), file.folders().identityFile(), "identity", identity, console);
+        console.note(
+                "this machine has a new identity; restart 'starling up' if it runs. If its disk is a copy, delete the earlier key"
+                        + (backup == null && ProfileFiles.mayExist(file.keyPath()) ? " and " + file.keyPath() : "")
+                        + ", because this machine could otherwise act as the original");
+    }
+
+    private void checkReplacement(FleetFile file, Ticket own, Console console) {
         FleetState state = file.read();
         if (FleetCommand.isMember(state, own) && !force) {
             throw new CommandFailed(
@@ -144,11 +158,11 @@ final class JoinFleetCommand extends CliCommand {
                                     .name()
                             + ". If its disk is a copy of that machine's, add --new-identity; to replace the fleet, add --force");
         }
-        if (backup == null) {
+        if (backup == null && !newIdentity) {
             Contacts before = Contacts.readOrNone(shell().environment());
-            LockoutGuard.checkContacts(this, console, before, before.with(before.fleet().leave()));
+            LockoutGuard.checkContacts(
+                    this, console, before, before.with(before.fleet().leave()));
         }
-        return own;
     }
 
     private FleetState enroll(Optional<Code> given, Ticket own, FleetFile file, Console console) {
@@ -170,12 +184,12 @@ final class JoinFleetCommand extends CliCommand {
         return new Backup(key, wanted, machines(keyFile));
     }
 
-    private FleetState restore(Backup restored, Ticket own, FleetFile file, Console console) {
+    private FleetState restore(Backup restored, Identity identity, Ticket own, FleetFile file, Console console) {
         String wanted = restored.name();
         Identity key = restored.key();
         List<Ticket> machines = restored.machines();
         HostSettings settings = new HostSettings().as(IdentityUse.NONE);
-        settings.identity(ProfileIdentity.stored(shell()).orElseThrow());
+        settings.identity(identity);
         settings.dials(meeting.bootstrap(), List.of());
         Membership fleet;
         try (HostSession session = HostSession.open(shell(), console, settings, options -> {

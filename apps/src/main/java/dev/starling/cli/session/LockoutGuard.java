@@ -37,13 +37,19 @@ public final class LockoutGuard {
 
     private static void check(CliCommand command, Console console, AccessLoss.Rules before, AccessLoss.Rules after) {
         List<AccessLoss> losses = AccessLoss.between(before, after);
-        List<JsonNode> tunnels = losses.isEmpty() ? List.of() : exposedTunnels(command, console);
+        List<String> redirected = AccessLoss.redirected(before, after);
+        List<JsonNode> tunnels =
+                losses.isEmpty() && redirected.isEmpty() ? List.of() : exposedTunnels(command, console);
         List<String> sentences = new ArrayList<>();
+        for (String tunnel : redirected) {
+            List<String> connected = connectedTo(tunnel, tunnels);
+            if (!connected.isEmpty()) {
+                sentences.add("the new target of " + tunnel + " ends the open connections of "
+                        + String.join(", ", connected) + ", who cannot return unless that target works");
+            }
+        }
         for (AccessLoss loss : losses) {
-            List<String> connected = tunnels.stream()
-                    .filter(tunnel -> tunnel.path("name").asString().equals(loss.tunnel()))
-                    .flatMap(tunnel -> tunnel.path("peers").valueStream())
-                    .map(JsonNode::asString)
+            List<String> connected = connectedTo(loss.tunnel(), tunnels).stream()
                     .filter(loss.names()::contains)
                     .toList();
             boolean locksOut = loss.last() && loss.tunnel().equals(SshConfig.SERVICE);
@@ -58,6 +64,14 @@ public final class LockoutGuard {
         if (!sentences.isEmpty()) {
             Prompts.warnBefore(command.shell(), console, String.join("; ", sentences));
         }
+    }
+
+    private static List<String> connectedTo(String name, List<JsonNode> tunnels) {
+        return tunnels.stream()
+                .filter(tunnel -> tunnel.path("name").asString().equals(name))
+                .flatMap(tunnel -> tunnel.path("peers").valueStream())
+                .map(JsonNode::asString)
+                .toList();
     }
 
     private static List<JsonNode> exposedTunnels(CliCommand command, Console console) {

@@ -21,7 +21,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** One line for each contact and each tunnel, added up over the user's processes. */
 public final class Overview {
     private static final List<String> PATHS_BEST_FIRST = List.of("direct", "relayed", "none");
-    private static final Pattern WRAPPED_LINE = Pattern.compile("\\S.{0,63}(?= |$)|\\S+");
+    private static final Pattern WRAPPED_LINE = Pattern.compile("\\S.{0,63}(?= |$)|\\S{1,64}");
     private static final List<String> SUMS = List.of("connections", "waitingConnections", "sentBytes", "receivedBytes");
 
     private final Map<String, ObjectNode> contacts = new TreeMap<>();

@@ -1,12 +1,12 @@
 package dev.starling.cli.identity;
 
-import dev.starling.node.fleet.FleetSeeds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.cli.Cli;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Identity;
 import dev.starling.net.KeyFile;
+import dev.starling.node.fleet.FleetSeeds;
 import dev.starling.node.profile.FleetFile;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.reach.Ticket;
@@ -70,6 +70,17 @@ final class FleetCommandTest {
     }
 
     @Test
+    @Tag("system")
+    void a_failed_join_leaves_the_identity() {
+        String before = call("id").out();
+        String member = " --member " + otherMachine();
+        assertThat(call("fleet join --new-identity --name pi --restore " + fleet.keyPath() + member)
+                        .exitCode())
+                .isEqualTo(1);
+        assertThat(call("id").out()).isEqualTo(before);
+    }
+
+    @Test
     void a_mistyped_seed_does_not_replace_those_of_the_other_members() {
         assertThat(call("init 127.0.0.1:3 --timeout 200ms").err()).contains("keep their seeds");
         assertThat(fleet.read().seeds().retired()).isEmpty();
@@ -122,8 +133,8 @@ final class FleetCommandTest {
     void ssh_knows_a_new_name_without_a_running_host() {
         call("contacts ssh");
         call("contacts add ann " + otherMachine());
-        assertThat(home.resolve("ssh_config")).content().contains("Match host ann\n");
+        assertThat(home.resolve("ssh_config")).content().contains("Match originalhost ann\n");
         call("contacts rename ann anna");
-        assertThat(home.resolve("ssh_config")).content().contains("Match host anna\n");
+        assertThat(home.resolve("ssh_config")).content().contains("Match originalhost anna\n");
     }
 }

@@ -1,7 +1,7 @@
 package dev.starling.node.fleet;
 
-import dev.starling.netcheck.AddressScope;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.netcheck.AddressScope;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The peers that a change of the profile excludes from one declared tunnel.
@@ -23,6 +24,14 @@ public record AccessLoss(String tunnel, List<String> names, boolean last) {
                     .flatMap(value -> List.of(value.split(",")).stream())
                     .map(String::strip)
                     .toList();
+        }
+
+        private Stream<String> tunnels() {
+            return settings.stream()
+                    .filter(setting -> setting.table().size() == 2
+                            && setting.table().getFirst().equals("expose"))
+                    .map(setting -> setting.table().getLast())
+                    .distinct();
         }
 
         private Set<PeerId> admitted(String tunnel) {
@@ -47,14 +56,18 @@ public record AccessLoss(String tunnel, List<String> names, boolean last) {
 
     /** Returns a loss for each tunnel that admits fewer peers after a change. */
     public static List<AccessLoss> between(Rules before, Rules after) {
-        return before.settings.stream()
-                .filter(setting -> setting.table().size() == 2
-                        && setting.table().getFirst().equals("expose"))
-                .map(setting -> setting.table().getLast())
-                .distinct()
+        return before.tunnels()
                 .filter(tunnel -> !after.values(tunnel, "public").contains("true"))
                 .map(tunnel -> of(tunnel, before, after.admitted(tunnel)))
                 .filter(loss -> !loss.names.isEmpty())
+                .toList();
+    }
+
+    /** Returns the tunnels that a change leads to another target, which ends their connections. */
+    public static List<String> redirected(Rules before, Rules after) {
+        return before.tunnels()
+                .filter(tunnel -> !after.values(tunnel, "target").isEmpty()
+                        && !after.values(tunnel, "target").equals(before.values(tunnel, "target")))
                 .toList();
     }
 

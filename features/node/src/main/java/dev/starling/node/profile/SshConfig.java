@@ -100,13 +100,13 @@ public record SshConfig(UserFolders folders) {
     }
 
     /**
-     * Unlike {@code Host}, {@code Match host} ignores the letter case; the line {@code Host} serves shell completion. A proxy command ignores the
-     * port. The other options keep a setting for all hosts from redirecting the login, or from reusing another host's connection.
+     * {@code Match originalhost} ignores the letter case and any {@code HostName}; the line {@code Host} serves shell completion. A proxy command
+     * ignores the port. The other options keep a setting for all hosts from redirecting the login, or from reusing another host's connection.
      */
     private static String block(String name, boolean listed, String program) {
         return (listed ? "\nHost " + name : "") + """
 
-                Match host %1$s
+                Match originalhost %1$s
                     HostName %1$s
                     HostKeyAlias %1$s
                     ProxyCommand %2$s forward %1$s %3$s --stdio

@@ -280,7 +280,7 @@ final class FleetAccessTest {
 
         assertThat(ssh.path())
                 .content()
-                .contains("Match host laptop\n", "starling' forward nas ssh --stdio", "my 100%%")
+                .contains("Match originalhost laptop\n", "starling' forward nas ssh --stdio", "my 100%%")
                 .doesNotContain("Host laptop\n", "127.0.0.1");
         assertThat(Contacts.NONE.with(lost).unknown("Laptop")).contains("has been removed");
     }

@@ -1,17 +1,16 @@
 package dev.starling.peer.proxy;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import dev.starling.peer.link.LinkLoop;
-import dev.starling.peer.link.LinkHandler;
-import dev.starling.peer.link.Link;
 import static dev.starling.util.Nanos.SECOND;
 
 import dev.starling.discovery.DnsaddrMachine;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.peer.link.Dialing;
+import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkDriver;
+import dev.starling.peer.link.LinkHandler;
+import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Listening;
 import dev.starling.peer.link.Transport;
 import java.util.ArrayDeque;
@@ -19,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /**
