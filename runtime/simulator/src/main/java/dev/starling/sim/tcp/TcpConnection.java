@@ -241,6 +241,7 @@ public final class TcpConnection {
     private void remove() {
         state = State.GONE;
         dialListener = null;
+        receiving.forgetSender();
         host.remove(this);
     }
 

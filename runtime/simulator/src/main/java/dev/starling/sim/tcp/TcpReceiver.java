@@ -156,6 +156,11 @@ public final class TcpReceiver implements SimEvent {
         outOfOrder = null;
     }
 
+    /** Called when the connection is gone, so that an application that still refers to it does not keep the remote host in memory. */
+    void forgetSender() {
+        sender = null;
+    }
+
     /** Enables or suspends delivery to the application. */
     public void reading(boolean wanted) {
         boolean resumes = wanted && !reading;
