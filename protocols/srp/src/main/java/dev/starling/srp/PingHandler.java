@@ -1,7 +1,7 @@
 package dev.starling.srp;
 
+import static dev.starling.util.Nanos.MS;
 import static dev.starling.util.Nanos.SECOND;
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
@@ -434,7 +434,7 @@ final class PingHandler {
             return;
         }
         Long uptimeMs = pong.uptime();
-        boolean restarted = uptimeMs != null && !holder.heardSince(context.now() - MILLISECONDS.toNanos(uptimeMs));
+        boolean restarted = uptimeMs != null && !holder.heardSince(context.now() - Math.clamp(uptimeMs, 0, Integer.MAX_VALUE) * MS);
         // The uptime is not signed. It is believed if nobody can have relayed the proof, or if the holder has said
         // `bye` or is silent.
         boolean credible = proof == IdentityProof.PLACED
