@@ -3,8 +3,10 @@ package dev.starling.net.loop;
 import dev.starling.peer.PeerException;
 import io.netty.util.Version;
 
-/** Checks Netty's version before its first use. */
+/** Checks and prepares Netty before its first use. */
 public final class NettyCheck {
+    private static final String JFR_PROPERTY = "io.netty.jfr.enabled";
+
     private NettyCheck() {}
 
     /**
@@ -15,12 +17,30 @@ public final class NettyCheck {
     public static void run() {
         try {
             Class.forName("io.netty.channel.SingleThreadIoEventLoop", false, NettyCheck.class.getClassLoader());
+            initializeUnloadable();
         } catch (ClassNotFoundException e) {
             throw new PeerException(
                     PeerException.Code.UNSUPPORTED,
                     "byte streams need Netty 4.2, but " + found() + " is on the class path; let the build choose"
                             + " 4.2 (Spring Boot: the property netty.version)",
                     e);
+        }
+    }
+
+    /**
+     * Netty registers a listener with the flight recorder, which retains Netty's class loader until a recording starts. Its events are
+     * therefore off by default in an application that a container may unload.
+     */
+    private static synchronized void initializeUnloadable() throws ClassNotFoundException {
+        ClassLoader loader = Version.class.getClassLoader();
+        if (ClassLoader.getSystemClassLoader().equals(loader) || System.getProperty(JFR_PROPERTY) != null) {
+            return;
+        }
+        System.setProperty(JFR_PROPERTY, "false");
+        try {
+            Class.forName("io.netty.util.internal.PlatformDependent", /* initialize= */ true, loader);
+        } finally {
+            System.clearProperty(JFR_PROPERTY);
         }
     }
 
