@@ -5,7 +5,9 @@ import dev.starling.net.disk.FileTrees;
 import dev.starling.net.disk.StagedFile;
 import dev.starling.node.host.ControlClient;
 import dev.starling.node.host.ProfileProcess;
+import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.RunningCommand;
+import dev.starling.node.profile.SshConfig;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
@@ -126,13 +128,14 @@ public final class ServiceInstaller {
         }
     }
 
-    /** Names any other {@code up}. */
+    /** Names any other {@code up}. SSH must not use the ports that the killed service of an earlier release has left in its file. */
     private void inspectProfile() {
         UserFolders.of(service.environment).ifPresent(folders -> {
             try (ProfileProcess profile = observe(folders)) {
                 names(profile)
                         .forEach(up -> warnings.accept(
                                 up + " was not started by this service, so it still runs with its tunnels"));
+                new SshConfig(folders).update(Contacts.readOrNone(service.environment), service.environment);
             }
         });
     }
