@@ -70,6 +70,10 @@ record Exemption(String name, Forbidden forbidden, String reason) {
                     Forbidden.EXECUTORS,
                     "writes to stdout and stderr, which may block, for connections that must not"),
             new Exemption(
+                    "cli.up.UpWatchdog",
+                    Forbidden.EXECUTORS,
+                    "must end the process also when the world's threads are stuck or cannot load their classes"),
+            new Exemption(
                     "testbed.lab.Crew",
                     Forbidden.EXECUTORS,
                     "waits for other machines' answers, which virtual threads would hear only when a run here ends"),
