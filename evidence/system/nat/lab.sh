@@ -18,6 +18,10 @@
 # KIND is one of LAB_KINDS, which README.md describes. The addresses are ordinary public ones, because some programs treat the
 # documentation and benchmark ranges as private and never dial them.
 
+# Programs that drive the lab from a shell of their own do not source lib.sh.
+# shellcheck source=../../lib/isolation.sh
+declare -F set_tcp_control >/dev/null || . "$(dirname -- "${BASH_SOURCE[0]}")/../../lib/isolation.sh"
+
 LAB_KINDS='open full arc prc prch prcr cgneim sym symblk symseq adm fw6 prc+prc prc+sym tcponly tcp443'
 lab_homes=0
 lab_gateway=
