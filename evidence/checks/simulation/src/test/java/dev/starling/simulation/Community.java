@@ -20,6 +20,7 @@ import dev.starling.topics.Gossip;
 import dev.starling.topics.Topic;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -153,6 +154,9 @@ final class Community {
             try {
                 for (Path file : files()) {
                     Files.delete(file);
+                    try (FileChannel folder = FileChannel.open(file.getParent())) {
+                        folder.force(/* metaData= */ true);
+                    }
                 }
             } catch (IOException e) {
                 throw new UncheckedIOException(e);

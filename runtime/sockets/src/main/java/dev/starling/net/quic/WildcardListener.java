@@ -13,6 +13,7 @@ import io.netty.channel.socket.DatagramChannel;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,7 +55,7 @@ final class WildcardListener implements UdpPort {
         List<IpAddress> current = dualStack ? InterfaceAddresses.own() : scanned;
         for (IpAddress known : List.copyOf(ports.keySet())) {
             if (!current.contains(known)) {
-                ports.remove(known).close();
+                Objects.requireNonNull(ports.remove(known)).close();
             }
         }
         for (IpAddress ip : current) {
