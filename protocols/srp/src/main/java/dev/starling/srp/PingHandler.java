@@ -434,7 +434,8 @@ final class PingHandler {
             return;
         }
         Long uptimeMs = pong.uptime();
-        boolean restarted = uptimeMs != null && !holder.heardSince(context.now() - Math.clamp(uptimeMs, 0, Integer.MAX_VALUE) * MS);
+        boolean restarted =
+                uptimeMs != null && !holder.heardSince(context.now() - Math.clamp(uptimeMs, 0, Integer.MAX_VALUE) * MS);
         // The uptime is not signed. It is believed if nobody can have relayed the proof, or if the holder has said
         // `bye` or is silent.
         boolean credible = proof == IdentityProof.PLACED
