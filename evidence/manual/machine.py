@@ -70,6 +70,8 @@ class Machine:
         expect(self.read(path) == content, f'the file {path} on {self.name} has the wrong content')
 
     def power_off(self) -> None:
+        if self._boot.returncode is not None:
+            return
         self._boot.communicate()
         for terminal in self.terminals:
             terminal.close()

@@ -27,7 +27,9 @@ def grant_access_and_remove_a_machine(network: Network) -> None:
     laptop.shell('starling send photo --to desktop')
     desktop.has('Inbox/photo', photo)
 
-    desktop.run('fleet remove')
+    removal = desktop.start('fleet remove')
+    removal.prints(r'Continue\?')
+    removal.type('y').exits()
     login.exits(255)
     laptop.start('ssh desktop').exits(255)
 
