@@ -197,7 +197,7 @@ final class JoinFleetCommand extends CliCommand {
             meeting.bootstrap().forEach(seed -> options.bootstrap(seed.toString()));
         })) {
             if (!meeting.bootstrap().isEmpty()) {
-                DhtMode.CLIENT.join(session.peer(), /* privateAddresses= */ false);
+                DhtMode.CLIENT.join(session.peer(), /* privateNetwork= */ false);
             }
             FleetRestorer restorer = new FleetRestorer(session.peer(), key, own, settings.joinTimeout());
             console.note("asking the fleet's machines for its list");
