@@ -87,6 +87,8 @@ class BitswapFairnessTest extends SimulatedPeers {
             assertThat(world.elapsed().minus(before)).isLessThan(Duration.ofSeconds(1));
         }
         assertThat(counted(provider, "bitswap-reader-stalled")).isGreaterThanOrEqualTo(4);
+        assertThat(provider.status().counters())
+                .containsEntry("limits.bitswap-unsent-memory", counted(provider, "bitswap-reader-stalled"));
     }
 
     /** Each reader gets so little of the uplink that it grants no credit for several seconds. */

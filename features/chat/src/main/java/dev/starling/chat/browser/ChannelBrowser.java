@@ -2,6 +2,7 @@ package dev.starling.chat.browser;
 
 import dev.starling.core.Bytes;
 import dev.starling.documents.Browser;
+import dev.starling.documents.BrowserRooms;
 import dev.starling.documents.Visit;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
@@ -51,7 +52,7 @@ final class ChannelBrowser implements Browser {
     }
 
     /** Passes messages in both directions until the channel closes. */
-    void serve(World world, Visit visit) {
+    void serve(World world, BrowserRooms rooms, Visit visit) {
         world.spawn("browser writer", this::write);
         ByteArrayOutputStream joined = new ByteArrayOutputStream();
         try (channel;
@@ -63,7 +64,7 @@ final class ChannelBrowser implements Browser {
                 } else if (!ownPage || data.isEmpty()) {
                     visit.onMessage(data);
                 } else if (joined.size() + data.length() > MESSAGE_BYTES_MAX) {
-                    refused("a message from a browser exceeds the limit of 16 MiB");
+                    rooms.onMessageTooLong(MESSAGE_BYTES_MAX);
                     break;
                 } else {
                     joined.write(data.backingArray(), 1, data.length() - 1);

@@ -128,6 +128,7 @@ public final class WebRtcRoom implements AutoCloseable {
             try {
                 browser.serve(
                         world,
+                        rooms,
                         ownPage && channel.label().equals(SIGNALLING_LABEL)
                                 ? rooms.joinSignalling(password, browser).orElseThrow()
                                 : rooms.joinRoom(name, password, browser));

@@ -7,6 +7,8 @@ import dev.starling.documents.Visit;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.TextLink;
+import dev.starling.peer.problems.Limit;
+import dev.starling.peer.problems.LimitLog;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.webrtc.PeerConnection;
 import dev.starling.webrtc.WebRtc;
@@ -33,6 +35,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class YWebRtcMember {
     private static final int INBOX_MAX = 1024;
+    private static final Limit INBOX = new Limit(
+            "room-signalling-queue",
+            "dropped a message of the y-webrtc signalling server",
+            INBOX_MAX + " waiting messages",
+            "a browser that does not connect must reload its page");
     private static final Duration RETRY = Duration.ofSeconds(3);
     /** The inbox entries that stand for events of the signalling connection. They are not JSON. */
     private static final String OPENED = "opened";
@@ -41,6 +48,7 @@ public final class YWebRtcMember {
 
     private final WebRtcRoom room;
     private final WebRtc rtc;
+    private final ProtocolHost host;
     private final Function<TextLink.Handler, TextLink> signalling;
     private final @Nullable RoomSeal seal;
     private final SecureRandom random = new SecureRandom();
@@ -53,8 +61,9 @@ public final class YWebRtcMember {
     public YWebRtcMember(WebRtcRoom room, WebRtc rtc, Peer peer, Optional<URI> server) {
         this.room = room;
         this.rtc = rtc;
-        signalling = handler -> server.map(url -> ProtocolHost.of(peer).openWebSocket(url, handler))
-                .orElseGet(() -> local(room, handler));
+        host = ProtocolHost.of(peer);
+        signalling =
+                handler -> server.map(url -> host.openWebSocket(url, handler)).orElseGet(() -> local(room, handler));
         seal = room.password.isEmpty() ? null : new RoomSeal(room.password, room.name);
     }
 
@@ -121,7 +130,7 @@ public final class YWebRtcMember {
         @Override
         public void received(String text) {
             if (!inbox.offer(text)) {
-                room.notes.accept("the y-webrtc signalling server sends more than this peer can handle");
+                LimitLog.report(host, INBOX);
             }
         }
 

@@ -15,6 +15,9 @@ import dev.starling.encoding.PeerId;
 import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
+import dev.starling.peer.problems.Limit;
+import dev.starling.peer.problems.LimitLog;
+import dev.starling.peer.problems.MemoryLimits;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.util.Nanos;
 import java.nio.ByteBuffer;
@@ -34,7 +37,14 @@ final class BlockServer {
     /** A reader grants more credit after about 128 KiB, so one that takes 64 KiB a second is never silent for this long. */
     private static final long STALL_NS = 2 * Nanos.SECOND;
 
+    private static final Limit WANTS = new Limit(
+            "bitswap-wants",
+            "dropped a request for a block",
+            BitswapConfig.DEFAULT.wantsPerPeerMax() + " open requests of one peer",
+            "that peer must cancel requests, or repeat this one later");
+
     private final ProtocolHost host;
+    private final Limit backlogLimit;
     private final LocalBlocks blocks;
     private final Function<PeerId, Optional<OutboundStreams>> streams;
     private final ServeMachine machine;
@@ -46,8 +56,10 @@ final class BlockServer {
         this.host = host;
         this.blocks = blocks;
         this.streams = streams;
-        machine = new ServeMachine(
-                BitswapConfig.DEFAULT.backlogBytes(HeapBudgets.of(host).limitBytes(HeapBudgets.Use.BITSWAP_OUTBOUND)));
+        long backlogBytes = HeapBudgets.of(host).limitBytes(HeapBudgets.Use.BITSWAP_OUTBOUND);
+        backlogLimit = MemoryLimits.of(
+                "bitswap-unsent-memory", "reset the stream of a peer that does not read its blocks", backlogBytes);
+        machine = new ServeMachine(BitswapConfig.DEFAULT.backlogBytes(backlogBytes));
         env = new LoopEnv<>(host.eventLoop(), this::perform);
         timer = host.eventLoop().timer(() -> {
             timerNs = Env.NEVER;
@@ -70,11 +82,15 @@ final class BlockServer {
 
     private void perform(Output output) {
         switch (output) {
-            case Output.WantDropped dropped -> host.incrementCounter("bitswap-want-dropped");
+            case Output.WantDropped dropped -> {
+                host.incrementCounter("bitswap-want-dropped");
+                LimitLog.report(host, WANTS);
+            }
             case Output.ResetIfStalled(PeerId peer) ->
                 streams.apply(peer)
                         .ifPresent(out -> out.resetIfStalled(STALL_NS, () -> {
                             host.incrementCounter("bitswap-reader-stalled");
+                            LimitLog.report(host, backlogLimit);
                             post(new Input.Stalled(peer));
                         }));
             case Output.Job job ->

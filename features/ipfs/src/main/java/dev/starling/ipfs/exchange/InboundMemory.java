@@ -3,6 +3,7 @@ package dev.starling.ipfs.exchange;
 import dev.starling.bitswap.BitswapCodec;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.flow.HeapBudgets;
+import dev.starling.peer.problems.Limit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -43,6 +44,16 @@ final class InboundMemory {
         incompleteMax = Math.min(INCOMPLETE_BYTES, budgets.limitBytes(HeapBudgets.Use.BITSWAP_INBOUND));
         requestedMax =
                 incompleteMax + Math.max(INCOMPLETE_PER_PEER_BYTES, budgets.limitBytes(HeapBudgets.Use.READ_AHEAD));
+    }
+
+    /** Describes the limit for the log. */
+    Limit limit() {
+        return new Limit(
+                "bitswap-received-memory",
+                "refused a Bitswap message",
+                (incompleteMax >> 20) + " MiB of incomplete messages, and " + (BitswapCodec.MESSAGE_BYTES_MAX >> 20)
+                        + " MiB of a peer that was not asked for blocks",
+                "if downloads stall, raise the JVM's heap size (-Xmx)");
     }
 
     /** Sets whether blocks have been requested from a peer. */

@@ -5,6 +5,7 @@ import dev.starling.bitswap.BitswapMessage;
 import dev.starling.bitswap.BitswapStream;
 import dev.starling.bitswap.BitswapVersion;
 import dev.starling.encoding.PeerId;
+import dev.starling.peer.problems.LimitLog;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.OpenedStream;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -72,6 +73,9 @@ final class InboundStream implements StreamUse.Result<Boolean>, BitswapStream.Ob
         // The machine finishes its input even if an earlier message of it has ended the stream.
         boolean admitted = !over && memory.begin(connection.remote(), messageBytes);
         incompleteBytes = admitted ? messageBytes : 0;
+        if (!admitted && !over) {
+            LimitLog.report(host, memory.limit());
+        }
         return admitted;
     }
 

@@ -9,9 +9,10 @@ import dev.starling.net.web.ListeningSocket;
 import dev.starling.peer.DrainReport.CutOff;
 import dev.starling.peer.Peer;
 import dev.starling.peer.flow.ByteBudget;
+import dev.starling.peer.problems.Limit;
+import dev.starling.peer.problems.LimitLog;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.serving.InFlight;
-import dev.starling.util.Nanos;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -19,7 +20,6 @@ import java.net.ServerSocket;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -29,7 +29,6 @@ import java.util.function.Consumer;
 public final class IpfsGateway implements AutoCloseable {
     private static final int CONNECTIONS_MAX = 512;
 
-    private static final long OVERLOAD_REPORT_INTERVAL_NS = Nanos.MINUTE;
     private static final CutOff REQUEST = new CutOff("gateway request", Optional.empty(), false);
 
     /**
@@ -55,7 +54,7 @@ public final class IpfsGateway implements AutoCloseable {
      * Starts a gateway for the content that a peer can fetch. {@link Peer#drain} waits for its requests, and new ones then get status 503.
      *
      * @param port the TCP port, or 0 for a free one
-     * @param problems receives a sentence for each request that fails because of the network or the content, and for overload
+     * @param problems receives a sentence for each request that fails because of the network or the content
      */
     public static IpfsGateway open(Peer peer, String host, int port, Access access, Consumer<String> problems)
             throws IOException {
@@ -96,17 +95,19 @@ public final class IpfsGateway implements AutoCloseable {
         private final InFlight inFlight;
         private final AccessPolicy policy;
         private final Router router;
-        private final int connectionsMax;
-        private final Consumer<String> problems;
-        private final AtomicLong refused = new AtomicLong();
-        private final AtomicLong nextReportNs = new AtomicLong(System.nanoTime());
+        private final ProtocolHost host;
+        private final Limit connections;
 
         Handler(Peer peer, Access access, int connectionsMax, Consumer<String> problems) {
-            inFlight = InFlight.of(ProtocolHost.of(peer));
+            host = ProtocolHost.of(peer);
+            inFlight = InFlight.of(host);
             policy = new AccessPolicy(access);
             router = new Router(Ipfs.on(peer), problems);
-            this.connectionsMax = connectionsMax;
-            this.problems = problems;
+            connections = new Limit(
+                    "gateway-connections",
+                    "responded to a connection to the gateway with status 503",
+                    connectionsMax + " connections",
+                    "put a caching proxy before the gateway");
         }
 
         @Override
@@ -117,19 +118,13 @@ public final class IpfsGateway implements AutoCloseable {
                     throw new HttpException(503, "this gateway is shutting down; try again later");
                 }
                 Site site = policy.admit(exchange);
-                router.route(exchange, site, new Reply(exchange, site, memory));
+                router.route(exchange, site, new Reply(exchange, site, memory, host));
             }
         }
 
         @Override
         public void overloaded() {
-            long count = refused.incrementAndGet();
-            long dueNs = nextReportNs.get();
-            long nowNs = System.nanoTime();
-            if (nowNs - dueNs >= 0 && nextReportNs.compareAndSet(dueNs, nowNs + OVERLOAD_REPORT_INTERVAL_NS)) {
-                problems.accept("the gateway has reached its limit of " + connectionsMax
-                        + " connections, and answers further ones with status 503 (" + count + " so far)");
-            }
+            LimitLog.report(host, connections);
         }
     }
 }

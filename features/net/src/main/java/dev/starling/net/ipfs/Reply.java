@@ -7,6 +7,9 @@ import dev.starling.net.http.HttpExchange;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.flow.ByteBudget;
 import dev.starling.peer.flow.HeapBudgets;
+import dev.starling.peer.problems.LimitLog;
+import dev.starling.peer.problems.MemoryLimits;
+import dev.starling.peer.protocol.ProtocolHost;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -44,11 +47,13 @@ final class Reply {
 
     private final HttpExchange exchange;
     private final Site site;
+    private final ProtocolHost host;
     private final ByteBudget.Lease memory;
     private final Map<String, String> headers = new LinkedHashMap<>();
     private @Nullable ResponseBody body;
 
-    Reply(HttpExchange exchange, Site site, ByteBudget.Lease memory) {
+    Reply(HttpExchange exchange, Site site, ByteBudget.Lease memory, ProtocolHost host) {
+        this.host = host;
         this.exchange = exchange;
         this.site = site;
         this.memory = memory;
@@ -238,6 +243,10 @@ final class Reply {
     /** Reserves the memory that this response holds while it is built and while its client reads. */
     void reserve(long bytes) {
         if (bytes > SMALL_BYTES && !exchange.isHead() && !memory.resize(bytes)) {
+            LimitLog.report(
+                    host,
+                    MemoryLimits.of(
+                            "gateway-memory", "responded to a download from the gateway with status 503", BUDGET));
             throw new PeerException(
                     PeerException.Code.BUSY,
                     "the gateway has no memory for another download; try again later, or give it a larger heap");

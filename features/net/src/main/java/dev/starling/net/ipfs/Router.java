@@ -159,7 +159,7 @@ final class Router {
             case BUSY, CLOSED, INTERRUPTED -> 503;
             default -> 502;
         };
-        if (failure.code() == PeerException.Code.BUSY || (status >= 500 && status != 503)) {
+        if (status >= 500 && status != 503) {
             problems.accept("cannot serve " + request.path() + ": " + failure.getMessage());
         }
         reply.fail(status, String.valueOf(failure.getMessage()));

@@ -2,6 +2,7 @@ package dev.starling.net.tunnel;
 
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.problems.Limit;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.locks.Condition;
@@ -22,6 +23,15 @@ final class ConnectionSlots {
 
     ConnectionSlots(int perPeer) {
         this.perPeer = perPeer;
+    }
+
+    /** Describes the limit for the log. */
+    Limit limit() {
+        return new Limit(
+                "tunnel-connections",
+                "refused a connection to a forwarded port",
+                perPeer + " forwarded connections to one peer",
+                "close some, or use a second forwarding process");
     }
 
     /**

@@ -6,6 +6,7 @@ import dev.starling.peer.DrainReport.CutOff;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
+import dev.starling.peer.problems.LimitLog;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.serving.Drain;
 import dev.starling.peer.serving.InFlight;
@@ -93,7 +94,7 @@ final class TcpForwarder implements Forwarder {
                 fail("the tunnel is shutting down");
                 return;
             }
-            slots.acquire(remote);
+            takeSlot(remote);
             try (InFlight.Work unused = InFlight.of(host).hold()) {
                 Stream stream = service.open();
                 splices.watch(service.dialer());
@@ -106,6 +107,17 @@ final class TcpForwarder implements Forwarder {
             }
         } catch (IOException | PeerException e) {
             fail(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void takeSlot(PeerId remote) {
+        try {
+            slots.acquire(remote);
+        } catch (PeerException e) {
+            if (e.code() == PeerException.Code.BUSY) {
+                LimitLog.report(host, slots.limit());
+            }
+            throw e;
         }
     }
 

@@ -390,7 +390,8 @@ class GatewaySpecificationTest {
 
         Eventually.holds(() -> get("/digits.txt").startsWith("HTTP/1.1 200"));
         assertThat(peer.drain(Duration.ofSeconds(30)).isClean()).isTrue();
-        assertThat(problems).singleElement().asString().contains("limit of 3 connections");
+        assertThat(peer.status().counters()).containsKey("limits.gateway-connections");
+        assertThat(problems).isEmpty();
     }
 
     @Test

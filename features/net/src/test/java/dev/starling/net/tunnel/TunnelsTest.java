@@ -415,6 +415,7 @@ class TunnelsTest {
                     .isThrownBy(() -> dial(limited).getInputStream().read());
             Eventually.holds(
                     () -> clientEvents.stream().anyMatch(event -> event.reason().contains("the limit of 1")));
+            assertThat(client.status().counters()).containsEntry("limits.tunnel-connections", 1L);
             passOneByte(near, far);
         }
     }
