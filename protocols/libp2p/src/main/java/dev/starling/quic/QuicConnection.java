@@ -541,6 +541,8 @@ public final class QuicConnection {
                 qlog.probeTimeout();
             }
             endpoint.driver.count(QuicCounter.PROBE_TIMEOUTS);
+            // While all packets vanish, nothing else makes the driver read the statistics again.
+            changed = true;
         }
 
         @Override

@@ -155,6 +155,42 @@ class HalfWorkingPathsTest {
     }
 
     @Test
+    void the_counters_of_a_connection_show_its_probes_while_all_packets_vanish() {
+        connect(LINK_BYTES_PER_SECOND);
+        server.handle(PROTOCOL, accepted -> transfer(accepted, /* sends= */ true));
+        world.spawn(client, "transfer", () -> transfer(client.open(server.peerId(), PROTOCOL), /* sends= */ false));
+        world.run(ofSeconds(1));
+        Connection sending = server.connections().getFirst();
+        world.host(client).disconnect(ofHours(1));
+        world.run(ofSeconds(1));
+        long sent = sending.counters().get("packets-sent");
+
+        world.run(ofSeconds(5));
+
+        assertThat(sending.counters().get("packets-sent")).isGreaterThan(sent);
+    }
+
+    /** TCP would win a trial of the upload alone, but a move takes the download along. */
+    @Test
+    @Tag("large")
+    void a_slow_upload_does_not_move_a_faster_download_to_tcp() {
+        begin(/* upload= */ false, LINK_BYTES_PER_SECOND);
+        int site = world.node(client).site();
+        Rule policer = Rule.throttle(60_000, 16_000, Duration.ZERO);
+        Rule uplink = packet ->
+                packet.fromSite() == site && packet.data().length > 500 ? policer.judge(packet) : Rule.Verdict.PASS;
+        world.host(client).impairUdp(uplink, ofHours(1));
+        server.handle("/upload/1", accepted -> transfer(accepted, /* sends= */ false));
+        world.spawn(client, "upload", () -> transfer(client.open(server.peerId(), "/upload/1"), /* sends= */ true));
+
+        world.run(ofSeconds(10));
+
+        assertThat(counted("path-trial-lost")).isPositive();
+        assertThat(counted("path-left-slow")).isZero();
+        assertThat(isOnQuic()).isTrue();
+    }
+
+    @Test
     void a_paused_reader_beside_a_steady_stream_causes_no_trial() {
         connect(LINK_BYTES_PER_SECOND);
         server.handle("/paused/1", accepted -> transfer(accepted, /* sends= */ true));
