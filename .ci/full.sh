@@ -42,11 +42,9 @@ step snapshots 150 600 evidence/system/snapshots/run 1000
 part machines
 step fresh-seeds 190 1200 "${seeds[@]}" 'Fleet*Test,Inbox*Test,PrivateChat*Test,Tunnel*Test,U*Test'
 
-# A day of the large community takes longer than this tier may, so that one gets each kind of fault once.
+# The day computes for an hour on one core. Its peers touch much memory, so huge pages and a large young generation save time.
 part community
-community=(evidence/test -Xmx4g -XX:MarkSweepDeadRatio=0)
-step day 110 1200 "${community[@]}" -Dcommunity.members=15 -Dcommunity.spaces=5 CommunityDay
-step large 110 1200 "${community[@]}" -Dcommunity.hours=2 -Dcommunity.round-minutes=1 CommunityDay
+step day idle 14400 evidence/test -Xmx4g -Xmn2g -XX:+UseTransparentHugePages -XX:+UseCompactObjectHeaders -XX:MarkSweepDeadRatio=0 CommunityDay
 
 part release
 step libraries 150 1200 evidence/checks/package/libraries
