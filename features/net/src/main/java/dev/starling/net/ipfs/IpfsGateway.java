@@ -10,7 +10,7 @@ import dev.starling.peer.DrainReport.CutOff;
 import dev.starling.peer.Peer;
 import dev.starling.peer.flow.ByteBudget;
 import dev.starling.peer.problems.Limit;
-import dev.starling.peer.problems.LimitLog;
+import dev.starling.peer.problems.ProblemLog;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.serving.InFlight;
 import java.io.IOException;
@@ -54,7 +54,7 @@ public final class IpfsGateway implements AutoCloseable {
      * Starts a gateway for the content that a peer can fetch. {@link Peer#drain} waits for its requests, and new ones then get status 503.
      *
      * @param port the TCP port, or 0 for a free one
-     * @param problems receives a sentence for each request that fails because of the network or the content
+     * @param problems receives a sentence for each request that fails because of the network or the content, and for overload
      */
     public static IpfsGateway open(Peer peer, String host, int port, Access access, Consumer<String> problems)
             throws IOException {
@@ -97,12 +97,14 @@ public final class IpfsGateway implements AutoCloseable {
         private final Router router;
         private final ProtocolHost host;
         private final Limit connections;
+        private final Consumer<String> problems;
 
         Handler(Peer peer, Access access, int connectionsMax, Consumer<String> problems) {
             host = ProtocolHost.of(peer);
             inFlight = InFlight.of(host);
             policy = new AccessPolicy(access);
             router = new Router(Ipfs.on(peer), problems);
+            this.problems = problems;
             connections = new Limit(
                     "gateway-connections",
                     "responded to a connection to the gateway with status 503",
@@ -124,7 +126,9 @@ public final class IpfsGateway implements AutoCloseable {
 
         @Override
         public void overloaded() {
-            LimitLog.report(host, connections);
+            ProblemLog.of(host)
+                    .limits()
+                    .reached(connections, 1, host.eventLoop().nowNs(), problems);
         }
     }
 }

@@ -391,7 +391,7 @@ class GatewaySpecificationTest {
         Eventually.holds(() -> get("/digits.txt").startsWith("HTTP/1.1 200"));
         assertThat(peer.drain(Duration.ofSeconds(30)).isClean()).isTrue();
         assertThat(peer.status().counters()).containsKey("limits.gateway-connections");
-        assertThat(problems).isEmpty();
+        assertThat(problems).singleElement().asString().contains("the limit is 3 connections");
     }
 
     @Test

@@ -39,13 +39,18 @@ public final class LimitLog {
 
     /** Records several events at once. */
     public void reached(Limit limit, long events, long nowNs) {
+        reached(limit, events, nowNs, warn);
+    }
+
+    /** Records events of a feature that reports its problems to a callback of the application instead of the log. */
+    public void reached(Limit limit, long events, long nowNs, Consumer<String> output) {
         if (events <= 0) {
             return;
         }
         long unlogged =
                 counts.computeIfAbsent(limit.name(), name -> new Tally()).add(events, nowNs);
         if (unlogged > 0) {
-            warn.accept(limit.effect() + (unlogged > 1 ? " (" + unlogged + " times)" : "") + ", because the limit is "
+            output.accept(limit.effect() + (unlogged > 1 ? " (" + unlogged + " times)" : "") + ", because the limit is "
                     + limit.value() + ": " + limit.remedy());
         }
     }
