@@ -19,7 +19,7 @@ GROUPS = {
     'readme': ['README.md'],
     'tutorials': ['docs/tutorials/*.md'],
     'guides': ['docs/how-to/*.md', 'docs/concepts/*.md'],
-    'figures': ['docs/protocol/kademlia.md', 'docs/protocol/path.md', 'docs/reference/performance.md'],
+    'figures': ['docs/protocol/kademlia.md', 'docs/protocol/liveness.md', 'docs/protocol/path.md', 'docs/reference/performance.md'],
 }
 VERBOSE = bool(os.environ.get('EVIDENCE_VERBOSE'))
 Scenario = Callable[[Network], None]
