@@ -46,6 +46,8 @@ final class Trials {
     private long intervalNs;
     /** A rate below this makes a trial due before its time. */
     private long retryBelow;
+    /** Whether the first trial after a fall of the rate has been lost. It is repeated, because its measurement included the earlier rate. */
+    private boolean repeats;
 
     private long nextDialNs = LONG_AGO;
 
@@ -132,8 +134,9 @@ final class Trials {
         running = null;
         if (slow != null && (won || !outdated)) {
             long oldRate = outdated || slow.bytesPerSecond == 0 ? RATE_MAX : slow.bytesPerSecond;
-            backOff(won ? oldRate : slow.bytesPerSecond / 2, nowNs);
-            sample = won ? null : sample;
+            repeats = !won && !repeats && slow.bytesPerSecond < retryBelow;
+            backOff(won ? oldRate : repeats ? 2 * slow.bytesPerSecond : slow.bytesPerSecond / 2, nowNs);
+            sample = won || repeats ? null : sample;
         }
     }
 

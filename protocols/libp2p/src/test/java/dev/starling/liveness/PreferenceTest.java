@@ -68,6 +68,16 @@ class PreferenceTest {
     }
 
     @Test
+    void the_first_lost_trial_after_a_fall_of_the_rate_is_repeated_once() {
+        for (long rate : new long[] {1_200_000, 500_000, 290_000, 280_000, 300_000}) {
+            peer.give(new LivenessInput.Backlog(quic.id, rate));
+            peer.give(new LivenessInput.TrialEnded(/* won= */ false));
+            peer.run(2000);
+        }
+        assertThat(peer.timesMs(LivenessOutput.Trial.class)).containsExactly(0L, 2000L, 4000L);
+    }
+
+    @Test
     void the_interval_between_lost_trials_doubles_from_30_seconds_to_10_minutes() {
         for (int second = 0; second < 2200; second += 2) {
             int before = peer.timesMs(LivenessOutput.Trial.class).size();

@@ -124,6 +124,17 @@ class HalfWorkingPathsTest {
                 .isPositive();
     }
 
+    /** The fault begins at different points of a measurement, after TCP has lost a trial against the full rate. */
+    @ParameterizedTest
+    @ValueSource(ints = {8000, 8200, 8400, 8600, 8800, 9000, 9200, 9400, 9600, 9800})
+    @Tag("slow")
+    void a_stream_moves_to_tcp_within_ten_seconds_if_udp_keeps_a_quarter_of_the_link(int faultMs) {
+        begin(/* upload= */ false, 1_200_000);
+        world.run(ofMillis(faultMs));
+        world.host(client).impairUdp(Rule.throttle(300_000, 64_000, Duration.ZERO), ofHours(1));
+        assertThat(world.runUntil(() -> !isOnQuic(), ofSeconds(10))).isTrue();
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @Tag("large")

@@ -128,7 +128,10 @@ final class Trial implements BackgroundStream {
         }
     }
 
-    /** A rival that has run out of data was not limited by its path. A move affects both directions, so its faster one counts. */
+    /**
+     * A rival that has run out of data was not limited by its path. A move affects both directions, so its faster one counts. Half of the
+     * margin suffices here, because the padding was sized for the measured rate, and a steady rival exceeds that every other time.
+     */
     private void onTimer() {
         if (!delivered) {
             giveUp();
@@ -136,7 +139,7 @@ final class Trial implements BackgroundStream {
         }
         long rivalBytes =
                 Math.max(rival.deliveredBytes() - rivalDeliveredBytes, rival.receivedBytes() - rivalReceivedBytes);
-        report(rival.drainedNs() < requestedNs && bytes >= order.margin() * rivalBytes);
+        report(rival.drainedNs() < requestedNs && bytes >= (1 + order.margin()) / 2 * rivalBytes);
     }
 
     private void giveUp() {
