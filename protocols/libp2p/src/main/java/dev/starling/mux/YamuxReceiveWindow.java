@@ -5,6 +5,11 @@ package dev.starling.mux;
  * update (spec, Flow Control).
  */
 final class YamuxReceiveWindow {
+    /** A reader is slow if it needs this time, and {@link #SLOW_RTTS}, for half of its window. */
+    private static final long SLOW_NS = 250_000_000L;
+
+    private static final int SLOW_RTTS = 16;
+
     private final YamuxConfig.Windows config;
     private int size = YamuxCodec.FIRST_WINDOW;
     private int credit = YamuxCodec.FIRST_WINDOW;
@@ -14,6 +19,8 @@ final class YamuxReceiveWindow {
     private int delivered;
 
     private long grantedNs;
+    /** Whether the last update found a queue. A reader that then empties it in one batch is not fast. */
+    private boolean queued;
 
     YamuxReceiveWindow(YamuxConfig.Windows config, long nowNs) {
         this.config = config;
@@ -73,8 +80,19 @@ final class YamuxReceiveWindow {
      * @param rttNs the RTT, or a negative number while it is unknown
      */
     int growth(long nowNs, long rttNs) {
-        boolean quick = rttNs > 0 && nowNs - grantedNs < config.growWithinRtts() * rttNs;
+        boolean quick = !queued && rttNs > 0 && nowNs - grantedNs < config.growWithinRtts() * rttNs;
         return quick ? (int) Math.min(2L * size, config.bytesMax()) - size : 0;
+    }
+
+    /**
+     * Shrinks the window by a quarter if it only holds a queue for a slow reader, and returns the decrease. At a relay, that queue would
+     * delay all streams of the circuit. Call this only when an update is due, so that the update stays positive.
+     */
+    int shrinkIfQueued(long nowNs, long rttNs) {
+        queued = delivered >= size / 4 && nowNs - grantedNs > Math.max(SLOW_NS, SLOW_RTTS * rttNs);
+        int less = queued ? Math.min(size / 4, size - YamuxCodec.FIRST_WINDOW) : 0;
+        size -= less;
+        return less;
     }
 
     /** Enlarges the window, after the memory has been reserved. */

@@ -165,7 +165,20 @@ final class YamuxStreamTable {
             stream.window.grow(more);
             windowBytes += more;
         }
+        int less = stream.window.shrinkIfQueued(nowNs, rttNs);
+        if (less > 0) {
+            windowBytes -= less;
+            release(stream, less);
+        }
         return stream.window.grant(nowNs);
+    }
+
+    private void release(YamuxStream stream, int bytes) {
+        if (stream.window.size() > YamuxCodec.FIRST_WINDOW) {
+            growth.shrink(stream.id, bytes);
+        } else {
+            growth.giveBack(stream.id);
+        }
     }
 
     /** Starts the stream's linger timer, which restarts whenever the remote peer accepts more data. */

@@ -196,6 +196,7 @@ final class ChannelStreams implements Multiplexer {
 
     private void changeUnread(ChannelStream stream, long bytes) {
         stream.unreadBytes += bytes;
+        stream.window.receive(Math.max(0, bytes));
         long charged = Math.max(0, stream.unreadBytes - (limited && begun ? stream.window.size() : 0));
         chargedBytes += charged - stream.chargedBytes;
         stream.chargedBytes = charged;

@@ -19,13 +19,21 @@ public final class ReceiveWindow {
     /** A reader is fast if it consumes half of its window in this time. */
     private static final long FAST_NS = 50_000_000L;
 
+    /** A reader is slow if it needs this time, and {@link #SLOW_RTTS}, for half of its window. */
+    private static final long SLOW_NS = 250_000_000L;
+
+    private static final int SLOW_RTTS = 16;
+
     private final long stream;
     private final YamuxConfig.Windows config;
     private final YamuxMachine.Growth growth;
     private int size = INITIAL_BYTES;
+    private long received;
     private long consumed;
     private long limit = INITIAL_BYTES;
     private long raisedNs;
+    /** Whether the last update found a queue. A reader that then empties it in one batch is not fast. */
+    private boolean queued;
 
     public ReceiveWindow(long stream, YamuxConfig.Windows config, YamuxMachine.Growth growth) {
         this.stream = stream;
@@ -43,6 +51,11 @@ public final class ReceiveWindow {
         return limit;
     }
 
+    /** Records bytes that wait for the reader. */
+    public void receive(long bytes) {
+        received += bytes;
+    }
+
     /** Records bytes that were read or discarded, and returns whether the limit must be sent. */
     public boolean consume(long bytes, long nowNs, LongSupplier rttNs) {
         if (consumed == 0) {
@@ -54,11 +67,16 @@ public final class ReceiveWindow {
         }
         long elapsedNs = nowNs - raisedNs;
         boolean fast = elapsedNs < FAST_NS;
-        if (elapsedNs < config.growWithinRtts() * rttNs.getAsLong()
-                || (fast && size < BULK_BYTES && !growth.isScarce())) {
+        boolean quick = elapsedNs < config.growWithinRtts() * rttNs.getAsLong()
+                || (fast && size < BULK_BYTES && !growth.isScarce());
+        boolean wasQueued = queued;
+        queued = isQueued(elapsedNs, rttNs.getAsLong());
+        if (quick && !wasQueued) {
             grow();
         } else if (!fast && size > INITIAL_BYTES && growth.isScarce()) {
-            shrink();
+            shrinkTo(size / 2);
+        } else if (size > INITIAL_BYTES && queued) {
+            shrinkTo(size - size / 4);
         }
         limit = consumed + size;
         raisedNs = nowNs;
@@ -72,9 +90,14 @@ public final class ReceiveWindow {
         }
     }
 
+    /** Returns whether the window only holds a queue for a slow reader. At a relay, that queue delays all streams of the circuit. */
+    private boolean isQueued(long elapsedNs, long rttNs) {
+        return received - consumed >= size / 4 && elapsedNs > Math.max(SLOW_NS, SLOW_RTTS * rttNs);
+    }
+
     /** At most half of the window is outstanding, so halving it never lowers the limit. */
-    private void shrink() {
-        int less = size - Math.max(INITIAL_BYTES, size / 2);
+    private void shrinkTo(int bytes) {
+        int less = size - Math.max(INITIAL_BYTES, bytes);
         growth.shrink(stream, less);
         size -= less;
     }

@@ -63,6 +63,7 @@ final class MuxStream {
         }
         for (ByteBuffer data = quic.in.read(); data != null; data = quic.in.read()) {
             unreadBytes += data.remaining();
+            window.receive(data.remaining());
             if (unwanted) {
                 unwantedBytes += unreadBytes;
                 consume(unreadBytes, env.nowNs());

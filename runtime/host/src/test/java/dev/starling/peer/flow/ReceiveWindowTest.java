@@ -47,6 +47,25 @@ class ReceiveWindowTest {
     }
 
     @Test
+    void a_window_shrinks_if_its_reader_is_slow_but_not_if_its_sender_is() {
+        readEvery(1);
+        readEvery(100);
+        assertThat(window.size()).isEqualTo(2 << 20);
+
+        long received = 0;
+        for (int i = 0; i < 100; i++) {
+            window.receive(window.limit() - received);
+            received = window.limit();
+            nowNs += 200_000_000;
+            window.consume(64 << 10, nowNs, () -> 100_000);
+            assertThat(window.limit()).isGreaterThanOrEqualTo(received);
+        }
+
+        assertThat(window.size()).isEqualTo(ReceiveWindow.INITIAL_BYTES);
+        assertThat(budget.leased).isZero();
+    }
+
+    @Test
     void a_slow_reader_leases_nothing() {
         readEvery(100);
         assertThat(budget.leased).isZero();
