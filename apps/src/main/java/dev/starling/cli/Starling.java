@@ -35,6 +35,8 @@ public final class Starling {
         System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
         // Netty would search the interfaces for a part of its channel ids, and warn if there is only loopback.
         System.getProperties().putIfAbsent("io.netty.machineId", "00:00:00:00:00:01");
+        // The library's warnings would otherwise have a second line with a date and a method's name.
+        System.getProperties().putIfAbsent("java.util.logging.SimpleFormatter.format", "starling: %5$s%6$s%n");
         if (Boolean.getBoolean("starling.nativeCurves")) {
             NativeCurves.loadWhenBusy();
         }
