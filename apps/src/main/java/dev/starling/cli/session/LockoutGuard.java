@@ -3,13 +3,10 @@ package dev.starling.cli.session;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Prompts;
-import dev.starling.node.host.ProfileProcess;
 import dev.starling.node.profile.AccessLoss;
 import dev.starling.node.profile.Contacts;
-import dev.starling.node.profile.RunningCommand;
 import dev.starling.node.profile.Setting;
 import dev.starling.node.profile.SshConfig;
-import dev.starling.node.profile.UserFolders;
 import dev.starling.peer.PeerException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -75,13 +72,8 @@ public final class LockoutGuard {
     }
 
     private static List<JsonNode> exposedTunnels(CliCommand command, Console console) {
-        try (ProfileProcess self = new ProfileProcess(
-                UserFolders.required(command.shell().environment()),
-                command.fullName(),
-                RunningCommand.Rank.CLIENT,
-                List.of(),
-                console::note)) {
-            return self.findUp(/* anyNetwork= */ true).flatMap(self::clientOf).stream()
+        try {
+            return RunningUp.client(command, console).stream()
                     .flatMap(up -> up.status(STATUS_TIMEOUT).stream())
                     .flatMap(line -> new JsonMapper()
                             .readTree(line)

@@ -6,8 +6,6 @@ import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.net.disk.StagedFile;
 import dev.starling.node.host.ControlClient;
-import dev.starling.node.host.ProfileProcess;
-import dev.starling.node.profile.RunningCommand;
 import dev.starling.node.profile.Setting;
 import dev.starling.node.profile.TomlFile;
 import dev.starling.node.profile.UserFolders;
@@ -72,19 +70,12 @@ public final class ProfileEdit {
 
     /** Blocks until {@code up} has applied the profile's files, and returns false if it does not run. */
     public static boolean reloadUp(CliCommand command, Console console) {
-        try (ProfileProcess self = new ProfileProcess(
-                UserFolders.required(command.shell().environment()),
-                command.fullName(),
-                RunningCommand.Rank.CLIENT,
-                List.of(),
-                console::note)) {
-            Optional<ControlClient> up = self.findUp(/* anyNetwork= */ true).flatMap(self::clientOf);
-            try {
-                up.ifPresent(ControlClient::reload);
-            } catch (PeerException e) {
-                console.note("'starling up' has not confirmed the change: " + e.getMessage());
-            }
-            return up.isPresent();
+        Optional<ControlClient> up = RunningUp.client(command, console);
+        try {
+            up.ifPresent(ControlClient::reload);
+        } catch (PeerException e) {
+            console.note("'starling up' has not confirmed the change: " + e.getMessage());
         }
+        return up.isPresent();
     }
 }

@@ -47,6 +47,18 @@ public final class RunningUp {
         }
     }
 
+    /** Returns a client of the profile's {@code up}, whatever its bootstrap peers. */
+    static Optional<ControlClient> client(CliCommand command, Console console) {
+        try (ProfileProcess self = new ProfileProcess(
+                UserFolders.required(command.shell().environment()),
+                command.fullName(),
+                RunningCommand.Rank.CLIENT,
+                List.of(),
+                console::note)) {
+            return self.findUp(/* anyNetwork= */ true).flatMap(self::clientOf);
+        }
+    }
+
     static boolean hasHostOptions(CliCommand command) {
         return !Collections.disjoint(command.given(), HOST_OPTIONS);
     }
