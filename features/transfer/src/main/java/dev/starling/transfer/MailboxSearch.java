@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Meets the other side at the configured mailbox server or at one of the fallback seeds. The side without a code uses the first server
- * that responds. The other side asks each server, and waits at the first that has responded if none knows the code.
+ * that responds. The other side asks each server, and waits at the first that has responded if none knows the code. A
+ * failed key exchange does not end the search, because an unrelated client may have the code's number at that server.
  */
 final class MailboxSearch {
     /** The time for each server before the next is tried. */
@@ -34,6 +35,7 @@ final class MailboxSearch {
     private final Consumer<Code> named;
     private final List<String> seedFailures = new ArrayList<>();
     private @Nullable URI responsive;
+    private @Nullable PeerException firstRefusal;
     private boolean codeShown;
 
     /** @param options the caller's own copy, whose server and timeout this search changes */
@@ -55,6 +57,9 @@ final class MailboxSearch {
             }
             if (meeting.isPresent()) {
                 return meeting.get();
+            }
+            if (firstRefusal != null) {
+                throw firstRefusal;
             }
             timeout.ifPresent(options::connectTimeout);
         }
@@ -96,8 +101,11 @@ final class MailboxSearch {
             return meeting;
         } catch (PeerException e) {
             // A code is valid only at the server that has assigned its number.
-            if (e.code() != PeerException.Code.UNREACHABLE || codeShown) {
+            if (codeShown || e.code() == PeerException.Code.INTERRUPTED || e.code() == PeerException.Code.CLOSED) {
                 throw e;
+            }
+            if (e.code() != PeerException.Code.UNREACHABLE && firstRefusal == null) {
+                firstRefusal = e;
             }
             return Optional.empty();
         }

@@ -67,6 +67,44 @@ class MailboxSearchTest {
     }
 
     @Test
+    void an_unrelated_client_with_the_same_number_does_not_end_the_search() {
+        List<Code> codes = new ArrayList<>();
+        Transfers inviting = machine();
+        world.spawn("holder", () -> inviting.exchange("list", codes::add, using(second)));
+        world.run(ofSeconds(10));
+        Code other = Code.typed(codes.getFirst().nameplate() + "-crossover-clockwork");
+        Transfers unrelated = machine();
+        world.spawn(
+                "unrelated",
+                () -> assertThatThrownBy(() -> unrelated.exchange(
+                                "other", code -> {}, using(first).andThen(options -> options.code(other))))
+                        .hasMessageContaining("different code"));
+        world.run(ofSeconds(10));
+
+        assertThat(machine()
+                        .exchange(
+                                "ticket",
+                                code -> {},
+                                using(first, second).andThen(options -> options.code(codes.getFirst()))))
+                .isEqualTo("list");
+    }
+
+    @Test
+    void a_wrong_code_fails_after_the_last_seed() {
+        List<Code> codes = new ArrayList<>();
+        Transfers inviting = machine();
+        world.spawn(
+                "holder",
+                () -> assertThatThrownBy(() -> inviting.exchange("list", codes::add, using(first)))
+                        .hasMessageContaining("different code"));
+        world.run(ofSeconds(10));
+        Code wrong = Code.typed(codes.getFirst().nameplate() + "-crossover-clockwork");
+        assertThatThrownBy(() -> machine()
+                        .exchange("ticket", code -> {}, using(first, second).andThen(options -> options.code(wrong))))
+                .hasMessageContaining("different code");
+    }
+
+    @Test
     void the_failure_names_every_seed() {
         Consumer<TransferOptions> both = using(first, second);
         world.crash(first.peer());
