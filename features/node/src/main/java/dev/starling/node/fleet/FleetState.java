@@ -130,6 +130,11 @@ public record FleetState(Optional<PeerId> self, Optional<Membership> membership,
         return older.membership.map(both::merge).orElse(both);
     }
 
+    /** Returns this state without the part that any member can supply again. */
+    public FleetState withoutConfirmations() {
+        return new FleetState(self, membership.map(Membership::withoutConfirmations), revoked);
+    }
+
     public FleetState leave() {
         return new FleetState(Optional.empty(), Optional.empty(), revoked);
     }

@@ -17,7 +17,8 @@ import java.util.zip.CRC32C;
 
 /**
  * The file with a profile's {@link FleetState}: a header line, the CRC-32C of the state, and the state. A spare copy is written first, so it
- * has every removal that the file has had.
+ * has every removal that the file has had. So has the anchor, which is written only when the list changes. If it alone remains, the members
+ * supply the rest. They cannot replace it, because a removed machine could then offer a list from before its removal.
  */
 public record FleetFile(UserFolders folders) implements FleetState.Store {
     private static final Bytes HEADER = Bytes.utf8("starling-fleet 1\n");
@@ -35,21 +36,33 @@ public record FleetFile(UserFolders folders) implements FleetState.Store {
         return folders.data().resolve("fleet.spare");
     }
 
-    /** Reads the state, from the spare copy if the file is damaged, or throws with {@code STORAGE}. */
+    private Path anchorPath() {
+        return folders.data().resolve("fleet.anchor");
+    }
+
+    /** Reads the state, from a copy if the file is damaged, or throws with {@code STORAGE}. */
     public FleetState read() {
         if (!ProfileFiles.mayExist(path())) {
             return FleetState.NONE;
         }
         return readFrom(path())
-                .or(this::readSpare)
+                .or(this::readCopy)
                 .orElseThrow(() -> new PeerException(
                         PeerException.Code.STORAGE,
-                        path() + " is damaged, and so is its spare copy; restore it from this machine's backup,"
+                        path() + " is damaged, and so are its copies; restore it from this machine's backup,"
                                 + " or delete it and join the fleet again"));
     }
 
-    private Optional<FleetState> readSpare() {
-        return ProfileFiles.mayExist(sparePath()) ? readFrom(sparePath()) : Optional.empty();
+    private Optional<FleetState> readCopy() {
+        return readIfPresent(sparePath()).or(() -> readIfPresent(anchorPath()));
+    }
+
+    private static Optional<FleetState> readIfPresent(Path file) {
+        return ProfileFiles.mayExist(file) ? readFrom(file) : Optional.empty();
+    }
+
+    private boolean isAnchored(FleetState state) {
+        return readIfPresent(anchorPath()).equals(Optional.of(state.withoutConfirmations()));
     }
 
     /** Returns empty if the file is damaged. */
@@ -66,7 +79,7 @@ public record FleetFile(UserFolders folders) implements FleetState.Store {
     }
 
     /**
-     * Restores a damaged file, and brings the spare copy up to date, which an earlier release does not write.
+     * Restores a damaged file, and brings the copies up to date, which an earlier release does not write.
      *
      * @param remembered the state that this process has read last
      * @return whether the file was damaged and is whole again
@@ -75,18 +88,18 @@ public record FleetFile(UserFolders folders) implements FleetState.Store {
     public boolean repair(FleetState remembered) {
         if (!ProfileFiles.mayExist(path())
                 || readFrom(path())
-                        .filter(state -> readSpare().equals(Optional.of(state)))
+                        .filter(state -> readIfPresent(sparePath()).equals(Optional.of(state)) && isAnchored(state))
                         .isPresent()) {
             return false;
         }
         try (LockFile _ = folders.lock("fleet")) {
             Optional<FleetState> stored = readFrom(path());
             if (stored.isPresent()) {
-                writeTo(sparePath(), stored.get());
+                writeCopies(stored.get());
                 return false;
             }
-            Optional<FleetState> restored = readSpare()
-                    .map(spare -> spare.including(remembered))
+            Optional<FleetState> restored = readCopy()
+                    .map(copy -> copy.including(remembered))
                     .or(() -> Optional.of(remembered).filter(state -> !state.equals(FleetState.NONE)));
             restored.ifPresent(this::write);
             return restored.isPresent();
@@ -116,8 +129,15 @@ public record FleetFile(UserFolders folders) implements FleetState.Store {
     }
 
     private void write(FleetState state) {
-        writeTo(sparePath(), state);
+        writeCopies(state);
         writeTo(path(), state);
+    }
+
+    private void writeCopies(FleetState state) {
+        if (!isAnchored(state)) {
+            writeTo(anchorPath(), state.withoutConfirmations());
+        }
+        writeTo(sparePath(), state);
     }
 
     private static void writeTo(Path file, FleetState state) {

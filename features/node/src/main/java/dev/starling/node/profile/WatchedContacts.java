@@ -93,7 +93,7 @@ public final class WatchedContacts {
             fleet.filter(file -> file.repair(rememberedFleet))
                     .ifPresent(file -> notes.accept(file.path() + " was damaged, and has been restored"));
         } catch (PeerException fullOrUnreadable) {
-            // The read that follows uses the spare copy, or reports the problem.
+            // The read that follows uses a copy, or reports the problem.
         }
     }
 

@@ -130,6 +130,7 @@ final class FleetAccessTest {
         byte[] whole = Files.readAllBytes(file.path());
         Files.write(file.path(), Arrays.copyOf(whole, whole.length - 40));
         Files.write(folder.resolve("fleet.spare"), new byte[0]);
+        Files.write(folder.resolve("fleet.anchor"), new byte[0]);
         watched = new WatchedContacts(Map.of("STARLING_HOME", folder.toString()), _ -> {});
         assertThat(watched.current().all()).isEmpty();
         assertThat(admitted(watched.current(), laptop.peerId().toString())).isEmpty();
@@ -148,6 +149,7 @@ final class FleetAccessTest {
         if (fromMemory) {
             watched.current();
             Files.delete(folder.resolve("fleet.spare"));
+            Files.delete(folder.resolve("fleet.anchor"));
         }
 
         Files.write(file.path(), new byte[0]);
@@ -156,6 +158,21 @@ final class FleetAccessTest {
         assertThat(notes).singleElement().asString().contains("has been restored");
         Files.delete(folder.resolve("fleet.spare"));
         assertThat(file.read()).isEqualTo(lost);
+    }
+
+    @Test
+    void the_anchor_keeps_the_removals_if_both_files_are_damaged_while_nothing_runs(@TempDir Path folder)
+            throws IOException {
+        FleetFile file = new FleetFile(new UserFolders(folder, folder));
+        file.update(_ -> fleet);
+        file.update(_ -> lost);
+        Files.write(file.path(), new byte[0]);
+        Files.write(folder.resolve("fleet.spare"), new byte[0]);
+
+        assertThat(file.repair(FleetState.NONE)).isTrue();
+
+        assertThat(file.update(state -> state.merge(fleet.active().orElseThrow())))
+                .isEqualTo(lost);
     }
 
     @Test
@@ -195,6 +212,7 @@ final class FleetAccessTest {
 
         Files.write(file.path(), new byte[0]);
         Files.write(folder.resolve("fleet.spare"), new byte[0]);
+        Files.write(folder.resolve("fleet.anchor"), new byte[0]);
 
         assertThat(watched.current().fleet()).isEqualTo(lost);
     }
