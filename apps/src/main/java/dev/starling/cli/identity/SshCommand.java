@@ -23,7 +23,10 @@ import picocli.CommandLine.Option;
         },
         footer = {"  starling contacts ssh --install", "  starling contacts ssh"})
 final class SshCommand extends CliCommand {
-    @Option(names = "--install", order = 1, description = "Add that line to the top of ~/.ssh/config.")
+    @Option(
+            names = "--install",
+            order = 1,
+            description = "Add that line to the top of ~/.ssh/config, and after any aliases.")
     private boolean install;
 
     SshCommand(Shell shell) {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -213,6 +214,10 @@ public final class Contacts {
     /** Returns whether every entry could be read, so that a peer without a name is certainly no contact. */
     public boolean isComplete() {
         return readable && damaged.isEmpty();
+    }
+
+    Set<String> damagedNames() {
+        return damaged.keySet();
     }
 
     /** Returns whether a name may belong to an entry that could not be read. */

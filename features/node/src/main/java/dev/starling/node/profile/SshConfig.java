@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** The OpenSSH configuration that leads each contact's name to its service {@code ssh}. While the file exists, each command that uses the contacts maintains it. */
@@ -26,6 +27,8 @@ public record SshConfig(UserFolders folders) {
     private static final String HEADER =
             "# Starling rewrites this file. Delete it to stop that, and put your own options into ~/.ssh/config.\n";
     private static final String PROGRAM = "# Program: ";
+    private static final Pattern NAME_LINE = Pattern.compile("(?m)^(?:Host|Match originalhost) (\\S+)$");
+    private static final Pattern POSSIBLE_ALIAS = Pattern.compile("(?i)^(?:HostName|Include)\\b");
 
     public Path path() {
         return folders.data().resolve("ssh_config");
@@ -47,24 +50,25 @@ public record SshConfig(UserFolders folders) {
     /** Writes the file, or throws with {@code STORAGE}. SSH will start the launcher and the profile that the environment names. */
     public void write(Contacts contacts, Map<String, String> environment) {
         folders.create(folders.data());
-        TomlFile.write(path(), text(contacts, program(environment)), StagedFile.Access.OWNER_ONLY);
+        TomlFile.write(path(), text(contacts, present(), program(environment)), StagedFile.Access.OWNER_ONLY);
     }
 
-    /**
-     * Brings the names up to date if the file exists, or throws with {@code STORAGE}. While a contact cannot be read, its name stays, because
-     * SSH would otherwise look for it in the DNS.
-     */
+    private String present() {
+        return Files.exists(path()) ? new String(TomlFile.bytesOf(path()), StandardCharsets.UTF_8) : "";
+    }
+
+    /** Brings the names up to date if the file exists, or throws with {@code STORAGE}. */
     public void update(Contacts contacts, Map<String, String> environment) {
-        if (!contacts.isComplete() || !Files.exists(path())) {
+        if (!Files.exists(path())) {
             return;
         }
-        String before = new String(TomlFile.bytesOf(path()), StandardCharsets.UTF_8);
+        String before = present();
         String program = before.lines()
                 .filter(line -> line.startsWith(PROGRAM))
                 .map(line -> line.substring(PROGRAM.length()))
                 .findFirst()
                 .orElseGet(() -> program(environment));
-        String after = text(contacts, program);
+        String after = text(contacts, before, program);
         if (!after.equals(before)) {
             TomlFile.write(path(), after, StagedFile.Access.OWNER_ONLY);
         }
@@ -87,42 +91,66 @@ public record SshConfig(UserFolders folders) {
                 : Platform.of(path()).launcher();
     }
 
-    private static String text(Contacts contacts, String program) {
+    private static Set<String> names(Contacts contacts, String before) {
         Set<String> names = new TreeSet<>(contacts.all().keySet());
         contacts.fleet().others().forEach(member -> names.addAll(member.formerNames()));
         // The name of a removed machine must fail, and not lead to whatever the local network calls by that name.
         contacts.removedNames().forEach(names::add);
+        // So must the name of an entry that cannot be read, which may be any earlier one.
+        names.addAll(contacts.damagedNames());
+        if (!contacts.isComplete()) {
+            NAME_LINE.matcher(before).results().forEach(line -> names.add(line.group(1)));
+        }
+        names.removeIf(Member.NAME.asMatchPredicate().negate());
+        return names;
+    }
+
+    /** {@code Match originalhost} ignores the letter case and any {@code HostName}; the line {@code Host} serves shell completion. */
+    private static String text(Contacts contacts, String before, String program) {
+        Set<String> names = names(contacts, before);
         StringBuilder text = new StringBuilder(HEADER + PROGRAM + program + "\n");
-        names.stream()
-                .filter(Member.NAME.asMatchPredicate())
-                .forEach(name -> text.append(block(name, contacts.named(name).isPresent(), program)));
+        for (String name : names) {
+            boolean listed = contacts.named(name).isPresent() || contacts.isDamaged(name);
+            text.append(listed ? "\nHost " + name : "").append(block("originalhost", name, program));
+        }
+        // These match the HostName of an alias. They follow all names, because the first value of an option counts.
+        names.forEach(name -> text.append(block("host", name, program)));
         return text.toString();
     }
 
     /**
-     * {@code Match originalhost} ignores the letter case and any {@code HostName}; the line {@code Host} serves shell completion. A proxy command
-     * ignores the port. The other options keep a setting for all hosts from redirecting the login, or from reusing another host's connection.
+     * A proxy command ignores the port. The other options keep a setting for all hosts from redirecting the login, or from reusing another
+     * host's connection.
      */
-    private static String block(String name, boolean listed, String program) {
-        return (listed ? "\nHost " + name : "") + """
+    private static String block(String criterion, String name, String program) {
+        return """
 
-                Match originalhost %1$s
+                Match %4$s %1$s
                     HostName %1$s
                     HostKeyAlias %1$s
                     ProxyCommand %2$s forward %1$s %3$s --stdio
                     ProxyUseFdpass no
                     ControlPath none
-                """.formatted(name, program, SERVICE);
+                """.formatted(name, program, SERVICE, criterion);
     }
 
-    /** Makes {@link #includeLine} the first line of the user's configuration, unless that has it already. The other bytes stay. */
+    /**
+     * Makes {@link #includeLine} the first line of the user's configuration, unless that has it already. If an alias may follow, the line is
+     * repeated at the end, where SSH knows the alias's {@code HostName}. The other bytes stay.
+     */
     public void install(Path userConfig) {
         String line = includeLine();
         folders.create(Objects.requireNonNull(userConfig.toAbsolutePath().getParent()));
         Bytes before = ProfileFiles.mayExist(userConfig) ? Bytes.wrap(TomlFile.bytesOf(userConfig)) : Bytes.EMPTY;
-        if (before.text()
+        List<String> lines = before.text()
                 .lines()
-                .anyMatch(one -> one.replace("\ufeff", "").strip().equals(line))) {
+                .map(one -> one.replace("\ufeff", "").strip())
+                .toList();
+        String head = lines.contains(line) ? "" : line + "\n";
+        String tail = lines.stream().skip(lines.lastIndexOf(line) + 1L).anyMatch(POSSIBLE_ALIAS.asPredicate())
+                ? "\n# This leads the aliases above to Starling's contacts.\nMatch all\n" + line + "\n"
+                : "";
+        if (head.isEmpty() && tail.isEmpty()) {
             return;
         }
         // OpenSSH for Windows accepts a byte order mark, which must stay first.
@@ -130,7 +158,11 @@ public record SshConfig(UserFolders folders) {
         try {
             StagedFile.replaceTarget(
                     userConfig,
-                    Bytes.concat(before.slice(0, start), Bytes.utf8(line + "\n"), before.slice(start, before.length()))
+                    Bytes.concat(
+                                    before.slice(0, start),
+                                    Bytes.utf8(head),
+                                    before.slice(start, before.length()),
+                                    Bytes.utf8(tail))
                             .toArray(),
                     StagedFile.Access.OWNER_ONLY);
         } catch (IOException e) {

@@ -5,10 +5,10 @@ import dev.starling.net.disk.FileTrees;
 import dev.starling.net.disk.StagedFile;
 import dev.starling.node.host.ControlClient;
 import dev.starling.node.host.ProfileProcess;
-import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.RunningCommand;
 import dev.starling.node.profile.SshConfig;
 import dev.starling.node.profile.UserFolders;
+import dev.starling.node.profile.WatchedContacts;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -135,7 +135,8 @@ public final class ServiceInstaller {
                 names(profile)
                         .forEach(up -> warnings.accept(
                                 up + " was not started by this service, so it still runs with its tunnels"));
-                new SshConfig(folders).update(Contacts.readOrNone(service.environment), service.environment);
+                new SshConfig(folders)
+                        .update(new WatchedContacts(service.environment, warnings).current(), service.environment);
             }
         });
     }

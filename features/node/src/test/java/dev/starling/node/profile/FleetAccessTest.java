@@ -176,6 +176,38 @@ final class FleetAccessTest {
     }
 
     @Test
+    void a_damaged_contact_keeps_its_ssh_name_and_does_not_hold_up_the_others(@TempDir Path folder) throws IOException {
+        UserFolders folders = new UserFolders(folder, folder);
+        SshConfig ssh = new SshConfig(folders);
+        ssh.write(Contacts.of(Map.of("ann", friend)), Map.of());
+        Files.writeString(folders.contactsFile(), "ann = \"damaged\"\nben = \"damaged\"\n");
+
+        ssh.update(Contacts.read(folders).with(fleet), Map.of());
+
+        assertThat(ssh.path()).content().contains("forward ann ssh", "forward ben ssh", "Host nas\n");
+    }
+
+    @Test
+    void the_ssh_configuration_is_included_again_after_the_last_alias(@TempDir Path home) throws IOException {
+        SshConfig ssh = new SshConfig(new UserFolders(home, home));
+        String include = ssh.includeLine() + "\n";
+        Path own = Files.writeString(home.resolve("config"), "Host n\n  hostname=NAS");
+        ssh.write(Contacts.NONE.with(fleet), Map.of());
+
+        ssh.install(own);
+        String installed = Files.readString(own);
+        ssh.install(own);
+
+        assertThat(own).content().isEqualTo(installed);
+        assertThat(installed).startsWith(include + "Host n\n  hostname=NAS\n").endsWith("\nMatch all\n" + include);
+        assertThat(ssh.path()).content().contains("Match host nas\n").doesNotContain("Match final");
+
+        Files.writeString(own, installed + "Include config.d/*\n");
+        ssh.install(own);
+        assertThat(own).content().startsWith(installed + "Include config.d/*\n").endsWith("\nMatch all\n" + include);
+    }
+
+    @Test
     void the_spare_copy_follows_a_removal_that_an_earlier_release_has_stored(@TempDir Path folder) throws IOException {
         FleetFile file = new FleetFile(new UserFolders(folder, folder));
         file.update(_ -> fleet);
