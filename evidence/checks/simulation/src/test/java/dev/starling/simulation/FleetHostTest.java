@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.core.Bytes;
+import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Hashes;
 import dev.starling.identity.Identity;
@@ -35,8 +36,11 @@ import dev.starling.seed.Seed;
 import dev.starling.sim.Absent;
 import dev.starling.sim.NatConfig;
 import dev.starling.sim.NatKind;
+import dev.starling.sim.Rule;
 import dev.starling.sim.SimulatedWorld;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -205,6 +209,80 @@ final class FleetHostTest {
         assertThat(dialAs(nas.peer.identity(), nas.state, desktop).revoked()).containsExactly(laptop.peer.peerId());
         assertThat(desktop.fleet().unconfirmed(laptop.peer.peerId())).isEmpty();
         assertThat(dialAs(laptop.peer.identity(), laptop.state, desktop)).isEqualTo(laptop.state);
+    }
+
+    /** A command without {@code up} on the laptop, which is otherwise off. */
+    private final class Command {
+        final Peer peer;
+        final ProfileHost host;
+        final List<String> notes = new ArrayList<>();
+
+        Command() {
+            peer = world.peer(options -> options.listen("/ip4/0.0.0.0/tcp/0").bootstrap(seed.address()));
+            host = new ProfileHost(peer, () -> Contacts.NONE.with(laptop.state), _ -> {});
+            host.prepareServices(service -> service.onBehalfOf(laptop.peer.identity(), () -> laptop.peer));
+            FleetService service = new FleetService(host, laptop.peer.identity(), laptop::store, notes::add);
+            service.pollAsDialer();
+            world.spawn(peer, "poll", () -> {
+                while (true) {
+                    world.sleep(ofMillis(500));
+                    service.pollAsDialer();
+                }
+            });
+        }
+
+        Stream login(Machine to) {
+            return host.open(new ServiceRequest(to.ticket.toString(), "ssh", ofSeconds(10)), _ -> {}).stream();
+        }
+
+        Duration timeToLogIn(Machine to) {
+            Instant began = world.clock().instant();
+            login(to);
+            return Duration.between(began, world.clock().instant());
+        }
+    }
+
+    private Membership withoutNas() {
+        return desktop.fleet().remove(key, desktop.peer.peerId(), nas.peer.peerId());
+    }
+
+    @Test
+    void a_command_does_not_reach_a_machine_whose_removal_it_has_missed() {
+        world.crash(laptop.peer);
+        Command command = new Command();
+        desktop.state = desktop.state.merge(withoutNas());
+
+        assertThatThrownBy(() -> command.login(nas)).hasMessageContaining("nas has been removed from your fleet");
+
+        world.run(ofSeconds(1));
+        assertThat(laptop.state.revoked()).containsExactly(nas.peer.peerId());
+        assertThat(nas.sessions).isZero();
+    }
+
+    @Test
+    void a_removal_ends_the_open_login_of_a_command() {
+        world.crash(laptop.peer);
+        Stream session = new Command().login(nas);
+        session.readExactly(1);
+        world.run(ofSeconds(5));
+        desktop.state = desktop.state.merge(withoutNas());
+        world.run(ofSeconds(30));
+        assertThatThrownBy(session::read).hasMessageContaining("removed from the fleet");
+    }
+
+    @Test
+    void a_silent_member_delays_only_the_first_login_of_a_command_by_a_second() {
+        world.crash(laptop.peer);
+        Command first = new Command();
+        Duration usual = first.timeToLogIn(nas);
+        IpAddress silent =
+                desktop.peer.addresses().getFirst().endpoint().orElseThrow().ip();
+        world.simulator().add(packet -> packet.to().ip().equals(silent) ? Rule.Verdict.DROP : Rule.Verdict.PASS);
+
+        Command second = new Command();
+        assertThat(second.timeToLogIn(nas)).isLessThan(usual.plusMillis(1500));
+        world.run(ofMinutes(1));
+        assertThat(second.timeToLogIn(nas)).isLessThan(usual);
     }
 
     @Test

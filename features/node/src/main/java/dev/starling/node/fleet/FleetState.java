@@ -46,6 +46,11 @@ public record FleetState(Optional<PeerId> self, Optional<Membership> membership,
                 .toList();
     }
 
+    /** Returns the name of a present or removed machine, or else its peer id. */
+    public String nameOf(PeerId id) {
+        return membership.flatMap(known -> known.entry(id)).map(Member::name).orElseGet(id::toString);
+    }
+
     public FleetSeeds seeds() {
         return active().map(Membership::seeds).orElse(FleetSeeds.NONE);
     }

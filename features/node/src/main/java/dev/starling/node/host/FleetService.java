@@ -60,6 +60,7 @@ public final class FleetService {
     private final Identity member;
     private final FleetState.Store store;
     private final Consumer<String> notes;
+    private final DialGuard guard;
     private final Map<Long, Progress> byConnection = new HashMap<>();
     private final Set<PeerId> excluded = new HashSet<>();
 
@@ -83,6 +84,7 @@ public final class FleetService {
         this.store = store;
         this.notes = notes;
         host = ProtocolHost.of(profile.peer());
+        guard = new DialGuard(profile, member.peerId(), this::exchangeNow);
     }
 
     /** Applies the current state, and starts the exchanges that are due. Call this about twice a second. */
@@ -99,8 +101,10 @@ public final class FleetService {
 
     /** Like {@link #poll}, for a host that only dials. Such a host may have another identity on purpose. */
     public synchronized void pollAsDialer() {
-        if (!isOtherIdentity(excludeRemoved())) {
+        FleetState state = excludeRemoved();
+        if (!isOtherIdentity(state)) {
             poll();
+            guard.repeat(state);
         }
     }
 
@@ -130,10 +134,14 @@ public final class FleetService {
     }
 
     private FleetState excludeRemoved() {
+        profile.guardDials(guard);
         FleetState state = profile.refresh().fleet();
         for (PeerId removed : state.revoked()) {
             if (excluded.add(removed)) {
                 endStreams(removed);
+                profile.endForwards(removed)
+                        .forEach(local -> notes.accept(local + " is closed, because " + state.nameOf(removed)
+                                + " has been removed from your fleet"));
             }
         }
         host.connections().stream()
@@ -199,6 +207,19 @@ public final class FleetService {
                 host.spawn("fleet", () -> finish(progress, request(connection, known)));
             }
         }
+    }
+
+    /** Runs an exchange even if none is due, and returns whether it has succeeded. */
+    private boolean exchangeNow(Connection connection) {
+        Progress progress;
+        synchronized (this) {
+            progress = byConnection.computeIfAbsent(connection.number(), _ -> new Progress());
+            progress.running = true;
+        }
+        Optional<Membership> delivered =
+                profile.refresh().fleet().active().flatMap(known -> request(connection, known));
+        finish(progress, delivered);
+        return delivered.isPresent();
     }
 
     private synchronized void finish(Progress progress, Optional<Membership> delivered) {

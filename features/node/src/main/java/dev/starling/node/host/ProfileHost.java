@@ -40,6 +40,12 @@ public final class ProfileHost implements TunnelHost {
     /** The default of {@link Tunnels#resumeTimeout}. */
     public static final Duration RESUME_TIMEOUT = Duration.ofHours(1);
 
+    /** The time after a dial in which other members of the fleet can connect, and report that its target was removed. */
+    private static final Duration WAIT_AFTER_DIAL = Duration.ofSeconds(1);
+
+    /** The same time for a local address, which has no dial that runs meanwhile. */
+    private static final Duration WAIT_BEFORE_LISTENING = Duration.ofSeconds(3);
+
     /** A service that this host offers. The target is empty if a handler serves it. */
     record Offered(Exposure exposure, Optional<TunnelAddress> target, Rule rule) {}
 
@@ -58,6 +64,7 @@ public final class ProfileHost implements TunnelHost {
     private final Map<String, Offered> offered = new LinkedHashMap<>();
     private final List<Forwarded> forwarded = new ArrayList<>();
     private @Nullable Tunnels tunnels;
+    private volatile @Nullable DialGuard guard;
     private Contacts applied = Contacts.NONE;
     private Optional<Membership> unstored = Optional.empty();
     private Duration resumeTimeout = RESUME_TIMEOUT;
@@ -109,6 +116,10 @@ public final class ProfileHost implements TunnelHost {
         Optional<Membership> merged = refresh().fleet().merge(news).membership();
         unstored = merged.or(() -> unstored);
         refresh();
+    }
+
+    void guardDials(DialGuard value) {
+        guard = value;
     }
 
     /** Returns whether any service is offered. Without one, the host does not depend on the contacts. */
@@ -224,6 +235,16 @@ public final class ProfileHost implements TunnelHost {
         return service.timeout(request.timeout());
     }
 
+    /** Returns the service unless the fleet has removed its peer. See {@link DialGuard#verify}. */
+    private RemoteService verified(ServiceRequest request, Consumer<RemoteService> dial, Duration wait) {
+        RemoteService service = remote(request);
+        DialGuard present = guard;
+        if (present != null) {
+            request.peerId().ifPresent(target -> present.verify(target, () -> dial.accept(service), wait));
+        }
+        return service;
+    }
+
     private Registration listenTo(ServiceRequest service, Consumer<TunnelNotice> notices) {
         Optional<PeerId> remote = service.peerId();
         return listen(
@@ -235,7 +256,7 @@ public final class ProfileHost implements TunnelHost {
 
     @Override
     public void check(ServiceRequest service) {
-        remote(service).connect();
+        verified(service, RemoteService::connect, WAIT_AFTER_DIAL).connect();
     }
 
     @Override
@@ -247,7 +268,7 @@ public final class ProfileHost implements TunnelHost {
         Registration listener = listenTo(service, notices);
         Stream stream;
         try {
-            stream = remote(service).open();
+            stream = verified(service, RemoteService::connect, WAIT_AFTER_DIAL).open();
         } catch (RuntimeException e) {
             listener.close();
             throw e;
@@ -272,7 +293,7 @@ public final class ProfileHost implements TunnelHost {
 
     @Override
     public OpenForward forward(ServiceRequest service, TunnelAddress local, Consumer<TunnelNotice> notices) {
-        RemoteService remote = remote(service);
+        RemoteService remote = verified(service, _ -> {}, WAIT_BEFORE_LISTENING);
         Forwarding forwarding = tunnels().forward(remote, local);
         Registration listener = listenTo(service, notices);
         Forwarded entry = new Forwarded(service.name(), service.peerId(), remote, forwarding);
@@ -301,6 +322,19 @@ public final class ProfileHost implements TunnelHost {
                 listener.close();
             }
         };
+    }
+
+    /** Closes the local addresses that lead to a peer, and returns them. */
+    List<TunnelAddress> endForwards(PeerId remote) {
+        List<Forwarded> ended;
+        synchronized (this) {
+            ended = forwarded.stream()
+                    .filter(one -> one.peer().equals(Optional.of(remote)))
+                    .toList();
+            forwarded.removeAll(ended);
+        }
+        ended.forEach(one -> one.forwarding().close());
+        return ended.stream().map(one -> one.forwarding().localAddress()).toList();
     }
 
     // ---- for the status

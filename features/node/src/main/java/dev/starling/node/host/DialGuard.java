@@ -1,0 +1,117 @@
+package dev.starling.node.host;
+
+import dev.starling.encoding.PeerId;
+import dev.starling.node.fleet.FleetState;
+import dev.starling.node.fleet.Member;
+import dev.starling.peer.Connection;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.protocol.ProtocolHost;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Keeps a host from using a machine whose removal it has missed. That machine would not tell, so other members are asked while it is dialed.
+ * This class is thread-safe.
+ */
+final class DialGuard {
+    /** The time for which the other members' responses stay valid. */
+    private static final long VALID_NS = Duration.ofSeconds(30).toNanos();
+
+    private static final int ASKED_MAX = 16;
+
+    private record Started(FleetInquiry inquiry, long timeNs) {}
+
+    private final ProfileHost profile;
+    private final PeerId member;
+    private final Predicate<Connection> exchange;
+    private final Set<PeerId> silent = ConcurrentHashMap.newKeySet();
+    private final Map<PeerId, Started> byTarget = new TreeMap<>();
+
+    /** @param member the identity for which the host acts */
+    DialGuard(ProfileHost profile, PeerId member, Predicate<Connection> exchange) {
+        this.profile = profile;
+        this.member = member;
+        this.exchange = exchange;
+    }
+
+    /**
+     * Blocks until the other members have been asked about a member, and throws with {@code UNKNOWN_PEER} if the fleet has removed it.
+     *
+     * @param dial connects to the target meanwhile. It does not run for a peer that is not a member
+     * @param wait how long after the dial the other members may take to connect
+     */
+    void verify(PeerId target, Runnable dial, Duration wait) {
+        FleetState state = requireNotRemoved(target);
+        if (state.self().filter(member::equals).isEmpty()
+                || state.others().stream().noneMatch(one -> one.id().equals(target))) {
+            return;
+        }
+        FleetInquiry inquiry = inquiryFor(target, state);
+        try {
+            dial.run();
+        } catch (PeerException e) {
+            requireNotRemoved(target);
+            throw e;
+        }
+        inquiry.await(wait);
+        requireNotRemoved(target);
+    }
+
+    private FleetState requireNotRemoved(PeerId target) {
+        FleetState state = profile.refresh().fleet();
+        if (state.revoked().contains(target)) {
+            throw new PeerException(
+                    PeerException.Code.UNKNOWN_PEER,
+                    state.nameOf(target)
+                            + " has been removed from your fleet; 'starling fleet list' shows its machines");
+        }
+        return state;
+    }
+
+    /** Asks again about the members that have been dialed, for a host that no member notifies. */
+    synchronized void repeat(FleetState state) {
+        byTarget.keySet().removeAll(state.revoked());
+        byTarget.replaceAll((target, last) -> isRecent(last) ? last : start(target, state));
+    }
+
+    private synchronized FleetInquiry inquiryFor(PeerId target, FleetState state) {
+        Started last = byTarget.get(target);
+        if (last == null || !isRecent(last) || last.inquiry().hasFailed()) {
+            last = start(target, state);
+            byTarget.put(target, last);
+        }
+        return last.inquiry();
+    }
+
+    private boolean isRecent(Started started) {
+        return nowNs() - started.timeNs() < VALID_NS;
+    }
+
+    private long nowNs() {
+        return ProtocolHost.of(profile.peer()).eventLoop().nowNs();
+    }
+
+    /** A key holder knows of a removal first. The rest of the order differs between callers, which spreads the load. */
+    private Started start(PeerId target, FleetState state) {
+        Set<PeerId> connected =
+                profile.peer().connections().stream().map(Connection::remote).collect(Collectors.toSet());
+        String caller = profile.peer().peerId().toString();
+        List<Member> asked = state.others().stream()
+                .filter(one -> !one.id().equals(target))
+                .sorted(Comparator.comparing((Member one) -> !one.heldKey())
+                        .thenComparing(one -> !connected.contains(one.id()))
+                        .thenComparingInt(one -> Integer.reverse((one.id() + caller).hashCode())))
+                .limit(ASKED_MAX)
+                .toList();
+        FleetInquiry inquiry = new FleetInquiry(profile.peer(), asked, silent, exchange);
+        inquiry.start();
+        return new Started(inquiry, nowNs());
+    }
+}
