@@ -11,6 +11,7 @@ import dev.starling.node.host.HostStatus;
 import dev.starling.node.host.ProfileHost;
 import dev.starling.node.host.ProfileProcess;
 import dev.starling.node.host.TunnelNotice;
+import dev.starling.node.network.LocalSearch;
 import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.FleetFile;
 import dev.starling.node.profile.RunningCommand;
@@ -24,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -101,12 +103,19 @@ final class HostKeeper {
         hosts.add(new Kept(host, listens, fleetFile.map(file -> new FleetService(host, member, file, this::note))));
         process = publisher;
         polls = 0;
+        if (publisher != null && publisher.rank() != RunningCommand.Rank.UP && hasFleet()) {
+            LocalSearch.on(peer, member, Set.copyOf(contacts.current().memberIds())::contains);
+        }
         refresh();
         if ((listens || publisher != null) && !started) {
             started = true;
             Thread.ofVirtual().name("profile").start(this::run);
         }
         return host;
+    }
+
+    private boolean hasFleet() {
+        return fleetFile.filter(file -> Files.exists(file.path())).isPresent();
     }
 
     void remove(ProfileHost host) {
@@ -179,7 +188,7 @@ final class HostKeeper {
             if (kept.host().offersServices()) {
                 kept.host().refresh();
             }
-            if (fleetFile.filter(file -> Files.exists(file.path())).isPresent()) {
+            if (hasFleet()) {
                 kept.fleet()
                         .ifPresent(
                                 kept.listens() ? fleet -> followFleet(kept.host(), fleet) : FleetService::pollAsDialer);
@@ -220,8 +229,7 @@ final class HostKeeper {
                 .filter(kept -> !kept.listens())
                 .flatMap(kept -> kept.fleet().stream())
                 .toList();
-        if (dialers.isEmpty()
-                || fleetFile.filter(file -> Files.exists(file.path())).isEmpty()) {
+        if (dialers.isEmpty() || !hasFleet()) {
             return;
         }
         for (long left = SETTLE_TIMEOUT.dividedBy(SETTLE_INTERVAL); left > 0; left--) {

@@ -23,6 +23,8 @@ import dev.starling.node.host.RestartNotices;
 import dev.starling.node.host.ServiceRequest;
 import dev.starling.node.network.ContactAddresses;
 import dev.starling.node.network.HostNetwork;
+import dev.starling.node.network.LocalContacts;
+import dev.starling.node.network.LocalSearch;
 import dev.starling.node.network.NetworkSettings;
 import dev.starling.node.profile.Contacts;
 import dev.starling.peer.Connection;
@@ -42,6 +44,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
@@ -283,6 +286,27 @@ final class FleetHostTest {
         assertThat(second.timeToLogIn(nas)).isLessThan(usual.plusMillis(1500));
         world.run(ofMinutes(1));
         assertThat(second.timeToLogIn(nas)).isLessThan(usual);
+    }
+
+    @Test
+    void a_command_finds_a_member_in_its_lan_and_learns_the_seed_that_it_has_missed() {
+        world.nextNat(NatKind.PRC);
+        Machine attic = new Machine(world.newIdentity());
+        add("attic", attic);
+        world.run(ofSeconds(10));
+        new LocalContacts(attic.peer, _ -> {}).update(Set.of(laptop.peer.peerId()));
+        world.run(ofMinutes(10));
+        List.of(laptop.peer, seed.peer()).forEach(world::crash);
+        List<Multiaddr> next = List.of(Multiaddr.parse("/ip4/192.0.2.1/tcp/9001"));
+        attic.state = attic.state.merge(attic.fleet().replaceSeeds(key, attic.peer.peerId(), List.of(), next));
+
+        world.nextInSameLan(attic.peer);
+        Command command = new Command();
+        LocalSearch.on(command.peer, laptop.peer.identity(), laptop.fleet()::isMember);
+
+        assertThat(command.timeToLogIn(attic)).isLessThan(ofSeconds(2));
+        world.run(ofSeconds(2));
+        assertThat(laptop.state.seeds().current()).isEqualTo(next);
     }
 
     @Test

@@ -28,9 +28,13 @@ final class BeaconMachine
             Duration.ofSeconds(1).toNanos(), Duration.ofMinutes(5).toNanos());
     private static final long SIGHTING_INTERVAL_NS = Duration.ofSeconds(3).toNanos();
     private static final int DATAGRAMS_PER_SECOND = 32;
+    private static final int QUERIES_PER_SECOND = 8;
 
     /** A new network gets this many beacons even if all contacts are connected, because their connections may have failed. */
     private static final int ROUNDS_MIN = 3;
+
+    /** The port in the beacon of a host that cannot be dialed under the profile's identity, and asks for the contacts' beacons. */
+    static final int QUERY_PORT = 0;
 
     /** A local network in which the host listens on TCP. */
     record Link(Subnet subnet, int port) {}
@@ -55,6 +59,7 @@ final class BeaconMachine
     private final TokenBucket decodings = TokenBucket.perSecond(DATAGRAMS_PER_SECOND, 2L * DATAGRAMS_PER_SECOND);
     private final TokenBucket responses =
             new TokenBucket(1, Duration.ofMinutes(1).toNanos(), 2);
+    private final TokenBucket queries = TokenBucket.perSecond(QUERIES_PER_SECOND, 2L * QUERIES_PER_SECOND);
     private final Map<PeerId, Long> quietUntilNs = new HashMap<>();
     private final Set<Integer> open = new HashSet<>();
     private Situation situation = new Situation(List.of(), Set.of(), new TreeMap<>());
@@ -85,7 +90,7 @@ final class BeaconMachine
             boolean wanted = rounds++ < ROUNDS_MIN || !situation.absent.isEmpty();
             nextNs = wanted ? env.nowNs() + INTERVALS.jitteredDelayNs(rounds, env.random()) : Env.NEVER;
             if (wanted) {
-                send(env);
+                send(situation.contacts, env);
             }
         }
     }
@@ -105,8 +110,7 @@ final class BeaconMachine
         nextNs = nowNs;
     }
 
-    private void send(Env<? super DatagramOutput<Event>> env) {
-        List<Beacon.Keys> all = situation.contacts;
+    private void send(List<Beacon.Keys> all, Env<? super DatagramOutput<Event>> env) {
         situation.links.forEach((socket, link) -> {
             for (int at = 0; at < all.size() && open.contains(socket); at += Beacon.CONTACTS_MAX) {
                 byte[] beacon = Beacon.encode(
@@ -132,7 +136,11 @@ final class BeaconMachine
         for (Beacon.Keys keys : situation.contacts) {
             Optional<Endpoint> listener =
                     Beacon.decode(datagram.data(), keys).filter(at -> link.subnet.contains(at.ip()));
-            if (listener.isPresent()
+            if (listener.filter(at -> at.port() == QUERY_PORT).isPresent()) {
+                if (link.port != QUERY_PORT && queries.take(1, nowNs)) {
+                    send(List.of(keys), env);
+                }
+            } else if (listener.isPresent()
                     && quietUntilNs.putIfAbsent(keys.contact(), nowNs + SIGHTING_INTERVAL_NS) == null) {
                 env.out(new DatagramOutput.Notify<>(new Sighting(keys.contact(), listener.get())));
                 // The sender's firewall may refuse this machine's dial, and still let the sender dial.

@@ -4,6 +4,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
+import dev.starling.identity.Identity;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.link.DatagramJob;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LocalContacts {
     private final ProtocolHost host;
+    private final Identity identity;
+    private final boolean queries;
+    private final BiConsumer<PeerId, Multiaddr> sighted;
     private final Consumer<String> notes;
     private final Map<PeerId, Optional<Beacon.Keys>> keys = new TreeMap<>();
     private volatile List<Beacon.Keys> usable = List.of();
@@ -43,17 +48,40 @@ public final class LocalContacts {
 
     /** @param notes receives the reason why a network cannot be used, and must not block */
     public LocalContacts(Peer peer, Consumer<String> notes) {
+        this(peer, peer.identity(), /* queries= */ false, (_, _) -> {}, notes);
+    }
+
+    /**
+     * @param queries whether the beacons only ask for those of the contacts
+     * @param sighted receives the sender and the address of each beacon, and must not block
+     */
+    LocalContacts(
+            Peer peer,
+            Identity identity,
+            boolean queries,
+            BiConsumer<PeerId, Multiaddr> sighted,
+            Consumer<String> notes) {
         host = ProtocolHost.of(peer);
+        this.identity = identity;
+        this.queries = queries;
+        this.sighted = sighted;
         this.notes = notes;
+    }
+
+    /** Opens the sockets, which {@link #update} otherwise does when it gets the first contact. */
+    void open() {
+        if (run == null) {
+            run = start();
+        }
     }
 
     /** Sets the peers to look for. */
     public void update(Set<PeerId> contacts) {
         keys.keySet().retainAll(contacts);
-        contacts.forEach(id -> keys.computeIfAbsent(id, _ -> Beacon.Keys.of(host.identity(), id)));
+        contacts.forEach(id -> keys.computeIfAbsent(id, _ -> Beacon.Keys.of(identity, id)));
         usable = keys.values().stream().flatMap(Optional::stream).toList();
-        if (run == null && !usable.isEmpty()) {
-            run = start();
+        if (!usable.isEmpty()) {
+            open();
         }
         Optional.ofNullable(run).ifPresent(machine -> machine.onLoop(() -> refresh(machine)));
     }
@@ -120,7 +148,7 @@ public final class LocalContacts {
                 .flatMap(address -> address.endpoint().filter(at -> !at.ip().isLoopback()).stream())
                 .flatMap(at -> network.subnets().stream()
                         .filter(subnet -> subnet.own().equals(at.ip()))
-                        .map(subnet -> new BeaconMachine.Link(subnet, at.port())))
+                        .map(subnet -> new BeaconMachine.Link(subnet, queries ? BeaconMachine.QUERY_PORT : at.port())))
                 .findFirst();
     }
 
@@ -138,16 +166,14 @@ public final class LocalContacts {
     }
 
     private void dial(PeerId contact, Endpoint listener) {
+        Multiaddr address = Multiaddr.of(listener, "tcp");
+        sighted.accept(contact, address);
         if (host.connections().stream()
                 .noneMatch(one -> one.remote().equals(contact)
                         && !one.relayed()
                         && one.remoteAddress().endpoint().map(Endpoint::ip).equals(Optional.of(listener.ip())))) {
             host.connectDirectly(
-                    contact,
-                    List.of(Multiaddr.of(listener, "tcp")),
-                    /* meeting= */ false,
-                    BackgroundDial.TIMEOUT,
-                    new BackgroundDial(host));
+                    contact, List.of(address), /* meeting= */ false, BackgroundDial.TIMEOUT, new BackgroundDial(host));
         }
     }
 }

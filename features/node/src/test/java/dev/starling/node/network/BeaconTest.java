@@ -88,6 +88,18 @@ final class BeaconTest {
     }
 
     @Test
+    void a_query_gets_a_beacon_at_once_and_no_dial() {
+        handle(new DatagramInput.SocketOpened<>(0, BeaconMachine.GROUP));
+        beaconsInAnHour(Set.of());
+        outputs.clear();
+        for (int i = 0; i < 50; i++) {
+            handle(new DatagramInput.Received<>(
+                    0, LISTENER, beacon(new Endpoint(LISTENER.ip(), BeaconMachine.QUERY_PORT))));
+        }
+        assertThat(outputs).hasSize(16).allMatch(output -> output instanceof DatagramOutput.Send);
+    }
+
+    @Test
     void a_flood_causes_one_dial_and_none_outside_the_subnet() {
         assertThat(beaconsInAnHour(Set.of())).isZero();
         handle(new DatagramInput.Received<>(0, LISTENER, new byte[5]));
