@@ -2,6 +2,7 @@ package dev.starling.cli.identity;
 
 import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.ExitCode;
@@ -18,13 +19,14 @@ import dev.starling.node.fleet.FleetState;
 import dev.starling.node.fleet.Member;
 import dev.starling.node.fleet.Membership;
 import dev.starling.node.profile.Contacts;
-import dev.starling.node.profile.FleetFile;
 import dev.starling.node.profile.RunningCommand;
+import dev.starling.peer.PeerException;
 import dev.starling.reach.Ticket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -83,22 +85,49 @@ final class RemoveMachineCommand extends CliCommand {
         FleetState state = key.file().read();
         Member machine = find(name, FleetKey.activeIn(state));
         Contacts before = Contacts.readOrNone(shell().environment());
-        LockoutGuard.checkContacts(this, console, before, before.with(key.without(machine.id(), state)));
-        key.remove(machine.id(), console);
-        console.note(machine.name() + " is removed on this machine; waiting for the others");
+        FleetState after = key.without(machine.id(), state);
+        LockoutGuard.checkContacts(this, console, before, before.with(after));
+        Optional<String> storageProblem = store(key, machine, console);
         if (machine.heldKey()) {
             console.note(
                     machine.name()
                             + " has had the fleet key. If it was stolen, the thief can add machines, so move your machines to a new fleet; docs/how-to/fleet.md has the steps");
         }
-        List<String> unconfirmed = awaitConfirmations(key.file(), machine, console);
+        Membership signed = FleetKey.activeIn(after);
+        // This machine cannot confirm what it has not stored.
+        List<String> unconfirmed = storageProblem.isEmpty()
+                ? awaitConfirmations(
+                        _ -> FleetKey.activeIn(key.file().read()).unconfirmed(machine.id()), List.of(), console)
+                : awaitConfirmations(
+                        session -> session.currentHost().spreadRemoval(signed, machine.id()),
+                        List.of(state.nameOf(key.self())),
+                        console);
         console.result(
                 () -> Notices.removal(machine, unconfirmed),
                 () -> unconfirmed.isEmpty()
                         ? "all machines have removed " + machine.name()
                         : "not confirmed yet: " + String.join(", ", unconfirmed)
                                 + "\nthey apply the removal when they reach a member that knows it, so keep 'starling up' running");
+        if (storageProblem.isPresent() && !unconfirmed.isEmpty()) {
+            throw new CommandFailed("this machine has not stored the removal (" + storageProblem.get()
+                    + "), so it can forget it; repair that, and run this command again");
+        }
         return unconfirmed.isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
+    }
+
+    /** Returns why the removal could not be stored, which must not keep it from the other members. */
+    private static Optional<String> store(FleetKey key, Member machine, Console console) {
+        try {
+            key.remove(machine.id(), console);
+            console.note(machine.name() + " is removed on this machine; waiting for the others");
+            return Optional.empty();
+        } catch (PeerException e) {
+            if (e.code() != PeerException.Code.STORAGE) {
+                throw e;
+            }
+            console.note("the removal cannot be stored here (" + e.getMessage() + "); passing it on to the others");
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
     }
 
     /** A removed machine can be named again, to wait for its confirmations. */
@@ -127,7 +156,8 @@ final class RemoveMachineCommand extends CliCommand {
     }
 
     /** The profile's host spreads the removal. If there is none, this command opens one. */
-    private List<String> awaitConfirmations(FleetFile file, Member machine, Console console) {
+    private List<String> awaitConfirmations(
+            Function<ProfileSession, List<String>> unconfirmed, List<String> notAwaited, Console console) {
         HostSettings settings = new HostSettings();
         settings.describe(this);
         TunnelHostOptions network =
@@ -136,8 +166,8 @@ final class RemoveMachineCommand extends CliCommand {
             session.connect();
             long beganNs = System.nanoTime();
             while (true) {
-                List<String> names = FleetKey.activeIn(file.read()).unconfirmed(machine.id());
-                if (names.isEmpty()
+                List<String> names = unconfirmed.apply(session);
+                if (notAwaited.containsAll(names)
                         || Duration.ofNanos(System.nanoTime() - beganNs).compareTo(timeout) >= 0) {
                     return names;
                 }

@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
@@ -286,6 +287,12 @@ public final class ProfileSession implements ContactNetwork, AutoCloseable {
         // The log names peers by the contacts that were read last.
         keeper.contacts();
         return services.add(service);
+    }
+
+    /** Returns the host that runs this command's services, and blocks until there is one. */
+    public synchronized TunnelHost currentHost() {
+        connect();
+        return Objects.requireNonNull(current);
     }
 
     /** Blocks until a host runs this command's services. */

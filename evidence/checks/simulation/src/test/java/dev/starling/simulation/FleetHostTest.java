@@ -310,6 +310,21 @@ final class FleetHostTest {
     }
 
     @Test
+    void a_key_holder_with_a_full_disk_spreads_a_removal_and_stores_it_later() {
+        desktop.diskFull = true;
+        Membership signed = withoutNas();
+        desktop.host.spreadRemoval(signed, nas.peer.peerId());
+        world.run(ofSeconds(3));
+        assertThat(laptop.state.revoked()).containsExactly(nas.peer.peerId());
+        assertThat(desktop.host.spreadRemoval(signed, nas.peer.peerId())).containsExactly("desktop");
+        assertThat(desktop.service.problem().orElseThrow()).contains("disk is full");
+
+        desktop.diskFull = false;
+        world.run(ofSeconds(3));
+        assertThat(laptop.fleet().unconfirmed(nas.peer.peerId())).isEmpty();
+    }
+
+    @Test
     void a_proof_serves_only_the_caller_that_it_names() {
         Bytes fleet = key.publicKey();
         Bytes proof = CallerProof.sign(nas.peer.identity(), fleet, desktop.peer.peerId());

@@ -6,6 +6,7 @@ import dev.starling.net.control.ControlFrame.Message;
 import dev.starling.net.control.ControlStream;
 import dev.starling.net.tunnel.TunnelAddress;
 import dev.starling.net.tunnel.Tunnels;
+import dev.starling.node.fleet.Membership;
 import dev.starling.node.profile.RunningCommand;
 import dev.starling.node.profile.TunnelDeclaration;
 import dev.starling.peer.DrainReport;
@@ -17,6 +18,7 @@ import dev.starling.reach.Ticket;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -179,6 +181,14 @@ public final class ControlClient implements TunnelHost, AutoCloseable {
     /** Blocks until {@code up} has applied the profile's files. */
     public void reload() {
         call(Message.of(ControlProtocol.RELOAD), LOCAL_TIMEOUT);
+    }
+
+    @Override
+    public List<String> spreadRemoval(Membership signed, PeerId removed) {
+        String state = Base64.getEncoder()
+                .encodeToString(signed.withoutConfirmations().encode().toArray());
+        return call(Message.of(ControlProtocol.REMOVAL, removed.toString(), state), LOCAL_TIMEOUT)
+                .arguments();
     }
 
     /** Asks a service to shut down as on SIGTERM, and does not wait for that. */

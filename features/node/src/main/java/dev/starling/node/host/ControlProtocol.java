@@ -41,6 +41,9 @@ final class ControlProtocol {
     /** Responds when {@code up} has applied the profile's files. A host of an earlier release refuses it as unknown. */
     static final String RELOAD = "reload";
 
+    /** Passes on a peer id and the fleet's state, in base64, that removes it. A host of an earlier release refuses it as unknown. */
+    static final String REMOVAL = "removal";
+
     /** Begins the orderly shutdown of a service. Other processes refuse it. */
     static final String STOP = "stop";
 

@@ -1,5 +1,6 @@
 package dev.starling.node.host;
 
+import dev.starling.core.Bytes;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.net.control.ControlChannel;
@@ -7,6 +8,7 @@ import dev.starling.net.control.ControlFrame.Message;
 import dev.starling.net.control.StreamBridge;
 import dev.starling.net.tunnel.TunnelAddress;
 import dev.starling.net.tunnel.Tunnels;
+import dev.starling.node.fleet.Membership;
 import dev.starling.node.profile.TunnelDeclaration;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -16,6 +18,7 @@ import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.serving.InFlight;
 import dev.starling.reach.Ticket;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -148,6 +151,12 @@ final class ControlServer {
             case ControlProtocol.RELOAD -> {
                 reload.run();
                 channel.send(Message.of(ControlProtocol.OK));
+            }
+            case ControlProtocol.REMOVAL -> {
+                Membership signed =
+                        Membership.decode(Bytes.wrap(Base64.getDecoder().decode(request.argument(1))));
+                channel.send(new Message(
+                        ControlProtocol.OK, host().spreadRemoval(signed, PeerId.parse(request.argument(0)))));
             }
             case ControlProtocol.STOP -> {
                 Runnable task = stop.orElseThrow(

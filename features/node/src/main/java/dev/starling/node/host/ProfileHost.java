@@ -118,6 +118,12 @@ public final class ProfileHost implements TunnelHost {
         refresh();
     }
 
+    @Override
+    public List<String> spreadRemoval(Membership signed, PeerId removed) {
+        anticipate(signed);
+        return refresh().fleet().merge(signed).membership().orElse(signed).unconfirmed(removed);
+    }
+
     void guardDials(DialGuard value) {
         guard = value;
     }

@@ -1,12 +1,15 @@
 package dev.starling.node.host;
 
+import dev.starling.encoding.PeerId;
 import dev.starling.net.tunnel.TunnelAddress;
+import dev.starling.node.fleet.Membership;
 import dev.starling.node.profile.TunnelDeclaration;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.Subscription;
 import dev.starling.reach.Ticket;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -47,7 +50,14 @@ public interface TunnelHost extends ContactNetwork {
     void check(ServiceRequest service);
 
     /**
-     * Listens at a local address, without contacting the peer.
+     * Applies a removal that could not be stored, and passes it on to the fleet. Repeating the call is harmless.
+     *
+     * @return the names of the members that have not confirmed it yet
+     */
+    List<String> spreadRemoval(Membership signed, PeerId removed);
+
+    /**
+     * Listens at a local address, without contacting the peer. For a member of the fleet, it first asks the others whether that was removed.
      *
      * @throws PeerException with {@code CANNOT_BIND}
      */
