@@ -325,6 +325,50 @@ final class FleetHostTest {
     }
 
     @Test
+    void a_restore_that_ends_before_its_claim_leaves_no_trace() {
+        Membership before = nas.fleet();
+        Peer fresh = world.peer(options -> options.bootstrap(seed.address()));
+        Ticket own = Ticket.parse(fresh.peerId().toString());
+
+        assertThat(new FleetRestorer(fresh, key, own, ofSeconds(10)).fetch(List.of(desktop.ticket, nas.ticket)))
+                .isEqualTo(before);
+        assertThatThrownBy(() ->
+                        new FleetRestorer(fresh, laptop.peer.identity(), own, ofSeconds(10)).fetch(List.of(nas.ticket)))
+                .hasMessageContaining("not in this fleet");
+
+        world.run(ofSeconds(5));
+        assertThat(nas.fleet()).isEqualTo(before);
+    }
+
+    @Test
+    void a_restore_works_with_a_member_of_an_earlier_release() {
+        Peer earlier = world.peer(options -> options.bootstrap(seed.address()));
+        earlier.handle(FleetService.PROTOCOL, stream -> {
+            stream.readExactly(64);
+            stream.write(new byte[] {1});
+            desktop.state = desktop.state.merge(Membership.decode(Bytes.wrap(stream.readAll(1 << 20))));
+            stream.write(desktop.fleet().encode().toArray());
+        });
+        Peer fresh = world.peer(options -> options.bootstrap(seed.address()));
+        FleetRestorer restorer =
+                new FleetRestorer(fresh, key, Ticket.parse(fresh.peerId().toString()), ofSeconds(10));
+
+        restorer.fetch(List.of(Ticket.of(earlier)));
+
+        assertThat(restorer.claim("spare").members())
+                .map(Member::name)
+                .containsExactlyInAnyOrder("desktop", "laptop", "nas", "spare");
+    }
+
+    @Test
+    void a_restore_on_a_clone_does_not_rename_the_original() {
+        Peer clone = world.peer(laptop.peer.identity(), options -> options.bootstrap(seed.address()));
+        FleetRestorer restorer = new FleetRestorer(clone, key, laptop.ticket, ofSeconds(10));
+        restorer.fetch(List.of(nas.ticket));
+        assertThatThrownBy(() -> restorer.claim("pi")).hasMessageContainingAll("member laptop", "--new-identity");
+    }
+
+    @Test
     void a_proof_serves_only_the_caller_that_it_names() {
         Bytes fleet = key.publicKey();
         Bytes proof = CallerProof.sign(nas.peer.identity(), fleet, desktop.peer.peerId());

@@ -21,6 +21,12 @@ public final class CallerProof {
                 Signed.by(member, DOMAIN, fleet, caller.bytes()).signature());
     }
 
+    /** Returns whether the caller has the fleet key. */
+    public static boolean isByFleetKey(Bytes proof, Bytes fleet, PeerId caller) {
+        return verify(proof, fleet, caller)
+                .equals(Optional.of(PublicKey.ed25519(fleet).peerId()));
+    }
+
     /** Returns the peer for which the caller acts, or empty if the proof is invalid. */
     public static Optional<PeerId> verify(Bytes proof, Bytes fleet, PeerId caller) {
         try {

@@ -38,6 +38,9 @@ public final class FleetService {
     /** The same exchange for a caller with a temporary identity, which sends a {@link CallerProof} instead of the tag. */
     private static final String DELEGATED_PROTOCOL = "/starling/fleet/delegated/1.0.0";
 
+    /** Sends the state to a caller with a {@link CallerProof} of the fleet key, and changes nothing. */
+    static final String READ_PROTOCOL = "/starling/fleet/read/1.0.0";
+
     private static final int HASH_BYTES = 32;
     private static final byte EQUAL = 0;
     private static final byte DIFFERENT = 1;
@@ -194,6 +197,7 @@ public final class FleetService {
             serving = true;
             profile.peer().handle(PROTOCOL, this::respond);
             profile.peer().handle(DELEGATED_PROTOCOL, this::respondToDelegate);
+            profile.peer().handle(READ_PROTOCOL, this::respondToKeyHolder);
         }
         List<HostConnection> members = host.connections().stream()
                 .filter(one -> known.isMember(one.remote()) && one.supportsProtocol(protocol()))
@@ -278,6 +282,17 @@ public final class FleetService {
         known.flatMap(fleet -> CallerProof.verify(
                         proof, fleet.fleet(), stream.connection().remote()))
                 .ifPresentOrElse(caller -> serve(stream, known.orElseThrow(), caller), () -> refuse(stream));
+    }
+
+    private void respondToKeyHolder(Stream stream) {
+        stream.timeout(TIMEOUT);
+        Bytes proof = Bytes.wrap(stream.readExactly(CallerProof.BYTES));
+        profile.refresh()
+                .fleet()
+                .active()
+                .filter(known -> CallerProof.isByFleetKey(
+                        proof, known.fleet(), stream.connection().remote()))
+                .ifPresentOrElse(known -> stream.write(known.encode().toArray()), () -> refuse(stream));
     }
 
     private void serve(Stream stream, Membership known, PeerId caller) {
