@@ -85,11 +85,6 @@ final class UpNetwork {
         if (ProtocolHost.of(host.peer()) instanceof BootstrapStatus bootstrap) {
             all.addAll(bootstrap.unreachableBootstrapPeers());
         }
-        if (host.peer().status().counters().containsKey("host.duplicate-identity")) {
-            all.add(
-                    "two live processes have used one identity, which the log of 'starling up' names; on a machine whose disk is a copy,"
-                            + " join with 'starling fleet join --new-identity CODE'");
-        }
         return all;
     }
 

@@ -10,6 +10,7 @@ final class UpProblems {
     /** The step that finds a problem, and later its end. */
     enum Source {
         INSTALLATION,
+        CLONES,
         RELOAD,
         SETTINGS,
         PARTS

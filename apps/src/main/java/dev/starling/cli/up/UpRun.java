@@ -21,6 +21,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.net.disk.StagedFile;
 import dev.starling.net.tunnel.TunnelAddress;
 import dev.starling.node.host.AppliedSettings;
+import dev.starling.node.host.CloneWarnings;
 import dev.starling.node.host.ContactLinks;
 import dev.starling.node.host.DeclaredServices;
 import dev.starling.node.host.ForwardDeclaration;
@@ -248,6 +249,7 @@ final class UpRun implements DeclaredServices.Listener, AutoCloseable {
             poll(reader, polls % POLLS_PER_RETRY == 0);
             problems.set(
                     UpProblems.Source.INSTALLATION, watchdog.problem().stream().toList());
+            problems.set(UpProblems.Source.CLONES, CloneWarnings.of(host.tunnels()));
             service.publish(session.stop()::terminate);
             if (polls % pollsPerSave == 0) {
                 saveLastSeen();

@@ -9,9 +9,9 @@ import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Transport;
 import dev.starling.peer.listen.HiddenProtocols;
+import dev.starling.peer.problems.DuplicateReports;
 import dev.starling.peer.problems.ProblemLog;
 import dev.starling.peer.protocol.HostConnection;
-import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.serving.InFlight;
@@ -23,6 +23,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * and passes each response on to the other. A process that has restarted does not respond on its old connection, and one that has moved
  * gives the same id on both. Runs on the host's event loop.
  */
-final class DuplicateIdentities implements HostProtocol {
+final class DuplicateIdentities implements DuplicateReports {
     static final String PROTOCOL = "/starling/instance/1.0.0";
 
     /** By then, a replaced connection has usually closed, and so has a process that has handed over to its successor. */
@@ -49,6 +51,7 @@ final class DuplicateIdentities implements HostProtocol {
     }
 
     private final Map<PeerId, Remote> remotes = new HashMap<>();
+    private final Set<PeerId> duplicates = new ConcurrentSkipListSet<>();
     private @Nullable ProtocolHost host;
     private @Nullable Bytes instance;
     private long nextRemoteWarningNs = Long.MIN_VALUE;
@@ -75,6 +78,11 @@ final class DuplicateIdentities implements HostProtocol {
                 from -> InstanceStream.serve(from, host().eventLoop(), request -> respond(from.remote(), request)));
     }
 
+    @Override
+    public List<PeerId> duplicates() {
+        return List.copyOf(duplicates);
+    }
+
     // ---- a process that is asked
 
     private Optional<InstanceClaim> respond(PeerId witness, InstanceClaim request) {
@@ -84,6 +92,7 @@ final class DuplicateIdentities implements HostProtocol {
         Bytes own = instance();
         if (request.provesOtherThan(own, host().identity())) {
             host().incrementCounter("duplicate-identity");
+            duplicates.add(host().identity().peerId());
             if (nowNs() >= nextOwnWarningNs) {
                 nextOwnWarningNs = nowNs() + WARNING_INTERVAL_NS;
                 warn("another live process uses this peer's identity "
@@ -167,6 +176,9 @@ final class DuplicateIdentities implements HostProtocol {
             return;
         }
         remote.reported = true;
+        if (remotes.containsKey(one.remote())) {
+            duplicates.add(one.remote());
+        }
         host().incrementCounter("duplicate-identity");
         // Identities are free to create, so all of them share one rate.
         if (nowNs() >= nextRemoteWarningNs) {
@@ -187,5 +199,6 @@ final class DuplicateIdentities implements HostProtocol {
     @Override
     public void disconnected(PeerId peer) {
         remotes.remove(peer);
+        duplicates.remove(peer);
     }
 }

@@ -15,6 +15,7 @@ import dev.starling.node.fleet.CallerProof;
 import dev.starling.node.fleet.FleetState;
 import dev.starling.node.fleet.Member;
 import dev.starling.node.fleet.Membership;
+import dev.starling.node.host.CloneWarnings;
 import dev.starling.node.host.ContactLinks;
 import dev.starling.node.host.FleetRestorer;
 import dev.starling.node.host.FleetService;
@@ -445,6 +446,8 @@ final class FleetHostTest {
         world.run(ofMinutes(1));
 
         assertThat(nas.sessions).isEqualTo(1);
+        assertThat(CloneWarnings.of(nas.host)).singleElement().asString().contains("the identity of laptop;");
+        assertThat(CloneWarnings.of(clone.host)).singleElement().asString().contains("this machine, laptop;");
     }
 
     @Test
