@@ -7,6 +7,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Identity;
 import dev.starling.net.KeyFile;
 import dev.starling.node.fleet.FleetSeeds;
+import dev.starling.node.fleet.FleetState;
 import dev.starling.node.profile.FleetFile;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.reach.Ticket;
@@ -115,6 +116,29 @@ final class FleetCommandTest {
 
         assertThat(declined.err()).contains("laptop will lose access to ssh");
         assertThat(fleet.read().revoked()).isEmpty();
+    }
+
+    @Test
+    void the_status_of_fifty_members_fits_a_terminal() {
+        Identity key = KeyFile.read(fleet.keyPath(), false);
+        SplittableRandom random = new SplittableRandom(2);
+        fleet.update(state -> {
+            FleetState all = state.add(key, "laptop", otherMachine());
+            for (int i = 0; i < 49; i++) {
+                all = all.add(
+                        key,
+                        "machine-" + i,
+                        Ticket.parse(Identity.generate(random).peerId().toString()));
+            }
+            return all.merge(all.active()
+                    .orElseThrow()
+                    .remove(key, all.self().orElseThrow(), otherMachine().peerId()));
+        });
+
+        String status = user().onTerminal().call("status").out();
+
+        assertThat(status).contains("removal of laptop", "machine-48");
+        assertThat(status.lines()).allMatch(line -> line.length() <= 80);
     }
 
     @Test
