@@ -63,7 +63,8 @@ step scenarios 140 900 evidence/compat/run scenarios
 step repeated 100 900 evidence/compat/run repeated
 
 part manual
-step guides 80 1200 evidence/manual/run guides '!command-line' '!compute' '!peer-to-peer'
+step guides 80 1200 evidence/manual/run guides '!command-line' '!compute' '!peer-to-peer' '!fleet' '!tunnels' '!troubleshooting' '!webrtc'
+step connecting 80 1200 evidence/manual/run fleet tunnels troubleshooting webrtc
 step figures 120 1200 evidence/manual/run figures peer-to-peer
 # A volunteer pauses while other programs use the computer, and the rounds of a real overlay have deadlines.
 step compute alone 600 evidence/manual/run compute

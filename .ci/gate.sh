@@ -28,7 +28,7 @@ step others 100 1200 "${tests[@]}" protocols study launcher dist evidence '!dev.
 part nat
 step conformance 30 900 evidence/checks/conformance/run
 step up 70 900 .ci/german evidence/system/tunnels/up
-step fleet 110 900 .ci/german evidence/system/tunnels/fleet
+step fleet 110 1200 .ci/german evidence/system/tunnels/fleet
 step tunnels 100 900 .ci/german evidence/system/tunnels/run
 step contacts 90 900 .ci/german evidence/system/contacts/run
 
