@@ -42,7 +42,7 @@ step snapshots 150 600 evidence/system/snapshots/run 1000
 part machines
 step fresh-seeds 190 1200 "${seeds[@]}" 'Fleet*Test,Inbox*Test,PrivateChat*Test,Tunnel*Test,U*Test'
 
-# The day computes for an hour on one core. Its peers touch much memory, so huge pages and a large young generation save time.
+# The day computes for about 50 minutes on one core. Its peers touch much memory, so huge pages and a large young generation save time.
 part community
 step day idle 14400 evidence/test -Xmx4g -Xmn2g -XX:+UseTransparentHugePages -XX:+UseCompactObjectHeaders -XX:MarkSweepDeadRatio=0 CommunityDay
 

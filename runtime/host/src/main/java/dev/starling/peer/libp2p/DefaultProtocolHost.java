@@ -519,7 +519,10 @@ record DefaultProtocolHost(
         try {
             action.run();
         } catch (RuntimeException e) {
-            host.protocolFailed("a protocol's callback", e);
+            // A callback that overlaps the closing of its peer has no fault.
+            if (!(host.closed && e instanceof PeerException refused && refused.code() == PeerException.Code.CLOSED)) {
+                host.protocolFailed("a protocol's callback", e);
+            }
         }
     }
 

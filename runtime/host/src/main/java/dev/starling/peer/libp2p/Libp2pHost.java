@@ -169,10 +169,6 @@ public final class Libp2pHost implements AutoCloseable {
     }
 
     void protocolFailed(String what, RuntimeException cause) {
-        if (closed && cause instanceof PeerException refused && refused.code() == PeerException.Code.CLOSED) {
-            // A callback that overlaps the closing of its peer has no fault.
-            return;
-        }
         count("protocol-failed");
         failures.report(what, cause);
     }
