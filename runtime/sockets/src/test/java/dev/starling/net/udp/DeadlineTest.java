@@ -41,6 +41,7 @@ class DeadlineTest {
     void calendar_time_may_jump_a_day_either_way_without_moving_a_deadline() throws InterruptedException {
         WorldClock system = WorldClock.system();
         AtomicLong jumpMs = new AtomicLong();
+        AtomicLong nextJumpMs = new AtomicLong();
         WorldClock jumping = new WorldClock() {
             @Override
             public long nowNs() {
@@ -56,15 +57,16 @@ class DeadlineTest {
             loop.start((input, env) -> {
                 if (input instanceof DatagramInput.Command<String>) {
                     loop.deadlineNs.set(env.nowNs() + 5 * MS);
+                    // The loop's own thread moves the calendar, so the jump always precedes the deadline.
+                    jumpMs.set(nextJumpMs.get());
                 } else if (input instanceof DatagramInput.Tick<String>) {
                     loop.deadlineNs.set(Env.NEVER);
                     env.out(TestLoop.tell("tick at " + env.epochMs()));
                 }
             });
             for (long day : new long[] {86_400_000, -86_400_000, 0}) {
+                nextJumpMs.set(day);
                 loop.loop.command("set");
-                loop.settle();
-                jumpMs.set(day);
                 assertThat(loop.event()).isEqualTo("tick at " + (1_800_000_000_000L + day));
             }
             assertThat(loop.events).isEmpty();
