@@ -24,6 +24,11 @@ nav:
   - Shutdown and cancellation: docs/how-to/shutdown-and-cancellation.md
   - IPFS: docs/how-to/ipfs.md
   - WebRTC: docs/how-to/webrtc.md
-  - Commands: docs/reference/commands.md
+  - Reference:
+      - docs/reference/commands.md
+      - docs/reference/configuration.md
+      - docs/reference/counters.md
+      - docs/reference/metrics.md
+      - docs/reference/lab.md
   - Javadoc: javadoc/index.html
   - Changes: CHANGELOG.md

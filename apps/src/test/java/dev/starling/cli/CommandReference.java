@@ -1,10 +1,14 @@
 package dev.starling.cli;
 
 import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.RealEnvironment;
 import dev.starling.cli.frame.Shell;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Model.ArgSpec;
@@ -12,19 +16,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
-/** Generates the manual's command reference in Markdown, from the same model as the help. */
+/** Prints the reference of all commands in Markdown, from the same model as the help. docs/build-site inserts it into the site. */
 final class CommandReference {
-    private static final String INTRODUCTION = """
-            # Commands
-
-            <!-- CommandReferenceTest generates this page from the commands. Change their help texts instead of this file. -->
-
-            `starling help COMMAND` prints the same text. [Errors](errors.md) lists the exit codes.
-            """;
-
     private final List<CommandSpec> commands = new ArrayList<>();
     private final List<String> sharedRows;
-    private final StringBuilder page = new StringBuilder(INTRODUCTION);
+    private final StringBuilder page = new StringBuilder();
 
     private CommandReference(CommandSpec program) {
         collect(program);
@@ -33,7 +29,19 @@ final class CommandReference {
                 .toList();
     }
 
-    static String markdown(Shell shell) {
+    public static void main(String[] arguments) {
+        System.out.print(markdown());
+    }
+
+    static String markdown() {
+        Shell shell = new Shell(
+                InputStream.nullInputStream(),
+                OutputStream.nullOutputStream(),
+                OutputStream.nullOutputStream(),
+                Map.of(),
+                false,
+                false,
+                new RealEnvironment());
         return new CommandReference(CommandModel.tree(shell).getCommandSpec()).write();
     }
 

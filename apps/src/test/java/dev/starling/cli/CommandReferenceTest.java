@@ -2,36 +2,31 @@ package dev.starling.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.cli.frame.RealEnvironment;
-import dev.starling.cli.frame.Shell;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Keeps the manual's command reference equal to the help texts. */
 class CommandReferenceTest {
-    private static final Path PAGE = Path.of("../docs/reference/commands.md");
-    private static final Path GENERATED = Path.of("target/commands.md");
-
-    private final String reference = CommandReference.markdown(new Shell(
-            InputStream.nullInputStream(),
-            OutputStream.nullOutputStream(),
-            OutputStream.nullOutputStream(),
-            Map.of(),
-            false,
-            false,
-            new RealEnvironment()));
+    private final String reference = CommandReference.markdown();
 
     @Test
-    void the_page_in_the_manual_is_current() throws IOException {
-        Files.writeString(GENERATED, reference);
-        assertThat(Files.readString(PAGE))
-                .as("A help text changed. Run: cp apps/target/commands.md docs/reference/commands.md")
-                .isEqualToNormalizingNewlines(reference);
+    void the_page_in_the_manual_includes_the_reference() throws IOException {
+        assertThat(Files.readAllLines(Path.of("../docs/reference/commands.md")))
+                .contains("<!-- docs/build-site inserts the output of CommandReference here. -->");
+    }
+
+    @Test
+    void every_command_has_a_section() {
+        assertThat(CommandTable.COMMANDS.entries())
+                .allSatisfy(entry -> assertThat(reference).containsOnlyOnce("\n## starling " + entry.name() + "\n"));
+    }
+
+    @Test
+    void every_argument_and_option_is_explained() {
+        assertThat(reference.lines().filter(line -> line.startsWith("| <code>")))
+                .isNotEmpty()
+                .noneMatch(row -> row.endsWith("|  |"));
     }
 
     @Test

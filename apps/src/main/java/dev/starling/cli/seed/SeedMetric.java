@@ -11,7 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The metrics that a seed has beyond its peer's counters. SeedMetricTest compares them with docs/reference/metrics.md. */
+/** The metrics that a seed has beyond its peer's counters. docs/build-site generates their reference from this type. */
 @SuppressWarnings("ImmutableEnumChecker") // The record and the list are immutable.
 enum SeedMetric {
     RELAY_STATUS("libp2p_relaysvc_status", GAUGE, "1 if the relay is enabled"),

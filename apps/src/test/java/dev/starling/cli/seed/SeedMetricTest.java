@@ -7,25 +7,25 @@ import dev.starling.peer.counters.CounterDefinition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Locale;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SeedMetricTest {
     @Test
-    void the_reference_page_lists_exactly_the_metrics_of_a_seed() throws IOException {
-        List<String> rows = Stream.of(SeedMetric.values())
-                .map(metric -> "| `%s` | %s | %s | %s |"
-                        .formatted(
-                                metric.family.name(),
-                                metric.family.type().name().toLowerCase(Locale.ROOT),
-                                String.join(", ", metric.labels),
-                                metric.family.help()))
-                .toList();
+    void the_page_in_the_manual_includes_the_reference() throws IOException {
         assertThat(Files.readAllLines(Path.of("../docs/reference/metrics.md")))
-                .filteredOn(line -> line.matches("\\| `(libp2p|starling)_.*"))
-                .containsExactlyElementsOf(rows);
+                .contains("<!-- docs/build-site inserts the output of SeedMetricReference here. -->");
+    }
+
+    @Test
+    void the_reference_explains_every_metric() {
+        String reference = SeedMetricReference.markdown();
+        assertThat(SeedMetric.values()).allSatisfy(metric -> {
+            assertThat(metric.family.help()).isNotBlank();
+            assertThat(reference)
+                    .containsOnlyOnce("\n| `" + metric.family.name() + "` |")
+                    .contains(metric.family.help());
+        });
     }
 
     @Test

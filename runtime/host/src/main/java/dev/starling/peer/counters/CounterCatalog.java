@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The definitions of a peer's counters. The first definition that matches a name applies. CounterCatalogTest compares
- * them with docs/reference/counters.md.
+ * The definitions of a peer's counters. The first definition that matches a name applies. docs/build-site
+ * generates their reference from this class.
  */
 public final class CounterCatalog {
     /** The definitions of one part of a peer. */

@@ -15,19 +15,20 @@ class CounterCatalogTest {
             .toList();
 
     @Test
-    void the_reference_page_has_exactly_the_tables_of_the_catalog() throws IOException {
-        StringBuilder tables = new StringBuilder();
-        for (CounterCatalog.Section section : CounterCatalog.SECTIONS) {
-            tables.append("\n## " + section.title()
-                    + "\n\n| Name | Type | Unit | Meaning | Metric |\n|---|---|---|---|---|\n");
-            for (CounterDefinition one : section.definitions()) {
-                String type = one.isGauge() ? "gauge" : "counter";
-                tables.append("| `%s` | %s | %s | %s | `%s` |\n"
-                        .formatted(one.pattern(), type, one.unit(), one.description(), one.prometheusName()));
-            }
-        }
-        String page = Files.readString(Path.of("../../docs/reference/counters.md"));
-        assertThat(page.substring(page.indexOf("\n## "))).isEqualToNormalizingNewlines(tables.toString());
+    void the_page_in_the_manual_includes_the_reference() throws IOException {
+        assertThat(Files.readAllLines(Path.of("../../docs/reference/counters.md")))
+                .contains("<!-- docs/build-site inserts the output of CounterReference here. -->");
+    }
+
+    @Test
+    void the_reference_explains_every_counter() {
+        String reference = CounterReference.markdown();
+        assertThat(ALL).allSatisfy(definition -> {
+            assertThat(definition.description()).isNotBlank();
+            assertThat(reference)
+                    .containsOnlyOnce("\n| `" + definition.pattern() + "` |")
+                    .contains(definition.description(), definition.prometheusName());
+        });
     }
 
     @Test

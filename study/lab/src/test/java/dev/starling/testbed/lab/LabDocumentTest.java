@@ -7,39 +7,51 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code docs/reference/lab.md} says what the catalogue says, and what comes out. */
+/** The manual's page on the laboratory lists every claim, and its verdicts are those that the experiments give. */
 class LabDocumentTest {
-    private static List<String> rows() throws IOException {
-        Path folder = Path.of("").toAbsolutePath();
-        while (!Files.exists(folder.resolve("docs/reference/lab.md"))) {
-            folder = folder.getParent();
-        }
-        String page = Files.readString(folder.resolve("docs/reference/lab.md"));
-        String table = page.substring(page.indexOf("<!-- claims -->") + 15, page.indexOf("<!-- end of claims -->"));
-        return table.strip().lines().toList();
-    }
+    private static final Path PAGE = Path.of("../../docs/reference/lab.md");
+    private static final Pattern VERDICT_ROW = Pattern.compile("(?m)^\\| `([a-z0-9-]+)` \\| ([^|]+) \\|");
 
-    /** Returns a line without its verdict, if it is a row of a table. */
-    private static String stated(String line) {
-        return line.startsWith("| ") ? line.substring(0, line.lastIndexOf(" | ", line.length() - 3)) : line;
+    /** Returns the page's verdicts by the name of the claim. The page omits the claims that hold. */
+    private static Map<String, String> verdicts() throws IOException {
+        return VERDICT_ROW
+                .matcher(Files.readString(PAGE))
+                .results()
+                .collect(Collectors.toMap(row -> row.group(1), row -> row.group(2)));
     }
 
     @Test
-    void the_tables_state_every_subject_and_claim_as_the_catalogue_does() throws IOException {
-        List<Finding> findings = Catalogue.CLAIMS.stream()
-                .map(claim -> new Finding(claim, List.of(), Claim.Verdict.HOLDS, 0))
-                .toList();
-        assertThat(rows())
-                .extracting(LabDocumentTest::stated)
-                .containsExactlyElementsOf(LabReport.markdown(findings)
-                        .lines()
-                        .map(LabDocumentTest::stated)
-                        .toList());
+    void the_page_includes_the_reference() throws IOException {
+        assertThat(Files.readAllLines(PAGE))
+                .contains("<!-- docs/build-site inserts the output of ClaimReference here. -->");
+    }
+
+    @Test
+    void the_reference_states_every_claim() {
+        String reference = ClaimReference.markdown();
+        assertThat(Catalogue.CLAIMS)
+                .allSatisfy(claim -> assertThat(reference)
+                        .containsOnlyOnce("\n#### `" + claim.name() + "`\n")
+                        .contains(claim.says(), claim.source(), claim.form(), claim.setting(), claim.tolerance()));
+    }
+
+    @Test
+    void the_page_has_the_verdict_of_every_claim_that_is_expected_to_fail() throws IOException {
+        Map<String, String> verdicts = verdicts();
+        assertThat(verdicts.keySet()).allMatch(name -> Catalogue.find(name).isPresent());
+        assertThat(Catalogue.CLAIMS)
+                .filteredOn(claim -> claim.note() != null)
+                .isNotEmpty()
+                .allSatisfy(claim -> assertThat(verdicts)
+                        .containsEntry(claim.name(), claim.otherwise().toString()));
     }
 
     @Test
@@ -76,9 +88,9 @@ class LabDocumentTest {
                 "lifeguard"
             })
     @Tag("slow")
-    void a_quick_claim_comes_out_as_the_table_says(String name) throws IOException {
+    void a_quick_claim_comes_out_as_the_page_says(String name) throws IOException {
         Finding finding = Laboratory.run(Catalogue.find(name).orElseThrow(), 2, (step, done, of) -> {});
-        assertThat(rows()).contains(LabReport.row(finding));
+        assertThat(LabReport.verdict(finding)).isEqualTo(verdicts().getOrDefault(name, "holds"));
     }
 
     @Test

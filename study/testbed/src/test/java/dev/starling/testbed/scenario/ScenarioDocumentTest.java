@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** docs/reference/scenarios.md says what is there. */
@@ -44,31 +43,26 @@ class ScenarioDocumentTest {
     }
 
     @Test
-    void the_scenarios_on_the_page_are_those_that_come_along() throws IOException {
-        assertThat(find("^\\| `([a-z-]+)` \\|", page()))
-                .isEqualTo(Stream.of(ScenarioLibrary.NAMES, ScenarioLibrary.OVERLAYS, ScenarioLibrary.DEMOS)
-                        .flatMap(List::stream)
-                        .toList());
+    void the_page_has_every_command_of_the_bundled_demonstrations() throws IOException {
         for (String name : ScenarioLibrary.DEMOS) {
-            DemoScenario lesson = DemoScenario.parse(ScenarioLibrary.text(name).orElseThrow());
-            assertThat(page()).contains("| `" + name + "` | " + lesson.about() + " |");
+            DemoScenario lesson = DemoScenario.parse(text(name));
             for (DemoKind.Command command : DemoKind.parse(lesson.demo()).commands()) {
                 assertThat(page()).contains("| " + command.form().replace("|", "\\|") + " |");
             }
         }
-        for (String name : ScenarioLibrary.OVERLAYS) {
-            assertThat(page())
-                    .contains("| `" + name + "` | "
-                            + OverlayScenario.parse(ScenarioLibrary.text(name).orElseThrow())
-                                    .about()
-                            + " |");
-        }
-        for (String name : ScenarioLibrary.NAMES) {
-            assertThat(page())
-                    .contains("| `" + name + "` | "
-                            + ScenarioFile.parse(ScenarioLibrary.text(name).orElseThrow())
-                                    .about()
-                            + " |");
-        }
+    }
+
+    @Test
+    void every_bundled_scenario_says_what_it_shows() {
+        assertThat(ScenarioLibrary.NAMES)
+                .noneMatch(name -> ScenarioFile.parse(text(name)).about().isBlank());
+        assertThat(ScenarioLibrary.OVERLAYS)
+                .noneMatch(name -> OverlayScenario.parse(text(name)).about().isBlank());
+        assertThat(ScenarioLibrary.DEMOS)
+                .noneMatch(name -> DemoScenario.parse(text(name)).about().isBlank());
+    }
+
+    private static String text(String name) {
+        return ScenarioLibrary.text(name).orElseThrow();
     }
 }
