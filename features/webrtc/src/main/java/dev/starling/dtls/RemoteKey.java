@@ -3,6 +3,7 @@ package dev.starling.dtls;
 import dev.starling.core.Bytes;
 import dev.starling.identity.KeyType;
 import dev.starling.identity.PublicKey;
+import dev.starling.util.DerReader;
 import java.util.List;
 
 /** The public key in the remote peer's certificate. The rest of the certificate has no meaning in WebRTC. */
@@ -20,24 +21,23 @@ record RemoteKey(PublicKey key, int scheme) {
     private static final Bytes RSA_OID = Bytes.fromHex("06092a864886f70d010101");
 
     static RemoteKey of(byte[] certificate) throws DtlsException {
-        StructReader fields = enter(enter(new StructReader(certificate)));
-        boolean versioned = fields.hasMore() && (certificate[fields.position()] & 0xff) == VERSION_TAG;
-        for (int i = versioned ? -1 : 0; i < FIELDS_BEFORE_KEY; i++) {
-            enter(fields);
+        byte[] info;
+        Bytes oid;
+        try {
+            info = subjectPublicKeyInfo(certificate);
+            DerReader algorithm = enter(enter(reader(info)));
+            oid = Bytes.wrap(algorithm.element(algorithm.nextTag()));
+        } catch (IllegalArgumentException e) {
+            throw DtlsException.malformed("the remote certificate is not in DER: " + e.getMessage());
         }
-        int keyAt = fields.position();
-        StructReader algorithm = enter(enter(fields));
-        int oidAt = algorithm.position();
-        enter(algorithm);
-        Bytes oid = Bytes.of(certificate, oidAt, algorithm.position() - oidAt);
         boolean ecdsa = oid.equals(EC_OID);
         if (!ecdsa && !oid.equals(RSA_OID)) {
             throw unsupported("its algorithm is " + oid.hex());
         }
-        Bytes info = Bytes.of(certificate, keyAt, fields.position() - keyAt);
         try {
             return new RemoteKey(
-                    new PublicKey(ecdsa ? KeyType.ECDSA : KeyType.RSA, info), ecdsa ? ECDSA_SHA256 : RSA_PKCS1_SHA256);
+                    new PublicKey(ecdsa ? KeyType.ECDSA : KeyType.RSA, Bytes.wrap(info)),
+                    ecdsa ? ECDSA_SHA256 : RSA_PKCS1_SHA256);
         } catch (IllegalArgumentException e) {
             throw unsupported(String.valueOf(e.getMessage()));
         }
@@ -50,14 +50,22 @@ record RemoteKey(PublicKey key, int scheme) {
                 "the key of the remote certificate is not a usable ECDSA or RSA key: " + reason);
     }
 
-    /** Returns the content of the next DER element. */
-    private static StructReader enter(StructReader in) throws DtlsException {
-        in.number(1);
-        int length = in.number(1);
-        if (length == 0x80 || length > 0x83) {
-            throw DtlsException.malformed("the remote certificate is not in DER");
+    private static byte[] subjectPublicKeyInfo(byte[] certificate) {
+        DerReader fields = enter(enter(reader(certificate)));
+        for (int i = fields.isNext(VERSION_TAG) ? -1 : 0; i < FIELDS_BEFORE_KEY; i++) {
+            enter(fields);
         }
-        return in.slice(length < 0x80 ? length : in.number(length & 0x7f));
+        return fields.element(fields.nextTag());
+    }
+
+    /** A fingerprint authenticates the certificate's bytes, so their encoding need not be unique. */
+    private static DerReader reader(byte[] der) {
+        return DerReader.withPaddedLengths(der, DerReader.LENGTH_BYTES_MAX);
+    }
+
+    /** Returns the content of the next element, whatever its tag. */
+    private static DerReader enter(DerReader in) {
+        return in.enter(in.nextTag());
     }
 
     /** Reads the digitally-signed structure that ends a message (RFC 5246 §4.7), and verifies it. */

@@ -1,5 +1,6 @@
 package dev.starling.identity;
 
+import dev.starling.util.DerReader;
 import java.io.ByteArrayOutputStream;
 import java.math.BigInteger;
 import java.util.function.Consumer;

@@ -1,6 +1,7 @@
 package dev.starling.identity;
 
 import dev.starling.core.Bytes;
+import dev.starling.util.DerReader;
 import java.math.BigInteger;
 import org.bouncycastle.crypto.ec.CustomNamedCurves;
 import org.bouncycastle.crypto.params.ECDomainParameters;
@@ -28,12 +29,6 @@ final class Ecdsa {
 
     /** The size of a SEQUENCE of two INTEGERs of at most 66 bytes each. */
     private static final int SIGNATURE_BYTES_MAX = 139;
-
-    /** The byte that precedes a DER length of 128 to 255. */
-    private static final int LONG_LENGTH = 0x81;
-
-    private static final int SEQUENCE = 0x30;
-    private static final int INTEGER = 0x02;
 
     private final Bytes keyPrefix;
     private final int pointBytes;
@@ -88,48 +83,16 @@ final class Ecdsa {
         try {
             ECDSASigner signer = new ECDSASigner();
             signer.init(false, key);
-            int r = sequenceBegin(signature);
-            int s = integerEnd(signature, r);
-            if (integerEnd(signature, s) != signature.length) {
-                return false;
-            }
+            DerReader whole = DerReader.of(signature);
+            DerReader pair = whole.enter(DerReader.SEQUENCE);
+            whole.finish();
+            BigInteger r = pair.unsignedInteger();
+            BigInteger s = pair.unsignedInteger();
+            pair.finish();
             // The signer also rejects r and s outside 1 to n - 1.
-            return signer.verifySignature(Hashes.sha256(message), integer(signature, r), integer(signature, s));
+            return signer.verifySignature(Hashes.sha256(message), r, s);
         } catch (IllegalArgumentException malformed) {
             return false;
         }
-    }
-
-    /** Returns the index at which the content of the DER SEQUENCE starts. The SEQUENCE must fill the whole array. */
-    private static int sequenceBegin(byte[] signature) {
-        if (signature.length < 8 || signature[0] != SEQUENCE) {
-            throw new IllegalArgumentException("no SEQUENCE");
-        }
-        boolean isLong = (signature[1] & 0xFF) == LONG_LENGTH;
-        int begin = isLong ? 3 : 2;
-        int length = signature[begin - 1] & 0xFF;
-        if (length != signature.length - begin || isLong != length >= 128) {
-            throw new IllegalArgumentException("not DER");
-        }
-        return begin;
-    }
-
-    /** Returns the end index of the DER INTEGER at {@code at}, which must be non-negative and minimally encoded. */
-    private static int integerEnd(byte[] signature, int at) {
-        int left = signature.length - at - 2;
-        if (left < 1 || signature[at] != INTEGER || signature[at + 1] < 1 || signature[at + 1] > left) {
-            throw new IllegalArgumentException(
-                    "the ECDSA signature is malformed: expected a DER INTEGER at offset " + at);
-        }
-        int length = signature[at + 1];
-        byte first = signature[at + 2];
-        if (first < 0 || (length > 1 && first == 0 && signature[at + 3] >= 0)) {
-            throw new IllegalArgumentException("not DER");
-        }
-        return at + 2 + length;
-    }
-
-    private static BigInteger integer(byte[] signature, int at) {
-        return new BigInteger(signature, at + 2, signature[at + 1]);
     }
 }

@@ -3,6 +3,7 @@ package dev.starling.identity;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.starling.core.Bytes;
+import dev.starling.util.DerReader;
 import java.math.BigInteger;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;

@@ -2,6 +2,7 @@ package dev.starling.identity;
 
 import dev.starling.core.Bytes;
 import dev.starling.util.CloseCode;
+import dev.starling.util.DerReader;
 import java.time.DateTimeException;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
@@ -101,22 +102,22 @@ public final class RemoteCertificate {
         DerReader whole = DerReader.of(der.backingArray());
         DerReader certificate = whole.enter(DerReader.SEQUENCE);
         whole.finish();
-        Bytes tbs = certificate.element(DerReader.SEQUENCE);
-        Bytes algorithm = certificate.element(DerReader.SEQUENCE);
+        Bytes tbs = Bytes.wrap(certificate.element(DerReader.SEQUENCE));
+        Bytes algorithm = Bytes.wrap(certificate.element(DerReader.SEQUENCE));
         byte[] signature = certificate.bits();
         certificate.finish();
 
         DerReader outer = DerReader.of(tbs.backingArray());
         DerReader fields = outer.enter(DerReader.SEQUENCE);
         DerReader version = fields.enter(VERSION_TAG);
-        if (!version.element(DerReader.INTEGER).equals(VERSION_3)) {
+        if (!Bytes.wrap(version.element(DerReader.INTEGER)).equals(VERSION_3)) {
             throw new IllegalArgumentException("the peer's certificate is not an X.509 certificate of version 3");
         }
         version.finish();
-        if (fields.element(DerReader.INTEGER).length() > 2 + SERIAL_BYTES_MAX) {
+        if (fields.element(DerReader.INTEGER).length > 2 + SERIAL_BYTES_MAX) {
             throw new IllegalArgumentException("the certificate's serial number is too long");
         }
-        if (!fields.element(DerReader.SEQUENCE).equals(algorithm)) {
+        if (!Bytes.wrap(fields.element(DerReader.SEQUENCE)).equals(algorithm)) {
             throw new IllegalArgumentException("the certificate names two different signature algorithms");
         }
         fields.enter(DerReader.SEQUENCE); // issuer
@@ -124,7 +125,7 @@ public final class RemoteCertificate {
         Validity valid = new Validity(time(validity), time(validity));
         validity.finish();
         fields.enter(DerReader.SEQUENCE); // subject
-        Bytes spki = fields.element(DerReader.SEQUENCE);
+        Bytes spki = Bytes.wrap(fields.element(DerReader.SEQUENCE));
         Bytes signedKey = extensions(fields);
         fields.finish();
         return new Parts(tbs, scheme(algorithm, signature), signature, valid, spki, signedKey);
@@ -202,7 +203,7 @@ public final class RemoteCertificate {
     }
 
     private static @Nullable Bytes extension(DerReader in) throws CertificateRefused {
-        Bytes oid = in.element(DerReader.OBJECT_IDENTIFIER);
+        Bytes oid = Bytes.wrap(in.element(DerReader.OBJECT_IDENTIFIER));
         boolean critical = false;
         if (in.isNext(DerReader.BOOLEAN)) {
             byte[] value = in.content(DerReader.BOOLEAN);

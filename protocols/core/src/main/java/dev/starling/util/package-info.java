@@ -1,4 +1,7 @@
-/** Time units, ports, a bounded map and descriptive statistics that all modules share. This package is not public API. */
+/**
+ * Code that several modules share: time units, ports, a bounded map, descriptive statistics, and the decoders for DER, CBOR
+ * and varints. This package is not public API.
+ */
 @NullMarked
 package dev.starling.util;
 

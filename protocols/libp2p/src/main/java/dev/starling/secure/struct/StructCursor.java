@@ -51,10 +51,6 @@ public abstract class StructCursor<E extends Exception> {
         return Arrays.copyOfRange(in, skip(count), at);
     }
 
-    public int position() {
-        return at;
-    }
-
     public byte[] rest() {
         byte[] rest = Arrays.copyOfRange(in, at, end);
         at = end;
