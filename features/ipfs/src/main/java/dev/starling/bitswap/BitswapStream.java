@@ -4,7 +4,7 @@ import dev.starling.core.Env;
 import dev.starling.core.LayerInput;
 import dev.starling.core.LayerOutput;
 import dev.starling.core.Machine;
-import dev.starling.encoding.Varint;
+import dev.starling.util.VarintDecoder;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -29,8 +29,7 @@ public final class BitswapStream implements Machine<LayerInput, LayerOutput<Bool
     }
 
     private final @Nullable Observer observer;
-    private final byte[] prefix = new byte[Varint.BYTES_MAX + 1];
-    private int prefixBytes;
+    private final VarintDecoder prefix = VarintDecoder.minimal();
     private @Nullable ByteBuffer message;
     private long deadlineNs = Env.NEVER;
 
@@ -60,7 +59,7 @@ public final class BitswapStream implements Machine<LayerInput, LayerOutput<Bool
             }
             case LayerInput.EndBelow() -> {
                 // Helia ends its side of our outbound streams at once, and still reads from them.
-                if (message != null || prefixBytes > 0) {
+                if (message != null || prefix.isIncomplete()) {
                     env.out(new LayerOutput.Fail<>("malformed", "the stream ended inside a message"));
                 } else if (observer != null) {
                     env.out(new LayerOutput.End<>());
@@ -105,18 +104,15 @@ public final class BitswapStream implements Machine<LayerInput, LayerOutput<Bool
 
     /** Returns false if the stream has failed. */
     private boolean readPrefix(byte next, Observer owner, Env<? super LayerOutput<Boolean>> env) {
-        prefix[prefixBytes++] = next;
-        long length;
         try {
-            length = Varint.tryDecode(prefix, 0, prefixBytes);
+            if (!prefix.add(next)) {
+                return true;
+            }
         } catch (IllegalArgumentException e) {
             env.out(new LayerOutput.Fail<>("malformed", "the length of a message is invalid"));
             return false;
         }
-        if (length == Varint.INCOMPLETE) {
-            return true;
-        }
-        prefixBytes = 0;
+        long length = prefix.value();
         if (length > BitswapCodec.MESSAGE_BYTES_MAX) {
             env.out(new LayerOutput.Fail<>(
                     "malformed", "a message of " + length + " bytes exceeds the limit of 4 MiB"));

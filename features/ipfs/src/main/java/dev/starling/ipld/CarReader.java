@@ -4,6 +4,8 @@ import dev.starling.core.Bytes;
 import dev.starling.encoding.Cid;
 import dev.starling.encoding.Multihash;
 import dev.starling.encoding.Varint;
+import dev.starling.util.CborReader;
+import dev.starling.util.VarintDecoder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -57,13 +59,13 @@ public final class CarReader {
         if (length <= 0) {
             throw new IllegalArgumentException("the header is missing");
         }
-        CborReader header = new CborReader(ByteBuffer.wrap(read((int) length)));
+        CborReader header = CborReader.definite(ByteBuffer.wrap(read((int) length)));
         long version = 0;
         for (long fields = header.expect(CborReader.MAP); fields > 0; fields--) {
-            switch (header.string(CborReader.TEXT).text()) {
+            switch (Bytes.wrap(header.string(CborReader.TEXT)).text()) {
                 case "version" -> version = header.expect(CborReader.UNSIGNED);
-                case "roots" -> roots = List.copyOf(header.linksOfItem());
-                default -> header.linksOfItem();
+                case "roots" -> roots = List.copyOf(CborDecoder.linksOfItem(header));
+                default -> CborDecoder.linksOfItem(header);
             }
         }
         return version;
@@ -115,20 +117,19 @@ public final class CarReader {
 
     /** Returns -1 at the end of the file. */
     private long readLength(int max) throws IOException {
-        byte[] prefix = new byte[Varint.BYTES_MAX + 1];
-        long length = Varint.INCOMPLETE;
-        for (int count = 0; length == Varint.INCOMPLETE; count++) {
+        VarintDecoder prefix = VarintDecoder.minimal();
+        do {
             int next = in.read();
-            if (next < 0 && count == 0) {
+            if (next < 0 && !prefix.isIncomplete()) {
                 return -1;
             }
             if (next < 0) {
                 throw truncated();
             }
             position++;
-            prefix[count] = (byte) next;
-            length = Varint.tryDecode(prefix, 0, count + 1);
-        }
+            prefix.add((byte) next);
+        } while (prefix.isIncomplete());
+        long length = prefix.value();
         if (length > max) {
             throw new IllegalArgumentException("a section has " + length + " bytes, more than the limit of " + max);
         }

@@ -2,6 +2,7 @@ package dev.starling.ipld;
 
 import dev.starling.core.Bytes;
 import dev.starling.encoding.Cid;
+import dev.starling.util.CborReader;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -30,7 +31,7 @@ public final class Codecs {
             return DagPb.decodeValue(block);
         }
         return isCbor(codec)
-                ? CborReader.decode(block, codec == Cid.DAG_CBOR)
+                ? CborDecoder.decode(block, codec == Cid.DAG_CBOR)
                 : JsonReader.decode(block, codec == Cid.DAG_JSON);
     }
 
@@ -41,7 +42,7 @@ public final class Codecs {
      */
     public static Bytes encode(long codec, Value value) {
         return isCbor(codec)
-                ? CborWriter.encode(value, codec == Cid.DAG_CBOR)
+                ? CborEncoder.encode(value, codec == Cid.DAG_CBOR)
                 : JsonWriter.encode(value, codec == Cid.DAG_JSON);
     }
 
@@ -51,7 +52,7 @@ public final class Codecs {
             return DagPb.decode(block).links();
         }
         List<Cid> cids = codec == Cid.DAG_CBOR
-                ? new CborReader(block).linksOfItem()
+                ? CborDecoder.linksOfItem(CborReader.definite(block))
                 : codec == Cid.DAG_JSON ? JsonReader.links(block) : List.of();
         return cids.stream().map(cid -> new Link(cid, Bytes.EMPTY, 0)).toList();
     }

@@ -1,6 +1,7 @@
 package dev.starling.encoding;
 
 import dev.starling.core.Bytes;
+import dev.starling.util.VarintDecoder;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -10,8 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LengthPrefixed {
     private final int bytesMax;
-    private final byte[] length = new byte[Varint.BYTES_MAX];
-    private int lengthBytes;
+    private final VarintDecoder prefix = VarintDecoder.minimal();
     private byte @Nullable [] message;
     private int messageBytes;
 
@@ -44,13 +44,12 @@ public final class LengthPrefixed {
             if (!data.hasRemaining()) {
                 return null;
             }
-            length[lengthBytes++] = data.get();
-            long bytes = Varint.tryDecode(length, 0, lengthBytes);
-            if (bytes > bytesMax) {
-                throw new IllegalArgumentException("a message of " + bytes + " bytes exceeds the limit of " + bytesMax);
-            }
-            if (bytes != Varint.INCOMPLETE) {
-                lengthBytes = 0;
+            if (prefix.add(data.get())) {
+                long bytes = prefix.value();
+                if (bytes > bytesMax) {
+                    throw new IllegalArgumentException(
+                            "a message of " + bytes + " bytes exceeds the limit of " + bytesMax);
+                }
                 messageBytes = 0;
                 message = new byte[(int) bytes];
             }

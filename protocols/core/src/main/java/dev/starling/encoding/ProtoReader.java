@@ -1,6 +1,7 @@
 package dev.starling.encoding;
 
 import dev.starling.core.Bytes;
+import dev.starling.util.VarintDecoder;
 import java.nio.ByteBuffer;
 import java.util.function.LongConsumer;
 
@@ -231,20 +232,14 @@ public final class ProtoReader {
 
     private long decodeVarint() {
         long value = 0;
-        for (int shift = 0; shift < 70; shift += 7) {
-            if (at == end) {
-                throw new IllegalArgumentException("the protobuf message ends inside a number");
-            }
-            int b = data[at++];
-            if (shift == 63 && (b & 0xfe) != 0) {
-                throw new IllegalArgumentException("a number in a protobuf message has more than 64 bits");
-            }
-            value |= (long) (b & 0x7f) << shift;
-            if (b >= 0) {
+        for (int index = 0; at < end; index++) {
+            byte next = data[at++];
+            value = VarintDecoder.addProtobuf(value, index, next);
+            if (next >= 0) {
                 return value;
             }
         }
-        throw new IllegalArgumentException("a number in a protobuf message has more than ten bytes");
+        throw new IllegalArgumentException("the protobuf message ends inside a number");
     }
 
     /** @deprecated Use {@link #wrap}. */

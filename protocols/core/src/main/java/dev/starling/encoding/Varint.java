@@ -1,5 +1,7 @@
 package dev.starling.encoding;
 
+import dev.starling.util.VarintDecoder;
+
 /**
  * Encodes and decodes unsigned varints (multiformats unsigned-varint). Each byte holds 7 bits, least significant first.
  * A varint has at most 9 bytes, so values range from 0 to 2⁶³−1. Only the minimal form is accepted, so the
@@ -7,7 +9,7 @@ package dev.starling.encoding;
  */
 public final class Varint {
     /** The maximum length of a varint, in bytes. */
-    public static final int BYTES_MAX = 9;
+    public static final int BYTES_MAX = VarintDecoder.MINIMAL_BYTES_MAX;
 
     /** The result of {@link #tryDecode} when the input ends before the varint does. */
     public static final long INCOMPLETE = -1;
@@ -76,20 +78,11 @@ public final class Varint {
      */
     public static long tryDecode(byte[] in, int from, int to) {
         long value = 0;
-        int end = Math.min(to, from + BYTES_MAX);
-        for (int i = from; i < end; i++) {
-            byte b = in[i];
-            value |= (long) (b & 0x7f) << (7 * (i - from));
-            if (b >= 0) {
-                if (b == 0 && i > from) {
-                    throw new IllegalArgumentException(
-                            "the varint of " + value + " is not in minimal form: " + (i + 1 - from) + " bytes");
-                }
+        for (int i = from; i < to; i++) {
+            value = VarintDecoder.addMinimal(value, i - from, in[i], BYTES_MAX);
+            if (in[i] >= 0) {
                 return value;
             }
-        }
-        if (end - from == BYTES_MAX) {
-            throw new IllegalArgumentException("a varint is longer than " + BYTES_MAX + " bytes");
         }
         return INCOMPLETE;
     }

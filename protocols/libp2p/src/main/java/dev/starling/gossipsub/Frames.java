@@ -6,6 +6,7 @@ import dev.starling.core.LayerInput;
 import dev.starling.core.LayerOutput;
 import dev.starling.core.Machine;
 import dev.starling.encoding.Varint;
+import dev.starling.util.VarintDecoder;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -29,8 +30,7 @@ public final class Frames implements Machine<LayerInput, LayerOutput<GossipVersi
     private final int bytesMax;
     private final Runnable tooLong;
 
-    private final byte[] length = new byte[Varint.BYTES_MAX];
-    private int lengthBytes;
+    private final VarintDecoder prefix = VarintDecoder.minimal();
     private byte[] frame = new byte[0];
     private int frameBytes;
     /** The number of bytes missing from the current frame, or −1 while its length is unknown. */
@@ -143,19 +143,16 @@ public final class Frames implements Machine<LayerInput, LayerOutput<GossipVersi
     /** Reads the length prefix, and returns whether it is complete. */
     private boolean readLength(ByteBuffer data, Env<? super LayerOutput<GossipVersion>> env) {
         while (data.hasRemaining()) {
-            length[lengthBytes++] = data.get();
-            long bytes;
+            boolean complete;
             try {
-                bytes = Varint.tryDecode(length, 0, lengthBytes);
+                complete = prefix.add(data.get());
             } catch (IllegalArgumentException malformed) {
                 data.position(data.limit());
                 env.out(new LayerOutput.Fail<>("malformed", "invalid RPC length prefix: " + malformed.getMessage()));
                 return false;
             }
-            if (bytes == 0) {
-                lengthBytes = 0;
-            } else if (bytes != Varint.INCOMPLETE) {
-                lengthBytes = 0;
+            long bytes = prefix.value();
+            if (complete && bytes > 0) {
                 missing = bytes;
                 frameBytes = 0;
                 skipping = bytes > bytesMax;

@@ -5,7 +5,7 @@ import dev.starling.core.Env;
 import dev.starling.core.LayerInput;
 import dev.starling.core.LayerOutput;
 import dev.starling.core.Machine;
-import dev.starling.encoding.Varint;
+import dev.starling.util.VarintDecoder;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -21,9 +21,11 @@ public final class IdentifyReceiver implements Machine<LayerInput, LayerOutput<I
     /** The timeout of five seconds, as in go-libp2p. */
     public static final long TIMEOUT_NS = 5_000_000_000L;
 
+    /** Three bytes suffice for the largest part. */
+    private static final int PREFIX_BYTES_MAX = 3;
+
     private final List<Bytes> parts = new ArrayList<>();
-    private final byte[] length = new byte[Varint.BYTES_MAX];
-    private int lengthBytes;
+    private final VarintDecoder prefix = VarintDecoder.minimal(PREFIX_BYTES_MAX);
     private @Nullable ByteArrayOutputStream part;
     private int missing;
     private long deadlineNs = Env.NEVER;
@@ -77,18 +79,15 @@ public final class IdentifyReceiver implements Machine<LayerInput, LayerOutput<I
     }
 
     private void lengthByte(byte next, Env<? super LayerOutput<IdentifyMessage>> env) {
-        length[lengthBytes++] = next;
-        if (next < 0 && lengthBytes < 3) {
-            return;
-        }
-        long bytes;
         try {
-            bytes = Varint.decode(length, 0, lengthBytes);
+            if (!prefix.add(next)) {
+                return;
+            }
         } catch (IllegalArgumentException e) {
             fail("bad-length", "invalid length prefix in an identify message: " + e.getMessage(), env);
             return;
         }
-        lengthBytes = 0;
+        long bytes = prefix.value();
         if (bytes > IdentifyMessage.MESSAGE_BYTES_MAX || parts.size() >= IdentifyMessage.PARTS_MAX) {
             fail(
                     "too-large",
@@ -103,7 +102,7 @@ public final class IdentifyReceiver implements Machine<LayerInput, LayerOutput<I
     }
 
     private void end(Env<? super LayerOutput<IdentifyMessage>> env) {
-        if (part != null || lengthBytes > 0 || parts.isEmpty()) {
+        if (part != null || prefix.isIncomplete() || parts.isEmpty()) {
             fail("ended-early", "the remote peer closed the stream before its identify message was complete", env);
             return;
         }

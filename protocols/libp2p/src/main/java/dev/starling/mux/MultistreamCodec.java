@@ -1,6 +1,7 @@
 package dev.starling.mux;
 
 import dev.starling.encoding.Varint;
+import dev.starling.util.VarintDecoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -26,6 +27,9 @@ final class MultistreamCodec {
         }
     }
 
+    /** Every permitted length fits into two bytes. */
+    private static final int PREFIX_BYTES_MAX = 2;
+
     private static final int CAPACITY_MIN = 64;
     private static final byte[] NOTHING = {};
 
@@ -35,10 +39,10 @@ final class MultistreamCodec {
      */
     private byte[] line = NOTHING;
 
+    private final VarintDecoder prefix = VarintDecoder.minimal(PREFIX_BYTES_MAX);
     private int bytesRead;
+    /** The length of the current line, or 0 while its prefix is incomplete. */
     private int length;
-    private int prefixBytes;
-    private boolean inLine;
 
     /**
      * Consumes bytes up to the end of one line, and no further.
@@ -47,10 +51,10 @@ final class MultistreamCodec {
      */
     @Nullable
     String read(ByteBuffer in) throws MalformedLineException {
-        while (!inLine && in.hasRemaining()) {
-            prefix(in.get());
+        while (length == 0 && in.hasRemaining()) {
+            readPrefix(in.get());
         }
-        if (!inLine) {
+        if (length == 0) {
             return null;
         }
         int count = Math.min(in.remaining(), length - bytesRead);
@@ -71,27 +75,26 @@ final class MultistreamCodec {
         line = NOTHING;
         bytesRead = 0;
         length = 0;
-        prefixBytes = 0;
-        inLine = false;
         return text;
     }
 
-    private void prefix(byte next) throws MalformedLineException {
-        length |= (next & 0x7f) << (7 * prefixBytes);
-        prefixBytes++;
-        if (next < 0) {
-            // Every permitted length fits into two bytes.
-            if (prefixBytes == 2) {
-                throw new MalformedLineException("a protocol negotiation line is longer than " + LINE_MAX + " bytes");
+    private void readPrefix(byte next) throws MalformedLineException {
+        try {
+            if (!prefix.add(next)) {
+                return;
             }
-            return;
+        } catch (IllegalArgumentException e) {
+            throw invalidLength(String.valueOf(e.getMessage()));
         }
-        // A length that is not minimally encoded is invalid (multiformats, unsigned-varint).
-        if (length < 1 || length > LINE_MAX || (prefixBytes > 1 && next == 0)) {
-            throw new MalformedLineException("invalid line length " + length + " in " + prefixBytes
-                    + " bytes; it must be a minimal varint from 1 to " + LINE_MAX);
+        if (prefix.value() < 1 || prefix.value() > LINE_MAX) {
+            throw invalidLength("it is " + prefix.value());
         }
-        inLine = true;
+        length = (int) prefix.value();
+    }
+
+    private static MalformedLineException invalidLength(String reason) {
+        return new MalformedLineException(
+                "the length of a protocol negotiation line must be from 1 to " + LINE_MAX + ", but " + reason);
     }
 
     /**

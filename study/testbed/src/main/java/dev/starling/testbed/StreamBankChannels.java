@@ -9,6 +9,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.snapshot.SnapshotCodec;
 import dev.starling.snapshot.SnapshotMessage;
+import dev.starling.util.VarintDecoder;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -134,18 +135,15 @@ final class StreamBankChannels implements BankChannels {
     }
 
     private static int length(Stream stream) {
-        byte[] varint = new byte[Varint.BYTES_MAX];
-        for (int i = 0; i < varint.length; i++) {
-            varint[i] = stream.readExactly(1)[0];
-            if (varint[i] >= 0) {
-                long length = Varint.decode(varint, 0, i + 1);
-                if (length > SnapshotCodec.MESSAGE_BYTES_MAX) {
-                    break;
-                }
-                return (int) length;
-            }
+        VarintDecoder prefix = VarintDecoder.minimal();
+        do {
+            prefix.add(stream.readExactly(1)[0]);
+        } while (prefix.isIncomplete());
+        if (prefix.value() > SnapshotCodec.MESSAGE_BYTES_MAX) {
+            throw new IllegalArgumentException(
+                    "a message is longer than " + SnapshotCodec.MESSAGE_BYTES_MAX + " bytes");
         }
-        throw new IllegalArgumentException("a message is longer than " + SnapshotCodec.MESSAGE_BYTES_MAX + " bytes");
+        return (int) prefix.value();
     }
 
     /** Closes the channels to a neighbour, since an open stream would keep the connection alive. */

@@ -1,7 +1,9 @@
 package dev.starling.kad.value;
 
 import dev.starling.core.Bytes;
-import java.io.ByteArrayOutputStream;
+import dev.starling.util.CborReader;
+import dev.starling.util.CborWriter;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
@@ -11,42 +13,20 @@ import java.util.Map;
  * integers and byte strings. Values of other types are skipped.
  */
 final class DagCbor {
-    private static final int UNSIGNED = 0;
-    private static final int NEGATIVE = 1;
-    private static final int BYTES = 2;
-    private static final int TEXT = 3;
-    private static final int LIST = 4;
-    private static final int MAP = 5;
-    private static final int TAG = 6;
     private static final int DEPTH_MAX = 16;
 
     private DagCbor() {}
 
     /** Writes a map. The caller must add the keys in DAG-CBOR order, which puts shorter keys first. */
     static final class Writer {
-        private final ByteArrayOutputStream out = new ByteArrayOutputStream(128);
+        private final CborWriter out = new CborWriter();
 
         Writer(int entries) {
-            head(MAP, entries);
-        }
-
-        private void head(int major, long value) {
-            int type = major << 5;
-            if (value < 24) {
-                out.write(type | (int) value);
-                return;
-            }
-            int bytes = value < 1 << 8 ? 1 : value < 1 << 16 ? 2 : value < 1L << 32 ? 4 : 8;
-            out.write(type | (24 + Integer.numberOfTrailingZeros(bytes)));
-            for (int i = bytes - 1; i >= 0; i--) {
-                out.write((int) (value >>> (8 * i)));
-            }
+            out.head(CborReader.MAP, entries);
         }
 
         private void text(String value) {
-            byte[] text = value.getBytes(StandardCharsets.UTF_8);
-            head(TEXT, text.length);
-            out.writeBytes(text);
+            out.string(CborReader.TEXT, value.getBytes(StandardCharsets.UTF_8));
         }
 
         /**
@@ -56,19 +36,18 @@ final class DagCbor {
          */
         Writer with(String key, long value) {
             text(key);
-            head(UNSIGNED, value);
+            out.head(CborReader.UNSIGNED, value);
             return this;
         }
 
         Writer with(String key, Bytes value) {
             text(key);
-            head(BYTES, value.length());
-            out.writeBytes(value.backingArray());
+            out.string(CborReader.BYTES, value.backingArray());
             return this;
         }
 
         Bytes end() {
-            return Bytes.wrap(out.toByteArray());
+            return Bytes.wrap(out.toArray());
         }
     }
 
@@ -107,100 +86,45 @@ final class DagCbor {
      * @throws IllegalArgumentException if the bytes are not a DAG-CBOR map
      */
     static Fields read(Bytes encoded) {
-        Reader in = new Reader(encoded);
+        CborReader in = CborReader.definite(ByteBuffer.wrap(encoded.backingArray()));
         Fields fields = new Fields(new HashMap<>(), new HashMap<>());
-        int entries = in.count(MAP);
-        for (int i = 0; i < entries; i++) {
-            String key = in.content(in.count(TEXT)).text();
-            switch (in.peek()) {
-                case UNSIGNED -> fields.numbers.put(key, in.head(UNSIGNED));
-                case BYTES -> fields.bytes.put(key, in.content(in.count(BYTES)));
-                default -> in.skip(0);
+        in.expect(CborReader.MAP);
+        for (int left = in.length(); left > 0; left--) {
+            String key = Bytes.wrap(in.string(CborReader.TEXT)).text();
+            int major = readHead(in);
+            switch (major) {
+                case CborReader.UNSIGNED -> fields.numbers.put(key, in.argument());
+                case CborReader.BYTES -> fields.bytes.put(key, Bytes.wrap(in.content()));
+                default -> skip(in, major, 0);
             }
         }
-        if (in.at != encoded.length()) {
-            throw new IllegalArgumentException("the IPNS record's data has trailing bytes after its CBOR map");
-        }
+        in.finish();
         return fields;
     }
 
-    private static final class Reader {
-        private final Bytes in;
-        private int at;
-
-        Reader(Bytes in) {
-            this.in = in;
+    private static int readHead(CborReader in) {
+        int major = in.readHead();
+        if (in.argument() < 0) {
+            throw new IllegalArgumentException("a number in the IPNS record exceeds 2^63-1");
         }
+        return major;
+    }
 
-        private int next() {
-            if (at == in.length()) {
-                throw new IllegalArgumentException("the IPNS record's data is truncated");
-            }
-            return in.at(at++) & 0xff;
+    /** Skips the rest of the item whose head has been read. */
+    private static void skip(CborReader in, int major, int depth) {
+        if (depth > DEPTH_MAX) {
+            throw new IllegalArgumentException("the IPNS record's data is nested too deeply");
         }
-
-        int peek() {
-            int type = next() >>> 5;
-            at--;
-            return type;
+        long nested = 0;
+        switch (major) {
+            case CborReader.BYTES, CborReader.TEXT -> in.skipContent();
+            case CborReader.ARRAY -> nested = in.length();
+            case CborReader.MAP -> nested = 2L * in.length();
+            case CborReader.TAG -> nested = 1;
+            default -> {} // The head is the whole number or simple value.
         }
-
-        long head(int major) {
-            int first = next();
-            if (first >>> 5 != major) {
-                throw new IllegalArgumentException(
-                        "the IPNS record's data has CBOR major type " + (first >>> 5) + " instead of " + major);
-            }
-            int low = first & 31;
-            if (low < 24) {
-                return low;
-            }
-            if (low > 27) {
-                throw new IllegalArgumentException("the IPNS record's data uses an indefinite or reserved CBOR length");
-            }
-            long value = 0;
-            for (int i = 0; i < 1 << (low - 24); i++) {
-                value = value << 8 | next();
-            }
-            if (value < 0) {
-                throw new IllegalArgumentException("a number in the IPNS record exceeds 2^63-1");
-            }
-            return value;
-        }
-
-        int count(int major) {
-            long count = head(major);
-            if (count > in.length() - at) {
-                throw new IllegalArgumentException("the IPNS record's data is truncated");
-            }
-            return (int) count;
-        }
-
-        Bytes content(int length) {
-            at += length;
-            return in.slice(at - length, at);
-        }
-
-        void skip(int depth) {
-            if (depth > DEPTH_MAX) {
-                throw new IllegalArgumentException("the IPNS record's data is nested too deeply");
-            }
-            int type = peek();
-            switch (type) {
-                case UNSIGNED, NEGATIVE -> head(type);
-                case BYTES, TEXT -> content(count(type));
-                case LIST, MAP -> {
-                    int items = count(type) * (type == MAP ? 2 : 1);
-                    for (int i = 0; i < items; i++) {
-                        skip(depth + 1);
-                    }
-                }
-                case TAG -> {
-                    head(TAG);
-                    skip(depth + 1);
-                }
-                default -> head(type);
-            }
+        for (; nested > 0; nested--) {
+            skip(in, readHead(in), depth + 1);
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.starling.kad.wire;
 
 import dev.starling.encoding.ProtoReader;
 import dev.starling.encoding.ProtoWriter;
+import dev.starling.util.VarintDecoder;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +16,6 @@ final class ResponseReader {
 
     private static final int CLOSER_PEERS = 8;
     private static final int PROVIDERS = 9;
-    private static final int VARINT_BITS_MAX = 70;
 
     private enum State {
         LENGTH,
@@ -44,10 +44,10 @@ final class ResponseReader {
     private final Budget closerPeers = new Budget();
     private final Budget providers = new Budget();
     private final Budget others = new Budget();
+    private final VarintDecoder prefix = VarintDecoder.minimal();
+    private final VarintDecoder varint = VarintDecoder.protobuf();
     private State state = State.LENGTH;
     private long messageBytesLeft;
-    private long varint;
-    private int varintBits;
     private int field;
     private int bodyBytesLeft;
     /** The current field, or null while it is skipped. */
@@ -71,7 +71,7 @@ final class ResponseReader {
                 readVarint(data.get());
             }
         }
-        if (state != State.TAG || varintBits > 0) {
+        if (state != State.TAG || varint.isIncomplete()) {
             throw new IllegalArgumentException("the DHT response ends inside a field");
         }
         return KadCodec.decode(retained.toBytes());
@@ -80,20 +80,12 @@ final class ResponseReader {
     private void readVarint(byte next) {
         if (state != State.LENGTH) {
             messageBytesLeft--;
-        } else if (next == 0 && varintBits > 0) {
-            throw new IllegalArgumentException("the length of the DHT response is not a minimal varint");
         }
-        varint |= (long) (next & 0x7f) << varintBits;
-        varintBits += 7;
-        if (next < 0) {
-            if (varintBits == VARINT_BITS_MAX) {
-                throw new IllegalArgumentException("a varint in the DHT response has more than ten bytes");
-            }
+        VarintDecoder decoder = state == State.LENGTH ? prefix : varint;
+        if (!decoder.add(next)) {
             return;
         }
-        long value = varint;
-        varint = 0;
-        varintBits = 0;
+        long value = decoder.value();
         switch (state) {
             case LENGTH -> beginMessage(value);
             case TAG -> beginField(value);
@@ -104,9 +96,9 @@ final class ResponseReader {
     }
 
     private void beginMessage(long length) {
-        if (length < 0 || length > WIRE_BYTES_MAX) {
-            throw new IllegalArgumentException("the DHT response has " + Long.toUnsignedString(length)
-                    + " bytes, and the limit is " + WIRE_BYTES_MAX);
+        if (length > WIRE_BYTES_MAX) {
+            throw new IllegalArgumentException(
+                    "the DHT response has " + length + " bytes, and the limit is " + WIRE_BYTES_MAX);
         }
         messageBytesLeft = length;
         state = State.TAG;

@@ -91,6 +91,19 @@ final class IpnsRecordTest {
     }
 
     @Test
+    void the_data_allows_16_levels_and_63_bits_but_no_indefinite_length() {
+        String key = "a16161";
+        assertThat(DagCbor.read(Bytes.fromHex(key + "81".repeat(16) + "00")).numbers())
+                .isEmpty();
+        assertThat(DagCbor.read(Bytes.fromHex(key + "1b7fffffffffffffff")).number("a"))
+                .isEqualTo(Long.MAX_VALUE);
+        for (String value :
+                new String[] {"81".repeat(17) + "00", "c1".repeat(17) + "00", "1b8000000000000000", "9fff"}) {
+            assertThatIllegalArgumentException().isThrownBy(() -> DagCbor.read(Bytes.fromHex(key + value)));
+        }
+    }
+
+    @Test
     void fields_of_version_1_have_to_agree_with_what_is_signed() {
         assertThat(IpnsRecord.open(SITE.peerId(), withVersion1(RECORD.value()))).isEqualTo(RECORD);
         assertThatIllegalArgumentException().isThrownBy(() -> IpnsRecord.open(SITE.peerId(), withVersion1("/other")));

@@ -4,6 +4,7 @@ import dev.starling.core.TraceContext;
 import dev.starling.encoding.Varint;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
+import dev.starling.util.VarintDecoder;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
@@ -15,6 +16,9 @@ final class TracedProtocol {
     static final String ID = "/starling/traced/1.0.0";
 
     private static final int LINE_BYTES_MAX = 1024;
+
+    /** Every permitted length fits into two bytes. */
+    private static final int PREFIX_BYTES_MAX = 2;
 
     /** The content of the header. */
     record Header(TraceContext context, String protocol) {}
@@ -49,14 +53,23 @@ final class TracedProtocol {
     }
 
     private static String line(Stream stream) {
-        int low = stream.readExactly(1)[0];
-        int high = low < 0 ? stream.readExactly(1)[0] : 0;
-        int length = (low & 0x7f) | ((high & 0x7f) << 7);
-        if (high < 0 || length > LINE_BYTES_MAX || (low < 0 && high == 0)) {
-            throw protocolError(
-                    "a header line must have at most " + LINE_BYTES_MAX + " bytes and a minimal length prefix");
+        VarintDecoder prefix = VarintDecoder.minimal(PREFIX_BYTES_MAX);
+        try {
+            do {
+                prefix.add(stream.readExactly(1)[0]);
+            } while (prefix.isIncomplete());
+        } catch (IllegalArgumentException malformed) {
+            throw invalidLength();
         }
-        return new String(stream.readExactly(length), StandardCharsets.UTF_8);
+        if (prefix.value() > LINE_BYTES_MAX) {
+            throw invalidLength();
+        }
+        return new String(stream.readExactly((int) prefix.value()), StandardCharsets.UTF_8);
+    }
+
+    private static PeerException invalidLength() {
+        return protocolError(
+                "a header line must have at most " + LINE_BYTES_MAX + " bytes and a minimal length prefix");
     }
 
     private static PeerException protocolError(String what) {

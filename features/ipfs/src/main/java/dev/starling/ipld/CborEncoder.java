@@ -2,7 +2,8 @@ package dev.starling.ipld;
 
 import dev.starling.core.Bytes;
 import dev.starling.encoding.Cid;
-import java.io.ByteArrayOutputStream;
+import dev.starling.util.CborReader;
+import dev.starling.util.CborWriter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -10,35 +11,35 @@ import java.util.Map;
 import java.util.SequencedMap;
 
 /** Encodes values as DAG-CBOR or as plain CBOR, with the shortest heads and 64-bit floats (DAG-CBOR specification, Strictness). */
-final class CborWriter {
+final class CborEncoder {
     private static final Comparator<Bytes> KEY_ORDER =
             Comparator.comparingInt(Bytes::length).thenComparing(Comparator.naturalOrder());
 
-    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+    private final CborWriter out = new CborWriter();
     private final boolean dag;
 
-    private CborWriter(boolean dag) {
+    private CborEncoder(boolean dag) {
         this.dag = dag;
     }
 
     /** Encodes a value. Plain CBOR keeps the order of each map, and has no links. */
     static Bytes encode(Value value, boolean dag) {
-        CborWriter writer = new CborWriter(dag);
-        writer.write(value);
-        return Bytes.wrap(writer.out.toByteArray());
+        CborEncoder encoder = new CborEncoder(dag);
+        encoder.write(value);
+        return Bytes.wrap(encoder.out.toArray());
     }
 
     private void write(Value value) {
         switch (value) {
-            case Value.Null() -> head(CborReader.SIMPLE, CborReader.NULL);
-            case Value.Bool(boolean truth) -> head(CborReader.SIMPLE, truth ? CborReader.TRUE : CborReader.FALSE);
+            case Value.Null() -> out.head(CborReader.SIMPLE, CborReader.NULL);
+            case Value.Bool(boolean truth) -> out.head(CborReader.SIMPLE, truth ? CborReader.TRUE : CborReader.FALSE);
             case Value.Int(boolean negative, long argument) ->
-                head(negative ? CborReader.NEGATIVE : CborReader.UNSIGNED, argument);
-            case Value.Real(double number) -> wideHead(CborReader.SIMPLE, Double.doubleToLongBits(number), Long.BYTES);
+                out.head(negative ? CborReader.NEGATIVE : CborReader.UNSIGNED, argument);
+            case Value.Real(double number) -> out.float64(number);
             case Value.Text(Bytes utf8) -> string(CborReader.TEXT, utf8);
             case Value.Binary(Bytes bytes) -> string(CborReader.BYTES, bytes);
             case Value.Items(List<Value> items) -> {
-                head(CborReader.ARRAY, items.size());
+                out.head(CborReader.ARRAY, items.size());
                 items.forEach(this::write);
             }
             case Value.Fields(SequencedMap<Bytes, Value> fields) -> map(fields);
@@ -51,7 +52,7 @@ final class CborWriter {
         if (dag) {
             entries.sort(Map.Entry.comparingByKey(KEY_ORDER));
         }
-        head(CborReader.MAP, entries.size());
+        out.head(CborReader.MAP, entries.size());
         for (Map.Entry<Bytes, Value> entry : entries) {
             string(CborReader.TEXT, entry.getKey());
             write(entry.getValue());
@@ -62,28 +63,11 @@ final class CborWriter {
         if (!dag) {
             throw new IllegalArgumentException("it contains a link, which needs dag-cbor or dag-json");
         }
-        head(CborReader.TAG, CborReader.CID_TAG);
+        out.head(CborReader.TAG, CborDecoder.CID_TAG);
         string(CborReader.BYTES, Bytes.concat(Bytes.of((byte) 0), cid.bytes()));
     }
 
     private void string(int major, Bytes content) {
-        head(major, content.length());
-        out.writeBytes(content.backingArray());
-    }
-
-    private void head(int major, long argument) {
-        int bits = Long.SIZE - Long.numberOfLeadingZeros(argument);
-        if (argument >= 0 && argument < 24) {
-            out.write(major << 5 | (int) argument);
-        } else {
-            wideHead(major, argument, bits <= 8 ? 1 : bits <= 16 ? 2 : bits <= 32 ? 4 : 8);
-        }
-    }
-
-    private void wideHead(int major, long argument, int bytes) {
-        out.write(major << 5 | (24 + Integer.numberOfTrailingZeros(bytes)));
-        for (int shift = Byte.SIZE * (bytes - 1); shift >= 0; shift -= Byte.SIZE) {
-            out.write((int) (argument >>> shift));
-        }
+        out.string(major, content.backingArray());
     }
 }
