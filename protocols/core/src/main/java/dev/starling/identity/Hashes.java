@@ -5,12 +5,15 @@ import java.security.DigestException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import org.bouncycastle.crypto.digests.Blake2bDigest;
+import org.bouncycastle.crypto.generators.HKDFBytesGenerator;
+import org.bouncycastle.crypto.macs.HMac;
+import org.bouncycastle.crypto.params.HKDFParameters;
+import org.bouncycastle.crypto.params.KeyParameter;
 
 /** Hash functions, HMAC and HKDF. The static methods are thread-safe. */
 public final class Hashes {
-    private static final int HMAC_BLOCK_BYTES = 64;
-    private static final byte INNER_PAD = 0x36;
-    private static final byte OUTER_PAD = 0x5c;
+    /** HKDF numbers its blocks with one byte (RFC 5869 §2.3). */
+    private static final int HKDF_BYTES_MAX = 255 * Sha256.BYTES;
 
     private static final MessageDigest SHA_256 = digest("SHA-256");
 
@@ -126,15 +129,16 @@ public final class Hashes {
      *
      * @param info a label for the purpose of the derived key
      * @param length the length of the result in bytes, at most 8,160
+     * @throws IllegalArgumentException if {@code length} is out of range
      */
     public static byte[] hkdfSha256(byte[] key, byte[] info, int length) {
-        byte[] extracted = hmacSha256(new byte[0], key);
-        byte[] out = new byte[length];
-        byte[] block = new byte[0];
-        for (int at = 0, number = 1; at < length; at += block.length, number++) {
-            block = hmacSha256(extracted, block, info, new byte[] {(byte) number});
-            System.arraycopy(block, 0, out, at, Math.min(block.length, length - at));
+        if (length < 0 || length > HKDF_BYTES_MAX) {
+            throw new IllegalArgumentException("HKDF derives 0 to " + HKDF_BYTES_MAX + " bytes, not " + length);
         }
+        HKDFBytesGenerator hkdf = new HKDFBytesGenerator(new JdkDigest(newSha256()));
+        hkdf.init(new HKDFParameters(key, /* salt= */ null, info));
+        byte[] out = new byte[length];
+        hkdf.generateBytes(out, 0, length);
         return out;
     }
 
@@ -144,20 +148,14 @@ public final class Hashes {
     }
 
     private static byte[] hmac(MessageDigest hash, byte[] key, byte[]... parts) {
-        // HMAC is built on the JDK's digest, which uses the processor's SHA instructions.
-        byte[] inner = new byte[HMAC_BLOCK_BYTES];
-        byte[] outer = new byte[HMAC_BLOCK_BYTES];
-        byte[] shortKey = key.length > HMAC_BLOCK_BYTES ? digest(hash, key) : key;
-        System.arraycopy(shortKey, 0, inner, 0, shortKey.length);
-        System.arraycopy(shortKey, 0, outer, 0, shortKey.length);
-        for (int i = 0; i < HMAC_BLOCK_BYTES; i++) {
-            inner[i] ^= INNER_PAD;
-            outer[i] ^= OUTER_PAD;
+        HMac hmac = new HMac(new JdkDigest(hash));
+        hmac.init(new KeyParameter(key));
+        for (byte[] part : parts) {
+            hmac.update(part, 0, part.length);
         }
-        byte[][] all = new byte[1 + parts.length][];
-        all[0] = inner;
-        System.arraycopy(parts, 0, all, 1, parts.length);
-        return digest(hash, outer, digest(hash, all));
+        byte[] out = new byte[hmac.getMacSize()];
+        hmac.doFinal(out, 0);
+        return out;
     }
 
     private static MessageDigest digest(String name) {

@@ -1,6 +1,7 @@
 package dev.starling.identity;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.starling.core.Bytes;
 import java.util.Arrays;
@@ -28,6 +29,31 @@ class HashesTest {
                                 + "han block-size data. The key needs to be hashed before being use"
                                 + "d by the HMAC algorithm."))
                 .isEqualTo("9b09ffa71b942fcb27635fbcd5b0e944bfdc63644f0713938a7f51535c3a35e2");
+    }
+
+    @Test
+    void hmac_accepts_an_empty_key() {
+        assertThat(hmac(new byte[0])).isEqualTo("b613679a0814d9ec772f95d778c35fc5ff1697c493715653c6c712144292c5ad");
+    }
+
+    /** RFC 2202, test case 2. */
+    @Test
+    void hmac_with_sha_1_is_that_of_rfc_2202() {
+        byte[] mac = Hashes.hmacSha1(
+                Bytes.utf8("Jefe").toArray(),
+                Bytes.utf8("what do ya want for nothing?").toArray());
+        assertThat(Bytes.wrap(mac).hex()).isEqualTo("effcdf6ae5eb2fa2d27416d5f184df9c259a7c79");
+    }
+
+    /** RFC 5869, test case 3. */
+    @Test
+    void hkdf_is_that_of_rfc_5869_and_derives_at_most_255_blocks() {
+        byte[] key = Bytes.fromHex("0b".repeat(22)).toArray();
+        assertThat(Bytes.wrap(Hashes.hkdfSha256(key, new byte[0], 42)).hex())
+                .isEqualTo("8da4e775a563c18f715f802a063c5a31b8a11f5c5ee1879ec3454e5f3c738d2d9d201395faa4b61a96c8");
+        assertThat(Hashes.hkdfSha256(key, new byte[0], 0)).isEmpty();
+        assertThat(Hashes.hkdfSha256(key, new byte[0], 8160)).hasSize(8160);
+        assertThatIllegalArgumentException().isThrownBy(() -> Hashes.hkdfSha256(key, new byte[0], 8161));
     }
 
     @Test

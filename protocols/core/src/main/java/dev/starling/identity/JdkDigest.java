@@ -1,0 +1,63 @@
+package dev.starling.identity;
+
+import java.security.DigestException;
+import java.security.MessageDigest;
+import org.bouncycastle.crypto.ExtendedDigest;
+
+/**
+ * Lets BouncyCastle's HMAC and HKDF run on the JDK's SHA-1 or SHA-256, which use the processor's SHA instructions. Unlike
+ * {@code javax.crypto.Mac}, that combination accepts an empty key, and does not load the JCE framework when a command starts.
+ */
+final class JdkDigest implements ExtendedDigest {
+    static {
+        BouncyCastle.initialize();
+    }
+
+    /** The block size of SHA-1 and SHA-256 (FIPS 180-4 §1). */
+    private static final int BLOCK_BYTES = 64;
+
+    private final MessageDigest digest;
+
+    JdkDigest(MessageDigest digest) {
+        this.digest = digest;
+    }
+
+    @Override
+    public String getAlgorithmName() {
+        return digest.getAlgorithm();
+    }
+
+    @Override
+    public int getDigestSize() {
+        return digest.getDigestLength();
+    }
+
+    @Override
+    public int getByteLength() {
+        return BLOCK_BYTES;
+    }
+
+    @Override
+    public void update(byte in) {
+        digest.update(in);
+    }
+
+    @Override
+    public void update(byte[] in, int offset, int length) {
+        digest.update(in, offset, length);
+    }
+
+    @Override
+    public int doFinal(byte[] out, int offset) {
+        try {
+            return digest.digest(out, offset, getDigestSize());
+        } catch (DigestException tooShort) {
+            throw new IllegalStateException(tooShort);
+        }
+    }
+
+    @Override
+    public void reset() {
+        digest.reset();
+    }
+}
