@@ -13,9 +13,4 @@ import java.util.Optional;
  * @param problem why the folder cannot be used at the moment
  */
 public record InboxStatus(
-        Path folder, long usedBytes, long bytesMax, List<PartialTransfer> partials, Optional<String> problem) {
-    /** Returns the space that the unfinished transfers take. */
-    public long partialBytes() {
-        return partials.stream().mapToLong(PartialTransfer::bytes).sum();
-    }
-}
+        Path folder, long usedBytes, long bytesMax, List<PartialTransfer> partials, Optional<String> problem) {}

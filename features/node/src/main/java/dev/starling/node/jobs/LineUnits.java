@@ -2,12 +2,14 @@ package dev.starling.node.jobs;
 
 import dev.starling.net.disk.FileSync;
 import dev.starling.net.disk.FileTrees;
+import dev.starling.net.disk.StagedFile;
 import dev.starling.node.input.LineInput;
 import dev.starling.peer.PeerException;
-import dev.starling.platform.Renames;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +17,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
@@ -176,16 +177,15 @@ public final class LineUnits implements WorkUnits {
 
     @Override
     public synchronized void finish() throws IOException {
-        Path next = whole.resolveSibling("." + whole.getFileName() + ".starling-new");
-        try (BufferedWriter all = Files.newBufferedWriter(next)) {
+        try (StagedFile staged = new StagedFile(whole, StagedFile.Access.DEFAULT)) {
+            Writer all = new BufferedWriter(new OutputStreamWriter(staged.output(), StandardCharsets.UTF_8));
             for (int i = 1; i <= lines.size(); i++) {
                 all.write(lines.get(i - 1).isBlank() ? "" : results.getOrDefault(i, MISSING));
                 all.write('\n');
             }
+            all.flush();
+            staged.publish();
         }
-        FileSync.file(next);
-        Renames.replace(next, whole);
-        FileSync.folder(Objects.requireNonNull(whole.toAbsolutePath().getParent()));
         part.delete();
     }
 

@@ -19,10 +19,6 @@ public final class Records {
     private final SecretBox box;
     private long number;
 
-    Records(byte[] key) {
-        this(key, 0);
-    }
-
     /**
      * Creates a direction.
      *

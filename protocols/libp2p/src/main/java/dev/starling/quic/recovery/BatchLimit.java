@@ -3,6 +3,7 @@ package dev.starling.quic.recovery;
 import static dev.starling.util.Nanos.MINUTE;
 import static dev.starling.util.Nanos.SECOND;
 
+import dev.starling.retry.Backoff;
 import java.util.Arrays;
 
 /**
@@ -15,9 +16,7 @@ final class BatchLimit {
     private static final int FLIGHTS = 3;
 
     /** The pause doubles with each trial that fails, up to PMTU_RAISE_TIMER of RFC 8899 §5.1.1. */
-    private static final long PAUSE_NS_MIN = SECOND;
-
-    private static final long PAUSE_NS_MAX = 10 * MINUTE;
+    private static final Backoff PAUSES = Backoff.exponential(SECOND, 10 * MINUTE);
 
     /** Linux's UDP_MAX_SEGMENTS, which no batch reaches. */
     private static final int NO_LIMIT = 64;
@@ -31,7 +30,9 @@ final class BatchLimit {
     private int deliveredPosition;
 
     private int limit = NO_LIMIT;
-    private long pauseNs = PAUSE_NS_MIN;
+    /** The number of trials since the limit was set. */
+    private int trials;
+
     private long trialNs = Long.MIN_VALUE;
     private long nextTrialNs;
     private boolean trialPending;
@@ -45,8 +46,8 @@ final class BatchLimit {
         if (packet.batchPosition >= limit && packet.sentNs != trialNs) {
             trialNs = packet.sentNs;
             trialPending = true;
-            pauseNs = Math.min(2 * pauseNs, PAUSE_NS_MAX);
-            nextTrialNs = trialNs + pauseNs;
+            trials++;
+            nextTrialNs = trialNs + PAUSES.delayNs(trials + 1);
         }
     }
 
@@ -70,7 +71,7 @@ final class BatchLimit {
             addToFlight(packet, nowNs);
             if (flights == FLIGHTS && isSuspect()) {
                 flights = 0;
-                setLimit(deliveredPosition + 1, nowNs + PAUSE_NS_MIN);
+                setLimit(deliveredPosition + 1, nowNs + PAUSES.delayNs(1));
             }
         }
         return false;
@@ -96,7 +97,7 @@ final class BatchLimit {
     private void setLimit(int datagrams, long firstTrialNs) {
         limit = datagrams;
         nextTrialNs = firstTrialNs;
-        pauseNs = PAUSE_NS_MIN;
+        trials = 0;
         trialPending = false;
         lostTrials = 0;
     }

@@ -9,6 +9,7 @@ import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peerstore.PeerBook;
+import dev.starling.retry.Backoff;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -19,10 +20,12 @@ import org.jspecify.annotations.Nullable;
  * commands are short, and then at growing intervals.
  */
 public final class RememberedPeers implements HostProtocol {
+    private static final Backoff INTERVALS = Backoff.exponential(SECOND, HOUR);
+
     private final List<Multiaddr> earlier;
     private final Consumer<List<Multiaddr>> save;
     private Set<Multiaddr> saved;
-    private long intervalNs = SECOND;
+    private int checks;
     private LinkLoop.@Nullable Timer timer;
 
     /**
@@ -48,7 +51,7 @@ public final class RememberedPeers implements HostProtocol {
     @Override
     public void begin(ProtocolHost host) {
         timer = host.eventLoop().timer(() -> host.withPeerBook(book -> saveIfChanged(host, book)));
-        timer.at(host.eventLoop().nowNs() + intervalNs);
+        timer.at(host.eventLoop().nowNs() + INTERVALS.delayNs(++checks));
     }
 
     private void saveIfChanged(ProtocolHost host, PeerBook book) {
@@ -62,8 +65,7 @@ public final class RememberedPeers implements HostProtocol {
             saved = Set.copyOf(reached);
             host.spawn("remember peers", () -> save.accept(reached));
         }
-        intervalNs = Math.min(2 * intervalNs, HOUR);
-        timer.at(nowNs + intervalNs);
+        timer.at(nowNs + INTERVALS.delayNs(++checks));
     }
 
     @Override

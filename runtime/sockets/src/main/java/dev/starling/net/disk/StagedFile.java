@@ -36,7 +36,7 @@ public final class StagedFile implements Closeable {
     private final TemporaryPath temporary;
     private final FileChannel channel;
 
-    /** Starts a file. Closing it before {@link #publishNew} discards it. */
+    /** Starts a file. Closing it before {@link #publish} or {@link #publishNew} discards it. */
     public StagedFile(Path target, Access access) throws IOException {
         if (Files.isDirectory(target)) {
             throw new FileSystemException(target.toString(), null, "it is a folder; name a file in it");
@@ -82,14 +82,11 @@ public final class StagedFile implements Closeable {
                 && OwnerOnly.isPosix(file)
                 && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS);
         try (StagedFile staged = new StagedFile(file, inherits ? Access.OWNER_ONLY : access)) {
-            Path next = staged.temporary.path();
             if (inherits) {
-                Files.setPosixFilePermissions(next, Files.getPosixFilePermissions(file));
+                Files.setPosixFilePermissions(staged.temporary.path(), Files.getPosixFilePermissions(file));
             }
             staged.output().write(content);
-            staged.finish();
-            Renames.replace(next, file);
-            FileSync.folder(staged.folder);
+            staged.publish();
         }
     }
 
@@ -114,6 +111,13 @@ public final class StagedFile implements Closeable {
     /** Returns an unbuffered stream to the file, which the caller must not close. */
     public OutputStream output() {
         return Channels.newOutputStream(channel);
+    }
+
+    /** Gives the complete file its name, and replaces a file that has this name. */
+    public void publish() throws IOException {
+        finish();
+        Renames.replace(temporary.path(), target);
+        FileSync.folder(folder);
     }
 
     /**

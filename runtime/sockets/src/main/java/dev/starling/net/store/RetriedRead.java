@@ -2,6 +2,7 @@ package dev.starling.net.store;
 
 import dev.starling.core.Env;
 import dev.starling.peer.journal.LateLoad;
+import dev.starling.retry.Backoff;
 import java.io.IOException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 final class RetriedRead<T> {
     /** The time for which a replacement waits, so that a file with a permanent error does not stop writes forever. */
     private static final long HOLD_NS = 120_000_000_000L;
+
+    private static final Backoff RETRIES = StoreSettings.DEFAULT.retries();
 
     interface Reader<T> {
         T read() throws IOException;
@@ -27,7 +30,7 @@ final class RetriedRead<T> {
     private boolean overdue;
     private long holdUntilNs = Env.NEVER;
     private long retryAtNs = Env.NEVER;
-    private long retryAfterNs = StoreSettings.DEFAULT.retryMinNs();
+    private int attempts;
 
     RetriedRead(Reader<T> reader) {
         this.reader = reader;
@@ -67,8 +70,7 @@ final class RetriedRead<T> {
         } else if (nowNs < retryAtNs && !atOnce) {
             return;
         }
-        retryAtNs = nowNs + retryAfterNs;
-        retryAfterNs = Math.min(2 * retryAfterNs, StoreSettings.DEFAULT.retryMaxNs());
+        retryAtNs = nowNs + RETRIES.delayNs(++attempts);
         if (!delivered) {
             try {
                 T content = reader.read();

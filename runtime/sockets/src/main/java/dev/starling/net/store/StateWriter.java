@@ -66,7 +66,7 @@ final class StateWriter {
     private boolean failing;
     private long failedAtNs;
     private long retryAtNs;
-    private long retryAfterNs;
+    private int recentFailures;
 
     StateWriter(LogFolder root, LogFolder packetsFolder, StoreSettings settings, Consumer<? super String> warnings) {
         this(root, packetsFolder, settings, warnings, FolderRestorer.NONE);
@@ -94,7 +94,6 @@ final class StateWriter {
         peersRead = new RetriedRead<>(() -> peersFile.read(warnings));
         peerStoreRead = new RetriedRead<>(() -> peerStoreFile.read(warnings));
         backlog = new WriteBacklog(settings.backlogBytes());
-        retryAfterNs = settings.retryMinNs();
     }
 
     /** Loads the stored state. Unreadable data is skipped with a warning. */
@@ -301,11 +300,10 @@ final class StateWriter {
             log = null;
         }
         if (!failing && nowNs - failedAtNs > settings.retryMaxNs()) {
-            retryAfterNs = settings.retryMinNs();
+            recentFailures = 0;
         }
         failedAtNs = nowNs;
-        retryAtNs = nowNs + retryAfterNs;
-        retryAfterNs = Math.min(2 * retryAfterNs, settings.retryMaxNs());
+        retryAtNs = nowNs + settings.retries().delayNs(++recentFailures);
         if (!failing) {
             failing = true;
             warnings.accept("cannot use the state folder " + root.path() + ": " + StorageProblem.reason(e)

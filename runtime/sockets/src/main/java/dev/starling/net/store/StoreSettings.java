@@ -1,5 +1,7 @@
 package dev.starling.net.store;
 
+import dev.starling.retry.Backoff;
+
 /**
  * The limits and delays of a store.
  *
@@ -30,6 +32,11 @@ record StoreSettings(
             3_000_000_000L,
             1_000_000_000L,
             60_000_000_000L);
+
+    /** Returns the delays after consecutive failures of the disk. */
+    Backoff retries() {
+        return Backoff.exponential(retryMinNs, retryMaxNs);
+    }
 
     StoreSettings log(SegmentLog.Limits value) {
         return new StoreSettings(
