@@ -235,8 +235,8 @@ public final class ChatCommand extends CliCommand {
         });
         try (confirmations) {
             confirmations.watch(session.world(), settings.timeout(), console::note);
-            new ChatInput(shell(), console, session.world(), session.stop()).run(conversation);
-            return leave(session, document, conversation, confirmations, files, console);
+            boolean quit = conversation.readInput();
+            return leave(session, document, conversation, confirmations, files, console, quit);
         } catch (StopSignal.Stopped stopped) {
             if (!confirmations.confirm(LinePublisher.STOP_WAIT)) {
                 console.note(confirmations.warning()
@@ -349,10 +349,11 @@ public final class ChatCommand extends CliCommand {
             Conversation conversation,
             ChatConfirmations confirmations,
             ChatFiles files,
-            Console console) {
+            Console console,
+            boolean quit) {
         int failed = conversation.failed() + (files.hasDownloads() ? session.await("files", files::awaitDownloads) : 0);
         boolean onlyReads = conversation.sentCount() == 0 && failed == 0 && !files.hasDownloads();
-        if (!conversation.isOver() && (files.isOffering() || onlyReads)) {
+        if (!quit && (files.isOffering() || onlyReads)) {
             session.stop().await();
         } else if (!session.await("arrival", () -> confirmations.confirm(settings.timeout()))) {
             reportUnconfirmed(session, document, console);

@@ -9,36 +9,50 @@ import dev.starling.node.input.LineInput;
 import dev.starling.peer.World;
 import java.util.Optional;
 
-/** Reads the lines of a chat from the line editor or from stdin. */
-record ChatInput(Shell shell, Console console, World world, StopSignal stop) {
+/** Reads the lines of a chat from the line editor or from stdin, and separates commands from messages. */
+final class ChatInput {
     /** The receiver of the lines. */
     interface Handler {
-        /** Handles a line that may be a command. */
-        void typed(String line);
+        /** Runs a command other than {@code /quit}. The name includes the slash, and the argument may be empty. */
+        void command(String name, String argument);
 
-        /** Sends a line as a message, even if it begins with a slash. */
+        /** Sends a line that is not blank as a message. */
         void send(String line);
 
         void unreadable(String why);
-
-        void quit();
-
-        boolean isOver();
     }
 
-    /** Returns when the user quits or stdin ends. */
-    void run(Handler handler) {
-        LineEditor.open(shell, console).ifPresentOrElse(editor -> edit(handler, editor), () -> read(handler));
+    private final Shell shell;
+    private final World world;
+    private final StopSignal stop;
+    private final Handler handler;
+    /** Whether lines that begin with a slash are commands. Piped input may contain untrusted text. */
+    private final boolean commands;
+
+    private boolean quit;
+
+    ChatInput(Shell shell, World world, StopSignal stop, Handler handler, boolean commands) {
+        this.shell = shell;
+        this.world = world;
+        this.stop = stop;
+        this.handler = handler;
+        this.commands = commands;
+    }
+
+    /** Returns true when the user quits, or false when piped input ends. */
+    boolean run(Console console) {
+        LineEditor.open(shell, console).ifPresentOrElse(this::edit, this::read);
+        return quit;
     }
 
     /** Pasted text is untrusted, so it is never run as a command. */
-    private void edit(Handler handler, LineEditor editor) {
+    private void edit(LineEditor editor) {
         try (editor) {
-            while (!handler.isOver()) {
+            while (!quit) {
                 StoppableCall.of(world, stop, "input", () -> editor.next("> "))
                         .ifPresentOrElse(
-                                entered -> entered.lines().forEach(entered.pasted() ? handler::send : handler::typed),
-                                handler::quit);
+                                entered -> entered.lines().forEach(entered.pasted() ? this::send : this::typed),
+                                () -> quit = true);
             }
         } finally {
             // The editor has replaced the signal handlers, so install them again.
@@ -46,9 +60,9 @@ record ChatInput(Shell shell, Console console, World world, StopSignal stop) {
         }
     }
 
-    private void read(Handler handler) {
+    private void read() {
         LineInput lines = new LineInput(shell.in());
-        while (!handler.isOver()) {
+        while (!quit) {
             LineInput.Line line = StoppableCall.of(
                             world, stop, "input", () -> Optional.ofNullable(LinePublisher.next(lines)))
                     .orElse(null);
@@ -58,8 +72,28 @@ record ChatInput(Shell shell, Console console, World world, StopSignal stop) {
             if (line.problem() != LineInput.Problem.NONE) {
                 handler.unreadable(line.problem().text);
             } else {
-                handler.typed(line.text().replaceFirst("\r\\z", ""));
+                typed(line.text().replaceFirst("\r\\z", ""));
             }
+        }
+    }
+
+    private void typed(String line) {
+        if (!commands || !line.startsWith("/")) {
+            send(line);
+        } else if (line.startsWith("//")) {
+            send(line.substring(1));
+        } else {
+            String[] words = line.strip().split("\\s+", 2);
+            switch (words[0]) {
+                case "/quit", "/exit" -> quit = true;
+                default -> handler.command(words[0], words.length > 1 ? words[1] : "");
+            }
+        }
+    }
+
+    private void send(String line) {
+        if (!line.isBlank()) {
+            handler.send(line);
         }
     }
 }

@@ -47,7 +47,6 @@ final class ContactConversation implements ChatInput.Handler, PrivateChat.Listen
     private volatile boolean leaving;
     private final ChatAudience audience;
     private final AtomicLong deliveries = new AtomicLong();
-    private boolean over;
     private int written;
     private int failed;
 
@@ -89,9 +88,9 @@ final class ContactConversation implements ChatInput.Handler, PrivateChat.Listen
             event(JsonLine.event("joined").with("with", contact.name()).with("undelivered", opened.undelivered()));
             session.world().spawn("undelivered messages", this::watchDelivery);
             audience.inputOpened();
-            new ChatInput(shell, console, session.world(), session.stop()).run(this);
+            boolean quit = new ChatInput(shell, session.world(), session.stop(), this, commands).run(console);
             audience.inputEnded(/* hadMessages= */ written > 0 || failed > 0);
-            if (!over && written == 0 && failed == 0) {
+            if (!quit && written == 0 && failed == 0) {
                 session.stop().await();
             }
             leaving = true;
@@ -242,17 +241,11 @@ final class ContactConversation implements ChatInput.Handler, PrivateChat.Listen
     }
 
     @Override
-    public void typed(String line) {
-        if (!commands || !line.startsWith("/") || line.startsWith("//")) {
-            send(commands && line.startsWith("//") ? line.substring(1) : line);
-            return;
-        }
-        String command = line.strip().split("\\s+", 2)[0];
+    public void command(String command, String argument) {
         switch (command) {
             case "/who" ->
                 console.note(contact.name() + (connected ? " is connected; " : " is not connected; ")
                         + "undelivered messages: " + chat().undelivered());
-            case "/quit", "/exit" -> quit();
             case "/help" -> console.note(COMMANDS);
             case "/send", "/get" ->
                 unreadable("files do not travel in a private chat; use 'starling send PATH --to " + contact.name()
@@ -263,9 +256,6 @@ final class ContactConversation implements ChatInput.Handler, PrivateChat.Listen
 
     @Override
     public void send(String line) {
-        if (line.isBlank()) {
-            return;
-        }
         try {
             chat().write(
                             line,
@@ -283,15 +273,5 @@ final class ContactConversation implements ChatInput.Handler, PrivateChat.Listen
     public void unreadable(String why) {
         failed++;
         console.note("not sent: " + why);
-    }
-
-    @Override
-    public void quit() {
-        over = true;
-    }
-
-    @Override
-    public boolean isOver() {
-        return over;
     }
 }

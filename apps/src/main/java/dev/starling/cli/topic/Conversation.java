@@ -43,7 +43,6 @@ final class Conversation implements ChatInput.Handler {
     private final boolean commands;
 
     private boolean begun;
-    private boolean over;
     private final AtomicLong sent = new AtomicLong();
     private int failed;
 
@@ -93,27 +92,25 @@ final class Conversation implements ChatInput.Handler {
                 + console.paint().strong(TerminalText.inline(from)) + "  " + TerminalText.inline(text);
     }
 
+    /** Handles the input, and returns true when the user quits or false when piped input ends. */
+    boolean readInput() {
+        return new ChatInput(shell, session.world(), session.stop(), this, commands).run(console);
+    }
+
     @Override
-    public void typed(String line) {
-        if (commands && line.startsWith("/") && !line.startsWith("//")) {
-            String[] words = line.strip().split("\\s+", 2);
-            try {
-                command(words[0], words.length > 1 ? words[1] : "");
-            } catch (CommandFailed | PeerException | TypeConversionException e) {
-                failed++;
-                console.note(String.valueOf(e.getMessage()));
-            }
-        } else {
-            send(commands && line.startsWith("//") ? line.substring(1) : line);
+    public void command(String command, String argument) {
+        try {
+            runCommand(command, argument);
+        } catch (CommandFailed | PeerException | TypeConversionException e) {
+            failed++;
+            console.note(String.valueOf(e.getMessage()));
         }
     }
 
     @Override
     public void send(String line) {
-        if (!line.isBlank()) {
-            room.post(line, Optional.empty());
-            sent.incrementAndGet();
-        }
+        room.post(line, Optional.empty());
+        sent.incrementAndGet();
     }
 
     @Override
@@ -122,17 +119,7 @@ final class Conversation implements ChatInput.Handler {
         console.note("not sent: " + why);
     }
 
-    @Override
-    public void quit() {
-        over = true;
-    }
-
-    @Override
-    public boolean isOver() {
-        return over;
-    }
-
-    private void command(String command, String argument) {
+    private void runCommand(String command, String argument) {
         switch (command) {
             case "/who" -> {
                 List<String> people = room.people();
@@ -147,7 +134,6 @@ final class Conversation implements ChatInput.Handler {
                 offer(path(argument));
             }
             case "/get" -> files.download(numbered(argument));
-            case "/quit", "/exit" -> quit();
             case "/help" -> console.note(COMMANDS);
             default -> throw new CommandFailed("unknown command " + command + ", so nothing was sent: " + COMMANDS);
         }
