@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Prints one row for each measurement of the Stream Relay Protocol, and counts those that miss their targets. */
+/** Prints one row for each measurement of the Stream Relay Protocol. The JSON output always compares it with its target. */
 public final class FigureTable implements Consumer<Measurement> {
     /** The description of the JSON output, for help texts. */
     public static final String JSON =
@@ -16,12 +16,24 @@ public final class FigureTable implements Consumer<Measurement> {
                     + " the last line {\"event\":\"summary\",\"aims\",\"missed\"}.";
 
     private final Console console;
+    private final boolean verdicts;
     private boolean begun;
     private int aims;
     private int missed;
 
-    public FigureTable(Console console) {
+    private FigureTable(Console console, boolean verdicts) {
         this.console = console;
+        this.verdicts = verdicts;
+    }
+
+    /** Returns a table of claims, whose text also shows each target and whether it is met. */
+    public static FigureTable ofClaims(Console console) {
+        return new FigureTable(console, /* verdicts= */ true);
+    }
+
+    /** Returns a table whose text shows only the measurements. */
+    static FigureTable ofMeasurements(Console console) {
+        return new FigureTable(console, /* verdicts= */ false);
     }
 
     /**
@@ -48,7 +60,8 @@ public final class FigureTable implements Consumer<Measurement> {
 
     @Override
     public void accept(Measurement figure) {
-        String head = begun ? "" : row("claim", "source", "measured", "target", "runs", "") + "\n";
+        String head =
+                begun ? "" : row(verdicts ? "claim" : "benchmark", "source", "measured", "target", "runs", "") + "\n";
         begun = true;
         aims += figure.aim().isSet() ? 1 : 0;
         missed += figure.holds() ? 0 : 1;
@@ -64,7 +77,10 @@ public final class FigureTable implements Consumer<Measurement> {
                                 figure.verdict()));
     }
 
-    private static String row(String claim, String source, String measured, String aim, String runs, String verdict) {
+    private String row(String claim, String source, String measured, String aim, String runs, String verdict) {
+        if (!verdicts) {
+            return String.format(Locale.ROOT, "%-62s %10s %4s", claim, measured, runs);
+        }
         return String.format(Locale.ROOT, "%-62s %-19s %10s %10s %4s  %s", claim, source, measured, aim, runs, verdict)
                 .stripTrailing();
     }
@@ -81,11 +97,13 @@ public final class FigureTable implements Consumer<Measurement> {
         return figure.aim().isSet() ? line.with("holds", figure.holds()) : line.withNull("holds");
     }
 
-    /** Prints how many targets were met, and returns whether all were. */
+    /** Prints the summary, if this table has one, and returns whether all targets were met. */
     public boolean end() {
-        console.result(
-                () -> JsonLine.event("summary").with("aims", aims).with("missed", missed),
-                () -> (aims - missed) + " of " + aims + " targets are met");
+        if (verdicts || console.json()) {
+            console.result(
+                    () -> JsonLine.event("summary").with("aims", aims).with("missed", missed),
+                    () -> (aims - missed) + " of " + aims + " targets are met");
+        }
         return missed == 0;
     }
 }

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
         header = "Benchmark the Stream Relay Protocol: cache sync, relaying, decryption and memory.",
         description = {
             "Takes two minutes. Relaying is measured on real sockets with 500-byte messages, and"
-                    + " the load generator runs on the same machine." + " The exit code is 1 if a target is missed.",
+                    + " the load generator runs on the same machine.",
             "",
             FigureTable.JSON
         },
@@ -67,7 +67,7 @@ final class SrpBenchCommand extends CliCommand {
         checkValues();
         List<SrpBenchmark.Part> parts = parts();
         Progress progress = new Progress(shell(), true);
-        FigureTable table = new FigureTable(console);
+        FigureTable table = FigureTable.ofMeasurements(console);
         SrpBenchmark.Meters meters = new SrpBenchmark.Meters(
                 () -> shell().worlds().open(console::note),
                 ManagementFactory.getThreadMXBean()::getCurrentThreadCpuTime,
@@ -77,11 +77,11 @@ final class SrpBenchCommand extends CliCommand {
             bench.beside(new Endpoint(IpAddress.LOOPBACK, beside));
         }
         parts.forEach(bench::run);
-        boolean met = table.end();
+        table.end();
         if (parts.contains(SrpBenchmark.Part.OPEN)) {
             console.note("elliptic-curve provider: " + CurveProvider.name().orElse("BouncyCastle"));
         }
-        return met ? ExitCode.DONE : ExitCode.FAILED;
+        return ExitCode.DONE;
     }
 
     private static long liveHeapBytes() {

@@ -1,4 +1,4 @@
-/** {@code starling bench}, and the table that compares measurements with their targets. */
+/** {@code starling bench}, and the table that prints measurements. */
 @NullMarked
 package dev.starling.cli.bench;
 

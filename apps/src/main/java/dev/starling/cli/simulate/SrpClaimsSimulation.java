@@ -103,7 +103,7 @@ final class SrpClaimsSimulation extends Simulation {
         if (Files.isDirectory(report) || folder == null || !Files.isWritable(folder)) {
             throw new IllegalArgumentException("--report must name a file in a writable folder, not " + report);
         }
-        FigureTable table = new FigureTable(console);
+        FigureTable table = FigureTable.ofClaims(console);
         ClaimsReport findings = SrpClaims.run(plan, progress, table);
         try {
             OutputFile.replace(report, findings.html(plan).getBytes(StandardCharsets.UTF_8));
@@ -120,7 +120,7 @@ final class SrpClaimsSimulation extends Simulation {
                     "--flock replaces the other experiments, so it cannot be combined with --only or"
                             + " --sizes; leave out --flock or these options");
         }
-        FigureTable table = new FigureTable(console);
+        FigureTable table = FigureTable.ofClaims(console);
         SrpClaims.flock(count, seed, progress, table);
         return table.end();
     }
