@@ -122,7 +122,7 @@ final class CommandDispatcher {
             // Scripts call this most often, and it needs no model.
             return version(options.contains("--json"));
         }
-        return execute(CommandModel.overview(shell), options);
+        return execute(fullHelp ? CommandModel.overview(shell) : CommandModel.shortOverview(shell), options);
     }
 
     private int execute(CommandLine line, List<String> given) {
@@ -187,7 +187,7 @@ final class CommandDispatcher {
         CliCommand command = line.getCommand();
         command.narrowHelp(line.getCommandSpec());
         ShortHelp help = new ShortHelp(line, colored ? Ansi.ON : Ansi.OFF);
-        // The overview lists all commands, so it is never shortened.
+        // The overview has a separate model for its short form.
         print(fullHelp || command instanceof RootCommand ? help.full() : help.shortened());
         return ExitCode.DONE;
     }

@@ -46,6 +46,17 @@ final class CommandModel {
             UsageMessageSpec.SECTION_KEY_EXIT_CODE_LIST_HEADING,
             UsageMessageSpec.SECTION_KEY_EXIT_CODE_LIST);
 
+    /** The description comes last, because it says where to find the rest. */
+    private static final List<String> SHORT_OVERVIEW_SECTIONS = List.of(
+            UsageMessageSpec.SECTION_KEY_HEADER,
+            UsageMessageSpec.SECTION_KEY_SYNOPSIS_HEADING,
+            UsageMessageSpec.SECTION_KEY_SYNOPSIS,
+            UsageMessageSpec.SECTION_KEY_FOOTER_HEADING,
+            UsageMessageSpec.SECTION_KEY_FOOTER,
+            UsageMessageSpec.SECTION_KEY_COMMAND_LIST,
+            UsageMessageSpec.SECTION_KEY_DESCRIPTION_HEADING,
+            UsageMessageSpec.SECTION_KEY_DESCRIPTION);
+
     private CommandModel() {}
 
     /** Builds the model of one command under the name by which it was invoked. */
@@ -114,24 +125,41 @@ final class CommandModel {
         return configure(new CommandLine(new RootCommand(shell)).setCommandName(PROGRAM), shell);
     }
 
-    /** Builds the program with its top-level commands only, for the overview. */
+    /** Builds the program with all top-level commands, for {@code starling help}. */
     static CommandLine overview(Shell shell) {
+        return withGroups(CommandTable.GROUPS, shell);
+    }
+
+    /** Builds the program with only its examples and common commands, for {@code starling --help}. */
+    static CommandLine shortOverview(Shell shell) {
+        CommandLine root = withGroups(List.of(CommandTable.COMMON), shell);
+        root.getCommandSpec()
+                .usageMessage()
+                .description(
+                        "'starling help' lists all commands and shared options.",
+                        "'starling COMMAND --help' explains one command.");
+        return root.setHelpSectionKeys(SHORT_OVERVIEW_SECTIONS);
+    }
+
+    private static CommandLine withGroups(List<CommandTable.Group> groups, Shell shell) {
         CommandLine root = root(shell);
-        for (Commands.Entry entry : CommandTable.COMMANDS.entries()) {
-            root.addSubcommand(entry.name(), of(entry.name(), entry.make().apply(shell), shell));
+        for (CommandTable.Group group : groups) {
+            for (Commands.Entry entry : group.entries()) {
+                root.addSubcommand(entry.name(), of(entry.name(), entry.make().apply(shell), shell));
+            }
         }
         root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING, help -> "");
-        root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandModel::groupedCommands);
+        root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, help -> groupedCommands(groups, help));
         return root;
     }
 
-    private static String groupedCommands(CommandLine.Help help) {
-        int nameWidth = CommandTable.COMMANDS.names().stream()
+    private static String groupedCommands(List<CommandTable.Group> groups, CommandLine.Help help) {
+        int nameWidth = help.commandSpec().subcommands().keySet().stream()
                 .mapToInt(String::length)
                 .max()
                 .orElse(0);
         StringBuilder text = new StringBuilder();
-        for (CommandTable.Group group : CommandTable.GROUPS) {
+        for (CommandTable.Group group : groups) {
             TextTable table = TextTable.forColumns(
                     help.colorScheme(),
                     new Column(nameWidth + 2, 2, Column.Overflow.SPAN),

@@ -45,6 +45,8 @@ import dev.starling.cli.up.ServiceCommand;
 import dev.starling.cli.up.UpCommand;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /** The top-level commands, grouped by task. A new command needs one line here. */
 final class CommandTable {
@@ -125,6 +127,15 @@ final class CommandTable {
             group("Set up your shell", new Commands.Entry("completion", CompletionCommand::new)));
 
     static final Commands COMMANDS = all();
+
+    /** The commands that {@code starling --help} shows to a new user. */
+    static final Group COMMON = new Group(
+            "Common commands",
+            Stream.of(
+                            "send", "get", "chat", "init", "pair", "fleet", "up", "status", "expose", "forward", "seed",
+                            "testbed")
+                    .map(name -> Objects.requireNonNull(COMMANDS.find(name)))
+                    .toList());
 
     private CommandTable() {}
 

@@ -22,8 +22,8 @@ import picocli.CommandLine.Command;
             "  starling send holiday/                         send a folder; prints a code",
             "  starling get 7-crossover-clockwork             receive it with that code",
             "  starling chat kitchen --mdns                   chat on the local network",
-            "  starling expose 22 --name ssh --allow laptop   let a paired machine reach a port",
-            "  starling ping /ip4/192.0.2.7/tcp/4001          test the connection to a peer"
+            "  starling init                                  create your identity, before 'pair' and 'up'",
+            "  starling expose 22 --name ssh --allow laptop   let a paired machine reach a port"
         })
 final class RootCommand extends CliCommand {
     RootCommand(Shell shell) {

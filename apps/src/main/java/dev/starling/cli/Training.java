@@ -179,6 +179,7 @@ final class Training {
         command("", "--version");
         command("", "--version", "--json");
         command("", "--help");
+        command("", "help");
         command("", "publish", "--help");
         command("", "inspcet");
         command("", "publish", "--clutser", "c");

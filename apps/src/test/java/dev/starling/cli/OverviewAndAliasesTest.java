@@ -12,18 +12,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The top-level help, the aliases of commands and options, and the error for an invalid argument. */
 class OverviewAndAliasesTest {
     @Test
-    void the_overview_opens_with_examples_for_send_get_chat_and_expose() {
+    void the_overview_opens_with_examples_for_send_get_chat_init_and_expose() {
         List<String> lines = Cli.run("--help").lines();
         int first = lines.indexOf("Examples:") + 1;
-        assertThat(lines.subList(first, first + 4))
+        assertThat(lines.subList(first, first + 5))
                 .map(line -> line.strip().split(" ")[1])
-                .containsExactly("send", "get", "chat", "expose");
-        assertThat(first).isLessThan(lines.indexOf("Send and share files:"));
+                .containsExactly("send", "get", "chat", "init", "expose");
+        assertThat(first).isLessThan(lines.indexOf("Common commands:"));
     }
 
     @Test
-    void the_overview_lists_each_command_under_the_heading_of_its_task() {
-        List<String> lines = Cli.run("--help").lines();
+    void the_full_overview_lists_each_command_under_the_heading_of_its_task() {
+        List<String> lines = Cli.run("help").lines();
         for (CommandTable.Group group : CommandTable.GROUPS) {
             assertThat(lines).contains(group.heading() + ":");
             int line = lines.indexOf(group.heading() + ":");
@@ -33,9 +33,22 @@ class OverviewAndAliasesTest {
         }
     }
 
-    @Test
-    void the_overview_wraps_on_a_narrow_terminal() {
-        assertThat(new Cli().variable("COLUMNS", "60").call("--help").lines())
+    @ParameterizedTest
+    @ValueSource(strings = {"60", "80", "100"})
+    void the_short_overview_fits_40_lines_and_says_how_to_list_all_commands(String columns) {
+        Result help = new Cli().variable("COLUMNS", columns).call("--help");
+        assertThat(help.exitCode()).isZero();
+        assertThat(help.lines()).hasSizeLessThanOrEqualTo(40);
+        assertThat(help.out()).contains("'starling help' lists all commands").doesNotContain("gnutella");
+        for (var entry : CommandTable.COMMON.entries()) {
+            assertThat(help.lines()).anyMatch(line -> line.startsWith("  " + entry.name() + "  "));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--help", "help"})
+    void the_overview_wraps_on_a_narrow_terminal(String argument) {
+        assertThat(new Cli().variable("COLUMNS", "60").call(argument).lines())
                 .filteredOn(line -> !line.startsWith("  starling "))
                 .allSatisfy(line -> assertThat(line).hasSizeLessThanOrEqualTo(60));
     }
