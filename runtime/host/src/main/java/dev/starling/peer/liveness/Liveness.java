@@ -318,7 +318,7 @@ public final class Liveness implements PathChoice, PartialDisconnectListener {
 
     /** The same event may have ended the other connections, and the peer may not know of it. The probes tell it. */
     private void onFailed(HostConnection failed) {
-        failures.record(failed.remote(), loop().nowNs());
+        failures.record(failed.remote(), loop());
         List<HostConnection> others = host().connections().stream()
                 .filter(one -> one.isOpen() && one.remote().equals(failed.remote()))
                 .toList();

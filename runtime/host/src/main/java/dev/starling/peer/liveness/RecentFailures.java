@@ -2,8 +2,10 @@ package dev.starling.peer.liveness;
 
 import dev.starling.encoding.PeerId;
 import dev.starling.liveness.Timing;
+import dev.starling.peer.link.LinkLoop;
 import dev.starling.util.BoundedMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The peers with which a connection has failed, and which may still hold their end of it. This class is thread-safe. */
 final class RecentFailures {
@@ -15,9 +17,19 @@ final class RecentFailures {
     private record Failure(long atNs, boolean told) {}
 
     private final Map<PeerId, Failure> failures = BoundedMap.lru(PEERS_MAX);
+    private LinkLoop.@Nullable Timer expiry;
 
-    synchronized void record(PeerId peer, long nowNs) {
-        failures.put(peer, new Failure(nowNs, /* told= */ false));
+    /** Runs on the given event loop. The table is emptied when its latest failure has expired. */
+    synchronized void record(PeerId peer, LinkLoop loop) {
+        failures.put(peer, new Failure(loop.nowNs(), /* told= */ false));
+        if (expiry == null) {
+            expiry = loop.timer(this::clear);
+        }
+        expiry.at(loop.nowNs() + LIFETIME_NS);
+    }
+
+    private synchronized void clear() {
+        failures.clear();
     }
 
     synchronized boolean contains(PeerId peer, long nowNs) {
