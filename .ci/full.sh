@@ -35,12 +35,20 @@ step others 100 1200 "${tests[@]}" protocols features dist
 
 part simulation
 seeds=(env "STARLING_FIRST_SEED=$COMMIT_SEED" evidence/checks/simulation/run 100)
-step fresh-seeds 190 1200 "${seeds[@]}" '*Test,!Fleet*,!Inbox*,!PrivateChat*,!Tunnel*,!U*'
+# The simulation's tests are divided by the first letters of their names, so that each step keeps its time limit.
+machines='Fleet*Test,Inbox*Test,PrivateChat*Test,Tunnel*Test,U*Test'
+middle='G*Test,H*Test,I*Test,J*Test,K*Test,L*Test,M*Test,N*Test,O*Test'
+last='P*Test,R*Test,S*Test,T*Test'
+step fresh-seeds 190 1200 "${seeds[@]}" "*Test,!${machines//,/,!},!${middle//,/,!},!${last//,/,!}"
 step known-faults 180 900 evidence/checks/simulation/run 1000 ReintroducedFaults
 step snapshots 150 600 evidence/system/snapshots/run 1000
 
+part features
+step middle 190 1200 "${seeds[@]}" "$middle,!${machines//,/,!}"
+step last 190 1200 "${seeds[@]}" "$last,!${machines//,/,!}"
+
 part machines
-step fresh-seeds 190 1200 "${seeds[@]}" 'Fleet*Test,Inbox*Test,PrivateChat*Test,Tunnel*Test,U*Test'
+step fresh-seeds 190 1200 "${seeds[@]}" "$machines"
 
 # The day computes for about 50 minutes on one core. Its peers touch much memory, so huge pages and a large young generation save time.
 part community
