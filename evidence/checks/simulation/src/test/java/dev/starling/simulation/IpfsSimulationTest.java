@@ -138,7 +138,8 @@ class IpfsSimulationTest {
     /** At these seeds, the blocks cross a relay from a saturated uplink, where they delay every liveness probe. */
     @SimulationTest(
             seeds = 1,
-            regressions = {"13,none", "20270101001,none"})
+            regressions = {"13,none", "20270101001,none", "20270103008,kill:gateway@5674+9326,nat-reboot:gateway@19620"
+            })
     void partial_car_files_and_tar_files_equal_the_providers_own(Simulation simulation) {
         byte[] content = new byte[900_000];
         new SplittableRandom(simulation.seed()).nextBytes(content);

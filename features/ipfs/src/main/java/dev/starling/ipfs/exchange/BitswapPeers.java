@@ -200,7 +200,14 @@ final class BitswapPeers {
         moved.accept(connection.remote());
     }
 
-    private boolean isSuperseded(HostConnection connection) {
+    /** Returns the connection of a peer's latest wantlist, or null. */
+    @Nullable
+    HostConnection requestedOn(PeerId peer) {
+        State state = peers.get(peer);
+        return state == null ? null : state.requestedOn;
+    }
+
+    boolean isSuperseded(HostConnection connection) {
         return host.findProtocol(PathChoice.class)
                 .filter(paths -> paths.isSuperseded(connection))
                 .isPresent();

@@ -24,9 +24,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** Drives the {@link ServeMachine} on the host's event loop. Each job reads and verifies its blocks on a thread of its own. */
 final class BlockServer {
@@ -46,16 +45,18 @@ final class BlockServer {
     private final ProtocolHost host;
     private final Limit backlogLimit;
     private final LocalBlocks blocks;
-    private final Function<PeerId, Optional<OutboundStreams>> streams;
+    private final BitswapPeers peers;
+    private final UnsentBlocks unsent;
     private final ServeMachine machine;
     private final LoopEnv<Output> env;
     private final LinkLoop.Timer timer;
     private long timerNs = Env.NEVER;
 
-    BlockServer(ProtocolHost host, LocalBlocks blocks, Function<PeerId, Optional<OutboundStreams>> streams) {
+    BlockServer(ProtocolHost host, LocalBlocks blocks, BitswapPeers peers) {
         this.host = host;
         this.blocks = blocks;
-        this.streams = streams;
+        this.peers = peers;
+        unsent = new UnsentBlocks(peers);
         long backlogBytes = HeapBudgets.of(host).limitBytes(HeapBudgets.Use.BITSWAP_OUTBOUND);
         backlogLimit = MemoryLimits.of(
                 "bitswap-unsent-memory", "reset the stream of a peer that does not read its blocks", backlogBytes);
@@ -87,22 +88,33 @@ final class BlockServer {
                 LimitLog.report(host, WANTS);
             }
             case Output.ResetIfStalled(PeerId peer) ->
-                streams.apply(peer)
+                peers.streams(peer)
                         .ifPresent(out -> out.resetIfStalled(STALL_NS, () -> {
                             host.incrementCounter("bitswap-reader-stalled");
                             LimitLog.report(host, backlogLimit);
                             post(new Input.Stalled(peer));
                         }));
             case Output.Job job ->
-                streams.apply(job.peer())
+                peers.streams(job.peer())
                         .ifPresentOrElse(
-                                out -> host.spawn("bitswap response", () -> run(job, out)),
+                                out -> start(job, out),
                                 () -> post(new Input.JobDone(
                                         job.job(), job.entries().size(), Set.of(), 0)));
         }
     }
 
-    private void run(Output.Job job, OutboundStreams out) {
+    private void start(Output.Job job, OutboundStreams out) {
+        UnsentBlocks.Route route = unsent.routeOf(out);
+        Set<Multihash> pending = job.entries().stream()
+                .map(entry -> entry.cid().hash())
+                .filter(hash -> unsent.isPending(route, hash))
+                .collect(Collectors.toSet());
+        host.spawn("bitswap response", () -> run(job, out, route, pending));
+    }
+
+    /** @param pending the blocks that an earlier response will deliver */
+    private void run(Output.Job job, OutboundStreams out, UnsentBlocks.Route route, Set<Multihash> pending) {
+        List<Multihash> included = new ArrayList<>();
         Input.JobDone done = new Input.JobDone(job.job(), job.entries().size(), Set.of(), 0);
         List<ByteBuffer> pieces = List.of();
         try {
@@ -111,18 +123,36 @@ final class BlockServer {
             Set<Multihash> missing = new HashSet<>();
             int handled = 0;
             for (int bytes = 0; handled < job.entries().size() && bytes < MESSAGE_BYTES; handled++) {
-                bytes += answer(job.entries().get(handled), payloads, presences, missing);
+                Entry entry = job.entries().get(handled);
+                if (!pending.contains(entry.cid().hash())) {
+                    int added = answer(entry, payloads, presences, missing);
+                    bytes += added;
+                    if (added > 0) {
+                        included.add(entry.cid().hash());
+                    }
+                } else if (entry.kind() == BitswapMessage.Kind.WANT_HAVE) {
+                    presences.add(new Presence(entry.cid(), true));
+                }
             }
             pieces = BitswapCodec.encode(BitswapMessage.response(payloads, presences), out.version);
             int size = pieces.stream().mapToInt(ByteBuffer::remaining).sum();
             done = new Input.JobDone(job.job(), handled, missing, size);
         } finally {
             // A store that throws must not cost the server one of its job slots.
-            post(done);
+            Input.JobDone result = done;
+            host.eventLoop().execute(() -> {
+                unsent.add(route, result.bytes() > 0 ? included : List.of());
+                handle(result);
+            });
         }
         int sent = done.bytes();
         if (sent > 0) {
-            out.send(pieces, () -> post(new Input.Drained(job.peer(), sent)));
+            out.send(
+                    pieces,
+                    () -> host.eventLoop().execute(() -> {
+                        unsent.remove(route, included);
+                        handle(new Input.Drained(job.peer(), sent));
+                    }));
         }
     }
 

@@ -94,7 +94,7 @@ public final class Exchange implements HostProtocol, PartialDisconnectListener {
         peers = new BitswapPeers(host, this::setUsable, this::onMoved);
         known = new KnownProviders(host);
         memory = new InboundMemory(HeapBudgets.of(host));
-        server = new BlockServer(host, local, peers::streams);
+        server = new BlockServer(host, local, peers);
         env = new LoopEnv<>(host.eventLoop(), outputs::add);
         timer = host.eventLoop().timer(this::tick);
     }
