@@ -98,6 +98,7 @@ public final class SimulatedHost {
     private Disk disk() {
         if (disk == null) {
             disk = new Disk(
+                    name,
                     placement.world,
                     simulator.time(),
                     host.clock,

@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -565,7 +566,7 @@ public final class SimulatedWorld implements World {
 
     @Override
     public Lock newLock() {
-        return new VirtualLock(handlers);
+        return simulator.time().context().simulatesThreads() ? new ReentrantLock() : new VirtualLock(handlers);
     }
 
     @Override

@@ -26,8 +26,9 @@ public final class Disk {
     static final String IMPOSSIBLE_NAME = "<simulated>";
 
     /** A library that passes this name to the real file system fails, because neither Unix nor Windows can create it. */
-    private static final List<String> HOME = List.of("dev", "null", IMPOSSIBLE_NAME, "data");
+    private static final List<String> HOME_PARENT = List.of("dev", "null", IMPOSSIBLE_NAME);
 
+    private final List<String> home = new ArrayList<>(HOME_PARENT);
     final Inode root;
     final World world;
     private final VirtualTime time;
@@ -50,6 +51,7 @@ public final class Disk {
 
     /** Creates an empty disk, which reports the name of each effect of a fault to {@code effects}. */
     public Disk(
+            String hostName,
             World world,
             VirtualTime time,
             HostClock clock,
@@ -64,14 +66,21 @@ public final class Disk {
         this.beforeChange = beforeChange;
         journal = new FolderJournal(time);
         root = newInode(Inode.Type.FOLDER);
+        // The agent tells from a file's name whose disk it is on.
+        home.add(isReachableByName() ? hostName : "data");
         Inode folder = root;
-        for (String name : HOME) {
+        for (String name : home) {
             folder = folder.entries.computeIfAbsent(name, absent -> newInode(Inode.Type.FOLDER));
         }
     }
 
     public Path home() {
-        return fileSystem.getPath("/" + String.join("/", HOME));
+        return fileSystem.getPath("/" + String.join("/", home));
+    }
+
+    /** Returns whether an agent leads {@code java.io} and file names to this disk. */
+    boolean isReachableByName() {
+        return time.context().simulatesThreads();
     }
 
     public void reorder() {

@@ -28,6 +28,10 @@ final class DiskFileSystem extends FileSystem implements VirtualDisk {
         store = new DiskFileStore(disk);
     }
 
+    boolean isReachableByName() {
+        return disk.isReachableByName();
+    }
+
     @Override
     public World world() {
         return disk.world;

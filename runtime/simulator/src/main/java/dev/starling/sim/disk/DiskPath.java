@@ -1,5 +1,6 @@
 package dev.starling.sim.disk;
 
+import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -104,6 +105,9 @@ record DiskPath(DiskFileSystem fileSystem, boolean absolute, List<String> names)
 
     @Override
     public Path resolve(Path other) {
+        if (fileSystem.isReachableByName() && !(other instanceof DiskPath) && other.getRoot() == null) {
+            return resolve(other.toString().replace(other.getFileSystem().getSeparator(), "/"));
+        }
         List<String> all = new ArrayList<>(names);
         all.addAll(of(other).names);
         return other.isAbsolute() ? other : new DiskPath(fileSystem, absolute, all);
@@ -133,6 +137,16 @@ record DiskPath(DiskFileSystem fileSystem, boolean absolute, List<String> names)
         } catch (URISyntaxException impossible) {
             throw new AssertionError(impossible);
         }
+    }
+
+    @Override
+    public File toFile() {
+        if (!fileSystem.isReachableByName()) {
+            throw new UnsupportedOperationException(
+                    this
+                            + " is on a simulated disk, which java.io reaches only in a @SimulationTest with simulateThreads = true");
+        }
+        return new File(toString());
     }
 
     @Override

@@ -7,6 +7,7 @@ import dev.starling.sim.step.StepListener;
 import dev.starling.sim.time.SimProcess;
 import dev.starling.sim.time.VirtualTime;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * is deterministic. A watchdog detects code that blocks outside the simulator and reports its stack trace.
  */
 public final class HandlerScheduler {
+    /** Has the turn between the end of a loop's own thread and the return of its driver. It never starts. */
+    private static final Thread NOBODY = Thread.ofVirtual().unstarted(() -> {});
+
     private final VirtualTime time;
     private final HandlerWatchdog watchdog;
     private final Set<SimHandler> alive = new LinkedHashSet<>();
@@ -30,6 +34,7 @@ public final class HandlerScheduler {
     public HandlerScheduler(VirtualTime time, Duration watchdog) {
         this.time = time;
         this.watchdog = new HandlerWatchdog(watchdog);
+        time.context().attach(HandlerScheduler.class, this);
     }
 
     public boolean closed() {
@@ -65,6 +70,15 @@ public final class HandlerScheduler {
         return handler;
     }
 
+    /** Makes a thread that the caller is about to start a handler of the caller's process. The world must be open. */
+    public SimHandler adopt(String name, Thread thread) {
+        SimHandler handler = new SimHandler(this, time.context().process(), name, thread);
+        alive.add(handler);
+        watchdog.begin();
+        wake(handler);
+        return handler;
+    }
+
     /** Unwinds the handlers of a process at the current virtual time. */
     public void crash(SimProcess process) {
         alive.stream().filter(handler -> process.equals(handler.process())).forEach(this::wake);
@@ -93,6 +107,17 @@ public final class HandlerScheduler {
             process.clock().whenAwake(() -> runNow(handler));
             return;
         }
+        if (handler.postpones(() -> wake(handler))) {
+            return;
+        }
+        giveTurn(handler);
+        if (process != null) {
+            process.report(Step.TASK, handler.name());
+        }
+    }
+
+    /** Runs a handler at once, also in the middle of an event. No fault begins at the end of this turn. */
+    public void giveTurn(SimHandler handler) {
         time.noteHandler(handler.name(), handler.origin());
         handler.resume();
         if (handler.ended() && alive.remove(handler)) {
@@ -100,14 +125,11 @@ public final class HandlerScheduler {
         }
         Throwable cause = handler.takeFailure();
         if (cause != null) {
-            String host = time.context().hostName(process);
+            String host = time.context().hostName(handler.process());
             IllegalStateException failure = new IllegalStateException(
                     "the handler \"" + handler.name() + "\" failed" + (host == null ? "" : " on " + host), cause);
             firstFailure = firstFailure == null ? failure : firstFailure;
             throw failure;
-        }
-        if (process != null) {
-            process.report(Step.TASK, handler.name());
         }
     }
 
@@ -148,7 +170,14 @@ public final class HandlerScheduler {
                 || Thread.currentThread().isVirtual()) {
             return SimulationScope.call(loop);
         }
-        FutureTask<T> task = new FutureTask<>(() -> SimulationScope.call(loop));
+        FutureTask<T> task = new FutureTask<>(() -> {
+            try {
+                return SimulationScope.call(loop);
+            } finally {
+                // An agent must not take the wake-up of the driver for a part of the simulation.
+                time.context().switchThread(NOBODY);
+            }
+        });
         Thread thread = Thread.ofVirtual().name("simulation").unstarted(task);
         time.context().beginDriving();
         Thread previous = time.context().switchThread(thread);
@@ -206,12 +235,23 @@ public final class HandlerScheduler {
 
     private @Nullable Void unwind() {
         IllegalStateException stuck = null;
-        for (SimHandler handler : List.copyOf(alive)) {
-            try {
-                handler.unwind();
-            } catch (IllegalStateException elsewhere) {
-                stuck = elsewhere;
+        // A handler in Object.wait can unwind only after the holder of its monitor has.
+        List<SimHandler> left = List.copyOf(alive);
+        for (int before = Integer.MAX_VALUE; left.size() < before; ) {
+            before = left.size();
+            List<SimHandler> postponed = new ArrayList<>();
+            for (SimHandler handler : left) {
+                try {
+                    if (handler.postpones(() -> {})) {
+                        postponed.add(handler);
+                    } else {
+                        handler.unwind();
+                    }
+                } catch (IllegalStateException elsewhere) {
+                    stuck = elsewhere;
+                }
             }
+            left = postponed;
         }
         if (stuck != null) {
             throw stuck;

@@ -22,11 +22,15 @@ public final class SimHandler {
      */
     static final boolean VIRTUAL_THREADS = Runtime.version().feature() >= 24;
 
+    /** A handler that has been told this often to unwind catches the error in a loop, and is not resumed again. */
+    private static final int UNWINDINGS_MAX = 1000;
+
     private static final ThreadLocal<@Nullable SimHandler> CURRENT = new ThreadLocal<>();
 
     private final HandlerScheduler scheduler;
     private final @Nullable SimProcess process;
     private final Thread thread;
+    private final String name;
     /** Cleared at the start, because timers refer to a handler long after it has ended. */
     private Runnable body;
 
@@ -40,14 +44,57 @@ public final class SimHandler {
     private @Nullable Throwable failure;
     private @Nullable Thread loop;
     private Origin lastWait = Origin.UNKNOWN;
+    private @Nullable HeldMonitors monitors;
+    /** The monitor on which the paused thread waits for its turn, or null if it parks. */
+    private @Nullable Object pausedOn;
+    /** Only the handler's own thread uses this. Unlike {@link #running}, it does not change while that thread wakes the loop. */
+    private boolean yielding;
+
+    private int unwindings;
 
     SimHandler(HandlerScheduler scheduler, @Nullable SimProcess process, String name, Runnable body) {
         this.process = process;
         this.scheduler = scheduler;
         this.body = body;
+        this.name = name;
         Thread.Builder builder =
                 VIRTUAL_THREADS ? Thread.ofVirtual() : Thread.ofPlatform().daemon();
         thread = builder.name(name).unstarted(this::runBody);
+    }
+
+    /** Adopts a thread that its creator is about to start, and that calls {@link #runAdopted} before any code of its own. */
+    SimHandler(HandlerScheduler scheduler, @Nullable SimProcess process, String name, Thread adopted) {
+        this.process = process;
+        this.scheduler = scheduler;
+        this.name = name;
+        body = () -> {};
+        thread = adopted;
+        started = true;
+        yielding = true;
+        scheduler.time().context().taskStarted(thread, this::interrupt);
+    }
+
+    /** Waits on an adopted thread for its first turn, and then runs its code. */
+    public void runAdopted(Runnable code) {
+        body = () -> {
+            awaitTurn();
+            code.run();
+        };
+        runBody();
+    }
+
+    public void trackMonitors(HeldMonitors value) {
+        monitors = value;
+    }
+
+    /** Returns whether the calling thread, which must be this handler's own, is passing the turn or waiting for it. */
+    public boolean isYielding() {
+        return yielding;
+    }
+
+    /** Returns whether the handler cannot take a turn now. In that case, {@code retry} runs when that may have changed. */
+    boolean postpones(Runnable retry) {
+        return monitors != null && !ended && monitors.postponesTurn(retry);
     }
 
     /** Returns the calling thread's handler if it belongs to the given scheduler, or null. */
@@ -84,17 +131,23 @@ public final class SimHandler {
             // A finally block may fail on the closed resources of a crashed peer.
             failure = abandoned() ? null : thrown;
         } finally {
-            ended = true;
-            yieldToLoop();
+            end();
         }
     }
 
-    public String name() {
-        return thread.getName();
+    private void end() {
+        if (monitors != null) {
+            monitors.publish();
+        }
+        ended = true;
+        yieldToLoop();
     }
 
-    @Nullable
-    SimProcess process() {
+    public String name() {
+        return name;
+    }
+
+    public @Nullable SimProcess process() {
         return process;
     }
 
@@ -103,7 +156,8 @@ public final class SimHandler {
         return new Origin(scheduler.time().context().hostName(process), lastWait.frame());
     }
 
-    private boolean abandoned() {
+    /** Returns whether the handler must unwind, because its process has crashed or the world is closed. */
+    public boolean abandoned() {
         return scheduler.closed() || (process != null && process.crashed());
     }
 
@@ -120,6 +174,11 @@ public final class SimHandler {
     public void interrupt() {
         interruptRequested = true;
         scheduler.wake(this);
+    }
+
+    /** Returns whether an interrupt waits for this handler's next turn. */
+    public boolean isInterruptPending() {
+        return interruptRequested;
     }
 
     public boolean ended() {
@@ -155,11 +214,22 @@ public final class SimHandler {
             context.switchThread(previousThread);
             context.switchProcess(previousProcess);
         }
+        if (ended) {
+            context.taskEnded(thread);
+        }
     }
 
     private void runTurn() {
         loop = Thread.currentThread();
-        running = true;
+        Object monitor = pausedOn;
+        if (monitor == null) {
+            running = true;
+        } else {
+            synchronized (monitor) {
+                running = true;
+                monitor.notifyAll();
+            }
+        }
         scheduler.watchdog().watch(this);
         if (started) {
             LockSupport.unpark(thread);
@@ -175,9 +245,6 @@ public final class SimHandler {
             }
         }
         scheduler.watchdog().watch(null);
-        if (ended) {
-            scheduler.time().context().taskEnded(thread);
-        }
     }
 
     /**
@@ -193,12 +260,14 @@ public final class SimHandler {
     }
 
     private IllegalStateException blockedElsewhere() {
+        String advice = scheduler.time().context().simulatesThreads()
+                ? "its stack shows what it waits for, such as a socket, native code, a monitor inside the JDK or the initializer of a class"
+                : "in a simulation, handlers must wait only through Starling's methods, such as World.sleep; replace a monitor, a JDK lock or a JDK queue"
+                        + " on which they wait with World.newLock or World.newQueue, or set simulateThreads in a @SimulationTest";
         IllegalStateException stuck =
                 new HandlerBlockedException("the handler \"" + name() + "\" blocked the simulation for "
                         + overdueAfter.toMillis()
-                        + " ms of real time; in a simulation, handlers must wait"
-                        + " only through Starling's methods, such as World.sleep; replace a monitor, a JDK lock or a JDK queue"
-                        + " on which they wait with World.newLock or World.newQueue");
+                        + " ms of real time; " + advice);
         stuck.setStackTrace(thread.getStackTrace());
         return stuck;
     }
@@ -223,29 +292,75 @@ public final class SimHandler {
 
     private void yieldToLoop() {
         Thread waiting = loop;
+        yielding = true;
         running = false;
         LockSupport.unpark(waiting);
     }
 
     /** Yields to the event loop and waits to be resumed. Called on the handler's own thread. */
     public void pause() {
-        if (abandoned()) {
-            throw new Abandoned();
-        }
+        unwindIfAbandoned();
         lastWait = scheduler.time().context().origin();
+        if (monitors != null) {
+            monitors.publish();
+            // The JDK replaces a pinned carrier during Object.wait, but not while its virtual thread parks.
+            boolean pinned = !VIRTUAL_THREADS && thread.isVirtual() && monitors.holdsAny();
+            Object awaited = monitors.awaited();
+            pausedOn = awaited == null && pinned ? new Object() : awaited;
+        }
         yieldToLoop();
+        awaitTurn();
+    }
+
+    private void awaitTurn() {
+        Object monitor = pausedOn;
+        boolean interrupted = monitor == null ? parkUntilTurn() : waitUntilTurn(monitor);
+        yielding = false;
+        unwindIfAbandoned();
+        if (interrupted || interruptRequested) {
+            interruptRequested = false;
+            thread.interrupt();
+        }
+    }
+
+    /** Returns whether the thread was interrupted. */
+    private boolean parkUntilTurn() {
         boolean interrupted = false;
         while (!running) {
             LockSupport.park(this);
             // With its flag set, the thread would spin, and keep a carrier from the tasks of every simulation.
             interrupted |= Thread.interrupted();
         }
-        if (abandoned()) {
+        return interrupted;
+    }
+
+    /** Returns whether the thread was interrupted. */
+    private boolean waitUntilTurn(Object monitor) {
+        boolean interrupted = false;
+        synchronized (monitor) {
+            while (!running) {
+                try {
+                    monitor.wait();
+                } catch (InterruptedException e) {
+                    interrupted = true;
+                }
+            }
+        }
+        return interrupted;
+    }
+
+    /** Does not return if the handler is {@linkplain #abandoned abandoned}. Called on the handler's own thread. */
+    public void unwindIfAbandoned() {
+        if (!abandoned()) {
+            return;
+        }
+        if (++unwindings <= UNWINDINGS_MAX) {
             throw new Abandoned();
         }
-        if (interrupted || interruptRequested) {
-            interruptRequested = false;
-            thread.interrupt();
+        end();
+        while (true) {
+            LockSupport.park(this);
+            var unused = Thread.interrupted();
         }
     }
 

@@ -11,5 +11,7 @@ public enum Step {
     /** A task is about to change or sync the disk. This is reported on the task's thread. */
     DISK,
     /** A task has called {@code World.faultPoint}. This is reported on the task's thread. */
-    POINT
+    POINT,
+    /** A task is about to use a lock, an atomic variable or a file. The agent reports this on the task's thread. */
+    SWITCH
 }

@@ -3,10 +3,12 @@ package dev.starling.sim.time;
 import dev.starling.sim.random.HandshakeKeySequence;
 import java.time.Clock;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,11 +32,33 @@ public final class ExecutionContext {
     /** The agent also reads this on a task that has just passed its turn to the event loop. */
     private final Map<Thread, Runnable> interrupters = new ConcurrentHashMap<>();
 
+    private final IdentityHashMap<Class<?>, Object> parts = new IdentityHashMap<>();
+
+    private Consumer<Thread> taskEndListener = thread -> {};
     private boolean recordsOrigins;
+    private boolean simulatesThreads;
 
     /** Returns the context behind {@code SimulatedWorld.clock()}. This keeps it out of the exported API. */
     public static ExecutionContext of(Clock worldClock) {
         return ((VirtualClock) worldClock).context();
+    }
+
+    /** Makes a part of the simulation available to code that has only this context. */
+    public <T> void attach(Class<T> type, T part) {
+        parts.put(type, part);
+    }
+
+    public <T> @Nullable T attached(Class<T> type) {
+        return type.cast(parts.get(type));
+    }
+
+    /** Declares that an agent simulates the JDK's threads, locks and file names. Call this before any host exists. */
+    public void simulateThreads() {
+        simulatesThreads = true;
+    }
+
+    public boolean simulatesThreads() {
+        return simulatesThreads;
     }
 
     /** Names the host that has the given clock. */
@@ -78,6 +102,12 @@ public final class ExecutionContext {
 
     public void taskEnded(Thread thread) {
         interrupters.remove(thread);
+        taskEndListener.accept(thread);
+    }
+
+    /** Sets a listener that the event loop calls after the last turn of each task. */
+    public void onTaskEnd(Consumer<Thread> listener) {
+        taskEndListener = listener;
     }
 
     /** Returns the action that interrupts a task in virtual time, or null if the thread runs no task of this simulation. */
