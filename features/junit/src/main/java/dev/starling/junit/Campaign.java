@@ -21,6 +21,9 @@ final class Campaign {
 
     private static final long PROGRESS_SECONDS = 30;
 
+    private static final String UNSEEN =
+            "\n  Not simulated: real sockets, selectors, native code, and races on plain fields";
+
     private record Found(long index, RunResult result) {}
 
     private final Settings settings;
@@ -49,7 +52,7 @@ final class Campaign {
         for (int i = 0; i < settings.threads; i++) {
             ended.take().get();
         }
-        output.accept(status() + coverage.details());
+        output.accept(status() + coverage.details() + (settings.simulateThreads ? UNSEEN : ""));
         if (coverage.runs == coverage.skipped) {
             throw new TestAbortedException(
                     coverage.runs == 0 ? "this shard has no seeds" : "an assumption has skipped every seed");

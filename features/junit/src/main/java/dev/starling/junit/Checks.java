@@ -1,5 +1,6 @@
 package dev.starling.junit;
 
+import dev.starling.junit.threads.EventLoopWait;
 import dev.starling.sim.Simulator;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +46,15 @@ final class Checks {
 
     void poll(String name, BooleanSupplier condition) {
         mark(name, false);
-        periodic.add(() -> conditions.computeIfPresent(name, (key, reached) -> reached || condition.getAsBoolean()));
+        periodic.add(() -> conditions.computeIfPresent(name, (key, reached) -> reached || holds(condition)));
+    }
+
+    private static boolean holds(BooleanSupplier condition) {
+        try {
+            return condition.getAsBoolean();
+        } catch (EventLoopWait locked) {
+            return false;
+        }
     }
 
     void mark(String name, boolean reached) {
@@ -68,6 +77,9 @@ final class Checks {
     static @Nullable Violation attempt(String message, ThrowingSupplier<Boolean> check) {
         try {
             return check.get() ? null : new Violation(message, null);
+        } catch (EventLoopWait locked) {
+            // A task holds a lock that the check needs. The next check, or the one at the end, gets it.
+            return null;
         } catch (Throwable thrown) {
             return new Violation(message, thrown);
         }

@@ -1,9 +1,9 @@
 package dev.starling.junit;
 
+import dev.starling.sim.step.Step;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
@@ -17,8 +17,9 @@ final class Combinations {
 
     /** Returns whether each situation has occurred. The faults have their actual times. */
     static Map<String, Boolean> of(List<Fault> faults, List<Node> nodes) {
-        List<Fault> temporary =
-                faults.stream().filter(fault -> !fault.kind().isPermanent()).toList();
+        List<Fault> temporary = faults.stream()
+                .filter(fault -> !fault.kind().isPermanent() && fault.kind() != FaultKind.TASK_SWITCH)
+                .toList();
         List<Fault> stops =
                 faults.stream().filter(fault -> fault.kind().endsProcess()).toList();
         List<Set<String>> down =
@@ -52,8 +53,11 @@ final class Combinations {
                         (one, other) -> one.kind() != other.kind() && starts(other, one.startMs(), one.durationMs())));
         faults.stream()
                 .map(Fault::trigger)
-                .filter(Objects::nonNull)
+                .filter(trigger -> trigger != null && trigger.step() != Step.SWITCH)
                 .forEach(trigger -> reached.put("a fault at a " + Trigger.code(trigger.step()) + " step", true));
+        if (faults.stream().anyMatch(Fault::isLasting)) {
+            reached.put("a replica that stays unavailable", true);
+        }
         return reached;
     }
 

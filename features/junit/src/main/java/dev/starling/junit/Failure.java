@@ -4,6 +4,7 @@ import dev.starling.sim.Simulator;
 import dev.starling.sim.handler.HandlerBlockedException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -13,8 +14,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param signature equal for two runs that fail in the same check or at the same place, so that shrinking stays with one bug
  * @param repeatable false if the run is known not to be deterministic, or has blocked outside the simulator
+ * @param places the source locations of the run's task switches
  */
-record Failure(String text, String signature, @Nullable Throwable cause, long timeMs, boolean repeatable) {
+record Failure(
+        String text,
+        String signature,
+        @Nullable Throwable cause,
+        long timeMs,
+        boolean repeatable,
+        Map<Fault, String> places) {
     private static final int CAUSES_MAX = 20;
     private static final List<String> FRAMEWORKS =
             List.of("java.", "jdk.", "org.junit.", "org.assertj.", "org.hamcrest.", "kotlin.");
@@ -22,6 +30,14 @@ record Failure(String text, String signature, @Nullable Throwable cause, long ti
     /** The frames from these classes on depend on how the run was started, and not on the bug. */
     private static final List<String> DRIVERS =
             List.of(Checks.class.getName(), Runner.class.getName(), Simulator.class.getName());
+
+    Failure(String text, String signature, @Nullable Throwable cause, long timeMs, boolean repeatable) {
+        this(text, signature, cause, timeMs, repeatable, Map.of());
+    }
+
+    Failure withPlaces(Map<Fault, String> value) {
+        return new Failure(text, signature, cause, timeMs, repeatable, value);
+    }
 
     static Failure of(Throwable thrown, long timeMs) {
         List<Throwable> chain = Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)

@@ -1,6 +1,7 @@
 package dev.starling.junit;
 
 import dev.starling.inspector.Inspector;
+import dev.starling.junit.report.LogExcerpt;
 import dev.starling.platform.CommandShell;
 import dev.starling.platform.Platform;
 import java.io.IOException;
@@ -112,8 +113,9 @@ final class FailureReporter {
                     result.faults().isEmpty() ? "It fails without any fault from a schedule." : "Faults" + note + ":");
             result.faults().stream()
                     .sorted(Comparator.comparingLong(Fault::startMs))
-                    .forEach(fault ->
-                            lines.add(RunLog.timed(result.faultsBeganMs() + fault.startMs(), fault.describe(""))));
+                    .forEach(fault -> lines.add(LogExcerpt.timed(
+                            result.faultsBeganMs() + fault.startMs(),
+                            fault.describe(failure.places().getOrDefault(fault, "")))));
         }
         lines.add(
                 (failure.repeatable()

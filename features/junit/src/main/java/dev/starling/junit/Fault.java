@@ -1,5 +1,6 @@
 package dev.starling.junit;
 
+import dev.starling.sim.step.Step;
 import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.List;
@@ -25,8 +26,12 @@ record Fault(
         long durationMs,
         long amount,
         @Nullable Trigger trigger) {
+    /** The duration of a fault that outlasts the run. Its text form is {@code forever}. */
+    static final long FOREVER_MS = 1_000_000_000_000L;
+
+    private static final String FOREVER = "forever";
     private static final Pattern TEXT = Pattern.compile(
-            "([a-z-]+):([^/@]+)(?:/([^@]+))?@(\\d{1,12})(?:\\+(\\d{1,12}))?(?:=(-?\\d{1,12}))?(?::(.*))?");
+            "([a-z-]+):([^/@]+)(?:/([^@]+))?@(\\d{1,12})(?:\\+(\\d{1,12}|forever))?(?:=(-?\\d{1,12}))?(?::(.*))?");
 
     static Fault parse(String text) {
         Matcher parts = TEXT.matcher(text);
@@ -57,14 +62,23 @@ record Fault(
             throw new IllegalArgumentException("the amount in \"" + text + "\" is out of range; use "
                     + (amount < 0 ? "0 or more" : "at most " + amountMax));
         }
+        Trigger trigger = parts.group(7) == null ? null : Trigger.parse(parts.group(7));
+        if (kind == FaultKind.TASK_SWITCH
+                && (trigger == null
+                        || trigger.step() != Step.SWITCH
+                        || !trigger.node().equals(parts.group(2)))) {
+            throw new IllegalArgumentException(
+                    "\"" + text
+                            + "\" is not a fault; a task switch needs a step of its node, as in task-switch:alice@5000+20:alice:switch:3");
+        }
         return new Fault(
                 kind,
                 names(parts.group(2)),
                 names(parts.group(3)),
                 number(parts.group(4)),
-                number(parts.group(5)),
+                FOREVER.equals(parts.group(5)) ? FOREVER_MS : number(parts.group(5)),
                 amount,
-                parts.group(7) == null ? null : Trigger.parse(parts.group(7)));
+                trigger);
     }
 
     private static List<String> names(@Nullable String text) {
@@ -91,6 +105,10 @@ record Fault(
         return new Fault(kind, nodes, others, startMs, durationMs, amount, value);
     }
 
+    boolean isLasting() {
+        return durationMs == FOREVER_MS;
+    }
+
     long endMs() {
         return startMs + durationMs;
     }
@@ -107,14 +125,15 @@ record Fault(
     private String effect() {
         String node = (nodes.size() > 1 && !kind.isPartition() ? "each of " : "") + String.join(", ", nodes);
         String other = String.join(", ", others);
-        String lasts = seconds(durationMs);
+        String lasts = isLasting() ? "the rest of the run" : seconds(durationMs);
         String offset = seconds(Math.abs(amount)) + (amount < 0 ? " behind" : " ahead");
         return switch (kind) {
             case CRASH -> node + " loses power for " + lasts;
             case CRASH_DURING_WRITE ->
                 node + " loses power for " + lasts + " in the middle of "
                         + (amount == 0 ? "its next write" : "a later write");
-            case KILL -> node + " is killed, and restarts after " + lasts;
+            case KILL ->
+                node + (isLasting() ? " is killed, and stays down" : " is killed, and restarts after " + lasts);
             case OUTAGE -> node + " is offline for " + lasts;
             case PARTITION -> "a partition separates " + node + " from " + other + " for " + lasts;
             case ONE_WAY_PARTITION -> "packets from " + node + " to " + other + " are lost for " + lasts;
@@ -133,6 +152,7 @@ record Fault(
             case DISK_ERROR -> amount + " % of the disk operations of " + node + " fail for " + lasts;
             case UNORDERED_DISK -> "the disk of " + node + " promises only what POSIX does";
             case SLOW_TASKS -> "the tasks of " + node + " are up to " + seconds(amount) + " late for " + lasts;
+            case TASK_SWITCH -> "a task of " + node + " is switched out for " + lasts;
         };
     }
 
@@ -143,7 +163,8 @@ record Fault(
     @Override
     public String toString() {
         return kind.code() + ":" + String.join("+", nodes) + (others.isEmpty() ? "" : "/" + String.join("+", others))
-                + "@" + startMs + (durationMs == 0 ? "" : "+" + durationMs) + (amount == 0 ? "" : "=" + amount)
+                + "@" + startMs + (durationMs == 0 ? "" : isLasting() ? "+" + FOREVER : "+" + durationMs)
+                + (amount == 0 ? "" : "=" + amount)
                 + (trigger == null ? "" : ":" + trigger);
     }
 }

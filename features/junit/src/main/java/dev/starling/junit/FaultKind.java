@@ -45,7 +45,12 @@ public enum FaultKind {
     /** For the whole run, the disk {@linkplain dev.starling.sim.SimulatedHost#reorderDisk promises only what POSIX does}. */
     UNORDERED_DISK,
     /** Each turn of a task takes a random time of up to 1 s, so tasks overtake each other while the network keeps running. */
-    SLOW_TASKS;
+    SLOW_TASKS,
+    /**
+     * A task stops for up to 2 s at a lock, an atomic operation or a disk operation, while all others continue. This needs
+     * {@link SimulationTest#simulateThreads}.
+     */
+    TASK_SWITCH;
 
     /** Returns the name in reports and replay codes. */
     String code() {

@@ -28,7 +28,9 @@ final class FaultMix {
         this.even = even;
         this.dice = dice;
         this.allowed = allowed;
-        temporary = allowed.stream().filter(kind -> !kind.isPermanent()).toList();
+        temporary = allowed.stream()
+                .filter(kind -> !kind.isPermanent() && kind != FaultKind.TASK_SWITCH)
+                .toList();
         double share = dice.oneOf(List.of(0.15, 0.3, 0.5, 1.0));
         for (FaultKind kind : temporary) {
             if (dice.chance(!even && (kind == FaultKind.PARTITION || kind == FaultKind.CRASH) ? 0.7 : share)) {

@@ -1,11 +1,12 @@
 package dev.starling.junit;
 
+import dev.starling.sim.step.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.random.RandomGenerator;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses the faults of one seed while it runs, and records them as a schedule (ADR 51). */
@@ -33,10 +34,23 @@ final class FaultSearch implements FaultSource {
     private final List<Fault> permanent;
     private final TimedFaults timed;
     private final @Nullable SiteFaults sites;
+    private final LastingFaults lasting;
+    private final @Nullable DiskFaults disk;
+    private final @Nullable SwitchSearch switches;
     private final List<Fault> schedule = new ArrayList<>();
 
-    FaultSearch(RandomGenerator random, Set<FaultKind> kinds, List<Node> nodes, long periodMs) {
-        Dice dice = new Dice(random);
+    FaultSearch(Simulation simulation, Set<FaultKind> kinds, long periodMs) {
+        // Each part has a stream of its own, so that it does not shift the choices of the others.
+        Function<String, Dice> stream =
+                name -> new Dice(simulation.world().simulator().random(name, 0));
+        List<Node> nodes = simulation.nodes();
+        boolean threaded = simulation.threads.isPresent();
+        lasting = new LastingFaults(stream.apply("lasting faults"), kinds, simulation.tolerances, periodMs);
+        disk = threaded ? new DiskFaults(stream.apply("disk faults"), kinds, nodes, periodMs) : null;
+        switches = threaded && kinds.contains(FaultKind.TASK_SWITCH)
+                ? new SwitchSearch(stream.apply("task switches"), periodMs)
+                : null;
+        Dice dice = stream.apply("schedule");
         Intensity intensity =
                 dice.weighted(List.of(Intensity.values()), one -> one.weight).orElseThrow();
         FaultMix mix = new FaultMix(dice, kinds, intensity != Intensity.ROUNDS);
@@ -63,6 +77,10 @@ final class FaultSearch implements FaultSource {
     public SortedSet<Long> timesMs() {
         SortedSet<Long> times = new TreeSet<>(timed.timesMs());
         times.add(0L);
+        times.addAll(lasting.timesMs());
+        if (disk != null) {
+            times.addAll(disk.timesMs());
+        }
         return times;
     }
 
@@ -70,17 +88,24 @@ final class FaultSearch implements FaultSource {
     public List<Fault> atTime(long nowMs) {
         List<Fault> faults = new ArrayList<>(nowMs == 0 ? permanent : List.of());
         faults.addAll(timed.at(nowMs));
+        if (disk != null) {
+            faults.addAll(disk.at(nowMs));
+        }
+        faults.addAll(lasting.at(nowMs));
         schedule.addAll(faults);
         return faults;
     }
 
     @Override
     public List<Fault> atStep(Node node, Trigger step, String name, long nowMs) {
-        if (sites == null) {
-            return List.of();
+        List<Fault> faults = new ArrayList<>(0);
+        if (step.step() == Step.SWITCH) {
+            if (switches != null) {
+                switches.at(node, step, name, nowMs).ifPresent(faults::add);
+            }
+        } else if (sites != null) {
+            sites.at(node, step.step(), name, nowMs).forEach(fault -> faults.add(fault.withTrigger(step)));
         }
-        List<Fault> faults = new ArrayList<>(sites.at(node, step.step(), name, nowMs));
-        faults.replaceAll(fault -> fault.withTrigger(step));
         schedule.addAll(faults);
         return faults;
     }

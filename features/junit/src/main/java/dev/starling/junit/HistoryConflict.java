@@ -3,6 +3,7 @@ package dev.starling.junit;
 import dev.starling.junit.HistoryOperation.Moment;
 import dev.starling.junit.HistoryOperation.Outcome;
 import dev.starling.junit.LinearizationSearch.Verdict;
+import dev.starling.junit.report.LogExcerpt;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -62,7 +63,7 @@ record HistoryConflict<I>(List<HistoryOperation<I>> operations, int unexamined) 
             lines.add(
                     "    the first " + unexamined + " operations (raise OperationHistory.stepsMax to reduce them too)");
         }
-        events.forEach((moment, text) -> lines.add(RunLog.timed(moment.timeMs(), text)));
+        events.forEach((moment, text) -> lines.add(LogExcerpt.timed(moment.timeMs(), text)));
         return String.join("\n", lines);
     }
 }

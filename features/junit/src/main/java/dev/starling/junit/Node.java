@@ -7,6 +7,7 @@ import dev.starling.peer.PeerOptions;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedHost;
 import dev.starling.sim.handler.SimHandler;
+import java.io.Serializable;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -34,10 +35,17 @@ public final class Node {
         void run(Node node) throws Exception;
     }
 
+    /** A program for {@link Simulation#nodeWithFreshClasses}. It is serializable only so that its lambda expression can be found again. */
+    @FunctionalInterface
+    public interface FreshProgram extends Program, Serializable {}
+
     /** The number of identities for each name. A small pool lets the simulator cache signatures across seeds. */
     private static final int IDENTITIES = 16;
 
     final Activity activity;
+    /** The class of the program, by which replicas recognize each other. */
+    Class<?> kind;
+
     private final Simulation simulation;
     private final SimulatedHost host;
     private final NatKind nat;
@@ -50,11 +58,13 @@ public final class Node {
     private Duration started = Duration.ZERO;
     private int reportedLosses;
     private int pendingRestarts;
+    private boolean lost;
 
     Node(Simulation simulation, String name, NatKind nat, Program program) {
         this.simulation = simulation;
         this.nat = nat;
         this.program = program;
+        kind = program.getClass();
         host = simulation.world().nextNat(nat).newHost(name);
         random = simulation.world().simulator().random("node " + name, 0);
         long number = (long) simulation.nodes().size() * IDENTITIES + simulation.seed() % IDENTITIES;
@@ -135,6 +145,19 @@ public final class Node {
         return pendingRestarts == 0;
     }
 
+    /** Returns false once the schedule has {@linkplain Simulation#tolerateLossOf taken this node away} for the rest of the run. */
+    public boolean isAvailable() {
+        return !lost;
+    }
+
+    void lose() {
+        lost = true;
+    }
+
+    boolean canSwitchTask() {
+        return simulation.injector.switchLocation().isPresent();
+    }
+
     /** Returns how often the program has begun to run. */
     public int starts() {
         return starts;
@@ -176,14 +199,14 @@ public final class Node {
 
     private void logRestart() {
         log("restarts");
-        List<String> lost = host.lostChanges();
-        if (lost.size() > reportedLosses) {
+        List<String> changes = host.lostChanges();
+        if (changes.size() > reportedLosses) {
             // The name of a temporary file can differ between runs, so this line is not part of the trace.
             simulation.log.applicationLine(
                     name(),
-                    "the power cut has lost " + String.join(", ", lost.subList(reportedLosses, lost.size())),
+                    "the power cut has lost " + String.join(", ", changes.subList(reportedLosses, changes.size())),
                     /* problem= */ true);
-            reportedLosses = lost.size();
+            reportedLosses = changes.size();
         }
     }
 
@@ -221,7 +244,7 @@ public final class Node {
 
     /** Returns whether both programs are the same class or the same lambda expression. */
     boolean isReplicaOf(Node other) {
-        return program.getClass().equals(other.program.getClass());
+        return kind.equals(other.kind);
     }
 
     NatKind nat() {

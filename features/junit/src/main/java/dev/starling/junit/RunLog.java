@@ -1,11 +1,13 @@
 package dev.starling.junit;
 
 import dev.starling.inspector.Inspector;
+import dev.starling.junit.report.EventRecording;
+import dev.starling.junit.report.LogExcerpt;
 import dev.starling.junit.scope.RunScope;
 import dev.starling.peer.Peer;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.sim.handler.SimHandler;
 import dev.starling.sim.time.ExecutionContext;
-import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
@@ -75,6 +77,11 @@ final class RunLog implements RunScope.Log {
     /** A logger's lines are not compared between runs, because libraries log some only once, or with identity hash codes. */
     @Override
     public void applicationLine(@Nullable String node, String text, boolean problem) {
+        SimHandler task = SimHandler.current();
+        if (task != null && task.abandoned()) {
+            // The process has ended, so a real one would have logged nothing.
+            return;
+        }
         inspector.ifPresent(page -> page.log(node, text));
         // The frames of a stack trace can arrive one by one, and would displace all other lines.
         if (!text.startsWith("\t")) {
@@ -103,21 +110,10 @@ final class RunLog implements RunScope.Log {
     }
 
     private String stamped(String line) {
-        return timed(now().toMillis(), line);
+        return LogExcerpt.timed(now().toMillis(), line);
     }
 
     List<String> lastLines() {
         return excerpt.lines();
-    }
-
-    /** Returns a line of a report. Control characters are replaced, so that the text cannot affect a terminal. */
-    static String timed(long millis, String text) {
-        String time = BigDecimal.valueOf(millis, 3).toPlainString();
-        StringBuilder line = new StringBuilder()
-                .repeat(' ', Math.max(0, 9 - time.length()))
-                .append(time)
-                .append(" s  ");
-        text.codePoints().forEach(c -> line.appendCodePoint(Character.isISOControl(c) ? ' ' : c));
-        return line.toString();
     }
 }

@@ -1,6 +1,7 @@
 package dev.starling.junit;
 
 import dev.starling.inspector.Inspector;
+import dev.starling.junit.report.EventRecording;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
 import java.time.Duration;
@@ -21,9 +22,15 @@ final class Runner {
 
     private final ThrowingConsumer<Simulation> test;
     private final Set<FaultKind> kinds;
+    private final boolean simulateThreads;
     private volatile boolean cancelled;
 
     Runner(ThrowingConsumer<Simulation> test, Set<FaultKind> kinds) {
+        this(test, kinds, /* simulateThreads= */ false);
+    }
+
+    Runner(ThrowingConsumer<Simulation> test, Set<FaultKind> kinds, boolean simulateThreads) {
+        this.simulateThreads = simulateThreads;
         this.test = test;
         this.kinds = kinds;
     }
@@ -69,7 +76,8 @@ final class Runner {
         }
         events.ifPresent(world.simulator().trace()::onEvent);
         Optional<Inspector> inspector = atEnd.map(callback -> Inspector.of(world));
-        Simulation simulation = new Simulation(world, spec, kinds, new RunLog(world, inspector, events));
+        Simulation simulation =
+                new Simulation(world, spec, kinds, new RunLog(world, inspector, events), simulateThreads);
         if (events.isEmpty() && !spec.trace().isEmpty()) {
             simulation.log.awaitTrace(spec.trace());
         }
@@ -121,7 +129,7 @@ final class Runner {
                         : simulation.log.trace(),
                 simulation.log.lastLines(),
                 skipped,
-                failure);
+                failure.map(one -> one.withPlaces(injector.places())));
     }
 
     /** Crashes the nodes first, so that their programs do not see the world close. */

@@ -1,5 +1,6 @@
 package dev.starling.junit;
 
+import dev.starling.junit.threads.ThreadScope;
 import dev.starling.sim.Rule;
 import dev.starling.sim.SimulatedHost;
 import dev.starling.sim.SimulatedWorld;
@@ -7,10 +8,12 @@ import dev.starling.sim.handler.SimHandler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -21,27 +24,34 @@ final class ScheduleInjector {
     private final RunLog log;
     private final Set<String> reached = new TreeSet<>();
     private final List<Fault> injected = new ArrayList<>();
+    private final Map<Fault, String> places = new HashMap<>();
+    private final Optional<ThreadScope> threads;
     private FaultSource source = new FixedSchedule(List.of());
     private Duration began = Duration.ZERO;
     private Duration end = Duration.ZERO;
     private boolean stopped;
 
-    ScheduleInjector(SimulatedWorld world, Map<String, Node> nodes, RunLog log) {
+    ScheduleInjector(SimulatedWorld world, Map<String, Node> nodes, RunLog log, Optional<ThreadScope> threads) {
+        this.threads = threads;
         this.world = world;
         this.nodes = nodes;
         this.log = log;
     }
 
-    /** Starts a schedule now. Every fault is over by the end of the period. */
+    /** Starts a schedule now. Every fault but a lasting one is over by the end of the period. */
     void start(FaultSource faults, Duration period) {
         for (Fault fault : faults.schedule()) {
             Trigger trigger = fault.trigger();
             if (!nodes.keySet().containsAll(fault.allNodes())
                     || (trigger != null && !nodes.containsKey(trigger.node()))
-                    || fault.endMs() > period.toMillis()) {
+                    || (fault.isLasting() ? fault.startMs() : fault.endMs()) > period.toMillis()) {
                 throw new IllegalArgumentException(
                         "the fault " + fault + " does not fit this test, which has the nodes " + nodes.keySet()
                                 + " and " + period.toMillis() + " ms of faults; correct the replay code");
+            }
+            if (fault.kind() == FaultKind.TASK_SWITCH && threads.isEmpty()) {
+                throw new IllegalArgumentException(
+                        "the fault " + fault + " needs simulateThreads; set that in the test's annotation");
             }
         }
         began = log.now();
@@ -82,6 +92,15 @@ final class ScheduleInjector {
         return source.schedule();
     }
 
+    Map<Fault, String> places() {
+        return Map.copyOf(places);
+    }
+
+    /** Returns the source location of the calling task, or empty if it cannot be switched out there. */
+    Optional<String> switchLocation() {
+        return threads.map(scope -> scope.switches().switchLocation());
+    }
+
     Map<String, Boolean> combinations() {
         return Combinations.of(injected, List.copyOf(nodes.values()));
     }
@@ -103,7 +122,15 @@ final class ScheduleInjector {
         }
         List<Runnable> effects = new ArrayList<>();
         for (Fault fault : faults) {
-            if (fault.kind() != FaultKind.CRASH_DURING_WRITE) {
+            if (fault.kind() == FaultKind.TASK_SWITCH) {
+                // Shrinking can move a switch to another place.
+                Optional<String> place = switchLocation();
+                if (place.isEmpty()) {
+                    continue;
+                }
+                places.put(fault, place.get());
+                record(fault, place.get());
+            } else if (fault.kind() != FaultKind.CRASH_DURING_WRITE) {
                 record(fault, stepName);
             }
             fault.nodes().forEach(name -> effects.add(() -> inject(fault, node(name))));
@@ -128,6 +155,9 @@ final class ScheduleInjector {
         SimulatedHost host = node.host();
         Duration duration = durationOf(fault);
         Duration amount = Duration.ofMillis(fault.amount());
+        if (fault.isLasting()) {
+            node.lose();
+        }
         switch (fault.kind()) {
             case CRASH -> node.crash(duration);
             case CRASH_DURING_WRITE ->
@@ -175,19 +205,21 @@ final class ScheduleInjector {
             case DISK_ERROR -> host.failDisk(fault.amount() / 100.0, duration);
             case UNORDERED_DISK -> host.reorderDisk();
             case SLOW_TASKS -> host.delayTasks(amount, duration);
+            case TASK_SWITCH -> threads.orElseThrow().switches().switchOut(duration);
         }
     }
 
     private void record(Fault fault, String stepName) {
         injected.add(fault.withTimes(nowMs(), fault.durationMs()));
-        log.fault(fault.describe(stepName), fault.allNodes(), durationOf(fault));
+        log.fault(fault.describe(stepName), fault.allNodes(), fault.isLasting() ? remaining() : durationOf(fault));
         if (!fault.kind().isCountedByHost()) {
             reached.add(fault.kind().code());
         }
     }
 
     private Duration durationOf(Fault fault) {
-        return Collections.min(List.of(Duration.ofMillis(fault.durationMs()), remaining()));
+        Duration planned = Duration.ofMillis(fault.durationMs());
+        return fault.isLasting() ? planned : Collections.min(List.of(planned, remaining()));
     }
 
     private Duration remaining() {

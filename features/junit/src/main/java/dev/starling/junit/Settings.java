@@ -1,5 +1,6 @@
 package dev.starling.junit;
 
+import dev.starling.junit.report.Misspellings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -33,6 +34,7 @@ final class Settings {
     /** Only the annotation says that this test has conditions, because the property applies to all tests. */
     final boolean expectsConditions;
 
+    final boolean simulateThreads;
     final boolean failOnEscapes;
     final Set<FaultKind> kinds = EnumSet.allOf(FaultKind.class);
     final List<RunSpec> regressions;
@@ -70,15 +72,21 @@ final class Settings {
         captureLogs = flag("capture-logs", true);
         requireSometimes = flag("require-sometimes", annotation.requireSometimes());
         expectsConditions = requireSometimes && annotation.requireSometimes();
-        failOnEscapes = switch (get("escapes").orElse("warn")) {
+        simulateThreads = annotation.simulateThreads();
+        failOnEscapes = switch (get("escapes").orElse(simulateThreads ? "fail" : "warn")) {
             case "fail" -> true;
             case "warn" -> false;
             default -> throw invalid("escapes", "warn or fail");
         };
+        if (!simulateThreads && List.of(annotation.faults()).contains(FaultKind.TASK_SWITCH)) {
+            throw new IllegalArgumentException(
+                    "the fault TASK_SWITCH needs simulateThreads; set that in the annotation");
+        }
         if (annotation.faults().length > 0) {
             kinds.retainAll(List.of(annotation.faults()));
         }
         kinds.removeAll(List.of(annotation.excludedFaults()));
+        kinds.removeIf(kind -> kind == FaultKind.TASK_SWITCH && !simulateThreads);
         regressions =
                 Arrays.stream(annotation.regressions()).map(RunSpec::parse).toList();
         replay = get("replay").map(RunSpec::parse);

@@ -28,6 +28,10 @@ final class Shrinker {
     }
 
     RunResult shrink() {
+        // A run has dozens of task switches, and a failure that is not a race needs none of them.
+        attempt(best.faults().stream()
+                .filter(fault -> fault.kind() != FaultKind.TASK_SWITCH)
+                .toList());
         List<Fault> before;
         do {
             before = best.faults();
@@ -74,6 +78,15 @@ final class Shrinker {
     }
 
     private static List<Fault> simplerForms(Fault fault) {
+        if (fault.kind() == FaultKind.TASK_SWITCH) {
+            return List.of(
+                    fault.withTimes(fault.startMs(), 1),
+                    fault.withTimes(fault.startMs(), Math.max(1, fault.durationMs() / 2)));
+        } else if (fault.isLasting()) {
+            // The same fault with an end would fail the run only if it outlasted the period, which a schedule cannot
+            // express.
+            return List.of();
+        }
         List<Fault> forms = new ArrayList<>();
         forms.add(fault.withTrigger(null));
         for (String name : fault.allNodes()) {

@@ -1,17 +1,23 @@
 package dev.starling.junit;
 
 import dev.starling.core.Endpoint;
+import dev.starling.junit.threads.FreshStart;
+import dev.starling.junit.threads.ThreadScope;
 import dev.starling.peer.PeerException;
 import dev.starling.seed.Seed;
 import dev.starling.seed.SeedOptions;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -46,6 +52,8 @@ public final class Simulation {
     final RunLog log;
     final Checks checks = new Checks(this::isAnyTaskFrozen);
     final ScheduleInjector injector;
+    final Optional<ThreadScope> threads;
+    final List<LastingFaults.Tolerance> tolerances = new ArrayList<>();
     private final SimulatedWorld world;
     final RunSpec spec;
     private final Set<FaultKind> kinds;
@@ -55,12 +63,15 @@ public final class Simulation {
     private boolean faultsBegun;
     private boolean healed;
 
-    Simulation(SimulatedWorld world, RunSpec spec, Set<FaultKind> kinds, RunLog log) {
+    Simulation(SimulatedWorld world, RunSpec spec, Set<FaultKind> kinds, RunLog log, boolean simulateThreads) {
         this.world = world;
         this.spec = spec;
         this.kinds = kinds;
         this.log = log;
-        injector = new ScheduleInjector(world, nodes, log);
+        threads = simulateThreads
+                ? Optional.of(new ThreadScope(log.scope, new ThreadedNodes(world, nodes)))
+                : Optional.empty();
+        injector = new ScheduleInjector(world, nodes, log, threads);
     }
 
     /** Returns the world, which is {@linkplain SimulatedWorld#strict strict}. The extension closes it. */
@@ -92,6 +103,24 @@ public final class Simulation {
     public Node node(String name, NatKind nat, Node.Program program) {
         seedNode();
         return add(name, nat, program);
+    }
+
+    /**
+     * Like {@link #node(String, Node.Program)}, but each start loads the project's own classes again, so that their static fields belong to
+     * that start alone. The program is a lambda expression that does not use the test's instance. It can share only objects of the JDK,
+     * of Starling and of other libraries with the test.
+     *
+     * @param libraries packages from jars that are loaded again too, with those below them, such as {@code org.h2}
+     * @throws IllegalArgumentException if the program is not such a lambda expression
+     * @throws IllegalStateException if the test does not {@linkplain SimulationTest#simulateThreads simulate threads}
+     */
+    public Node nodeWithFreshClasses(String name, Node.FreshProgram program, String... libraries) {
+        if (threads.isEmpty()) {
+            throw new IllegalStateException("fresh classes need simulateThreads; set that in the test's annotation");
+        }
+        Node node = node(name, new FreshStart(program, List.of(libraries))::run);
+        node.kind = program.getClass();
+        return node;
     }
 
     private Node add(String name, NatKind nat, Node.Program program) {
@@ -176,6 +205,29 @@ public final class Simulation {
         checks.poll(name, condition);
     }
 
+    /**
+     * States that the application must recover although up to {@code count} of the given nodes stay down or cut off after
+     * {@link #runWithFaults}. The search chooses them, and {@link Node#isAvailable} tells which they are.
+     *
+     * @throws IllegalArgumentException if the count is negative or exceeds the number of nodes, or a node is in an earlier call
+     * @throws IllegalStateException if the faults have begun
+     */
+    public void tolerateLossOf(int count, Collection<Node> replicas) {
+        List<Node> group = replicas.stream().distinct().toList();
+        if (count < 0 || count > group.size()) {
+            throw new IllegalArgumentException(
+                    "cannot lose " + count + " of the nodes " + group + "; use a number from 0 to " + group.size());
+        }
+        if (tolerances.stream().anyMatch(earlier -> !Collections.disjoint(earlier.replicas(), group))) {
+            throw new IllegalArgumentException(
+                    "one of the nodes " + group + " is in an earlier call of tolerateLossOf; name each node only once");
+        }
+        if (faultsBegun) {
+            throw new IllegalStateException("call tolerateLossOf before runWithFaults");
+        }
+        tolerances.add(new LastingFaults.Tolerance(count, group));
+    }
+
     /** Adds a line that belongs to no node to the report and the page. It must be the same in each run of a seed. */
     public void log(String text) {
         log.line(null, text);
@@ -183,7 +235,7 @@ public final class Simulation {
 
     /**
      * Runs the simulation under this seed's schedule of faults. When this method returns, all nodes run and the network and the disks work.
-     * Only clock skew, unordered disks and changed addresses remain.
+     * Only clock skew, unordered disks, changed addresses and {@linkplain #tolerateLossOf tolerated losses} remain.
      *
      * @throws IllegalArgumentException if the period is shorter than a second
      * @throws IllegalStateException if it has been called before, or there are no nodes
@@ -200,7 +252,9 @@ public final class Simulation {
         injector.start(faultSource(period.toMillis()), period);
         world.run(period);
         healed = true;
-        log("all faults have ended");
+        List<Node> lost =
+                nodes.values().stream().filter(node -> !node.isAvailable()).toList();
+        log(lost.isEmpty() ? "all faults have ended" : "all faults have ended, except the loss of " + lost);
     }
 
     /**
@@ -214,14 +268,15 @@ public final class Simulation {
     private FaultSource faultSource(long periodMs) {
         RandomGenerator random = world.simulator().random("schedule", 0);
         return spec.search()
-                ? new FaultSearch(random, kinds, nodes(), periodMs)
+                ? new FaultSearch(this, kinds, periodMs)
                 : new FixedSchedule(Objects.requireNonNullElseGet(
                         spec.faults(), () -> new BareSeedSchedule(random, nodes(), periodMs).generate(kinds)));
     }
 
-    /** Returns whether a task stands still at a fault point, where its state may be inconsistent or locked. */
+    /** Returns whether a task stands still at a fault point or a switch, where its state may be inconsistent or locked. */
     private boolean isAnyTaskFrozen() {
-        return nodes.values().stream().anyMatch(node -> node.activity.isFrozen());
+        return nodes.values().stream().anyMatch(node -> node.activity.isFrozen())
+                || threads.filter(scope -> scope.switches().isAnySwitchedOut()).isPresent();
     }
 
     /** Returns whether {@link #runWithFaults} has finished. A workload usually stops then, so that the application can settle. */
@@ -265,6 +320,7 @@ public final class Simulation {
                 throw new Violation("the check of \"" + name + "\" failed", cause);
             }
             if (!left.isPositive()) {
+                threads.ifPresent(scope -> scope.tasks().logWaits());
                 throw violation;
             }
             world.run(Collections.min(List.of(left, Checks.INTERVAL)));
@@ -292,5 +348,33 @@ public final class Simulation {
             assertions.execute();
             return true;
         };
+    }
+
+    /** The nodes of a run, as the agent's simulation of threads and files sees them. */
+    private record ThreadedNodes(SimulatedWorld world, Map<String, Node> nodes) implements ThreadScope.Nodes {
+        /** The time after which a service manager would start a process again. */
+        private static final Duration RESTART_DELAY = Duration.ofSeconds(1);
+
+        @Override
+        public @Nullable Path folder(String name) {
+            Node node = nodes.get(name);
+            return node == null ? null : node.folder();
+        }
+
+        @Override
+        public void exit(String name, int status) {
+            Node node = Objects.requireNonNull(nodes.get(name), "only a node of the simulation can exit");
+            if (node.isRunning()) {
+                node.log("exits with status " + status);
+                node.kill(RESTART_DELAY);
+            }
+        }
+
+        @Override
+        public void fail(String message, @Nullable Throwable cause) {
+            world.simulator().at(world.simulator().nowNs(), () -> {
+                throw new Violation(message, cause);
+            });
+        }
     }
 }

@@ -83,7 +83,8 @@ final class SimulationExtension implements InvocationInterceptor, ParameterResol
         checkAgent(settings);
         LogLines.install();
         Escapes escapes = new Escapes();
-        Runner runner = new Runner(simulation -> invoke(simulation, context, settings, escapes), settings.kinds);
+        Runner runner = new Runner(
+                simulation -> invoke(simulation, context, settings, escapes), settings.kinds, settings.simulateThreads);
         Consumer<String> output = text ->
                 System.out.println(context.getRequiredTestClass().getSimpleName() + "." + test.getName() + ": " + text);
         settings.notices().forEach(output);
@@ -117,6 +118,10 @@ final class SimulationExtension implements InvocationInterceptor, ParameterResol
     }
 
     private static void checkAgent(Settings settings) {
+        if (settings.simulateThreads && !Escapes.areDetectable()) {
+            throw new ExtensionConfigurationException(
+                    "simulateThreads needs Starling's agent. " + Escapes.howToLoadAgent());
+        }
         if (settings.failOnEscapes && !Escapes.areDetectable()) {
             throw new ExtensionConfigurationException(
                     "starling.escapes is \"fail\", which needs Starling's agent. " + Escapes.howToLoadAgent());
@@ -178,6 +183,7 @@ final class SimulationExtension implements InvocationInterceptor, ParameterResol
             simulation.endChecks();
             simulation.requireFaults();
         } finally {
+            simulation.threads.ifPresent(threads -> threads.statics().report());
             CURRENT.remove();
             simulation.log.scope.leave();
             escapes.addAll(simulation.log.scope.escapes());

@@ -26,7 +26,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
  *   <li>{@code starling.threads} is the number of parallel runs. The default is the number of processors.
  *   <li>{@code starling.keep-going=true} continues after a failure, and reports each distinct one.
  *   <li>{@code starling.require-sometimes} overrides {@link #requireSometimes}.
- *   <li>{@code starling.escapes=fail} fails a run in which the Java agent has noticed a real timer, thread or file.
+ *   <li>{@code starling.escapes} is {@code warn} or {@code fail}, for a run in which the Java agent has noticed a real timer,
+ *       thread or file. The default is {@code fail} with {@link #simulateThreads}.
  *   <li>{@code starling.capture-logs=false} leaves the lines of loggers on the console, and out of the report and the page.
  *   <li>{@code starling.shrink-seconds} limits the real time for shrinking a schedule. The default is 60.
  *   <li>{@code starling.replay} runs one seed, optionally with a given schedule, and writes its page even if it passes.
@@ -51,6 +52,13 @@ public @interface SimulationTest {
 
     /** The kinds of faults that are never injected. */
     FaultKind[] excludedFaults() default {};
+
+    /**
+     * Whether the JDK's threads, pools, locks, monitors and {@code java.io} are simulated too, and the search switches tasks to find
+     * races. This needs the Java agent, and makes each call that remains outside the simulation fail the test. New tests should set it.
+     * It is not the default because it changes the runs of existing tests.
+     */
+    boolean simulateThreads() default false;
 
     /** The replay codes of earlier failures, which run before the seeds. */
     String[] regressions() default {};

@@ -26,7 +26,7 @@ record Trigger(String node, Step step, int number) {
         return step.name().toLowerCase(Locale.ROOT);
     }
 
-    /** Describes the moment, with the name of the task or the fault point unless that is empty. */
+    /** Describes the moment, with the name of the task, the fault point or the source location unless that is empty. */
     String describe(String name) {
         String quoted = " \"" + name + '"';
         return switch (step) {
@@ -34,6 +34,8 @@ record Trigger(String node, Step step, int number) {
             case RECEIVE -> "just after " + node + " has received a packet";
             case TASK -> "just after " + node + " has run " + (name.isEmpty() ? "a task" : "the task" + quoted);
             case DISK -> "just before a disk operation of " + node;
+            case SWITCH ->
+                "at " + (name.isEmpty() ? "a lock, an atomic operation or a disk operation of " + node : name);
             case POINT ->
                 "when " + node + " reaches " + (name.isEmpty() ? "a fault point" : "the fault point" + quoted);
         };

@@ -91,7 +91,11 @@ record Exemption(String name, Forbidden forbidden, String reason) {
                     "posts spans that are over to the server that a user names; no peer speaks or waits there"),
             new Exemption("junit.SimulationExtension", Forbidden.EXECUTORS, "runs separate worlds on all processors"),
             new Exemption("junit.Campaign", Forbidden.EXECUTORS, "distributes seeds among those threads"),
-            new Exemption("junit.agent", Forbidden.EXECUTORS, "recognizes the JDK's pools, but starts none"),
+            new Exemption(
+                    "junit.agent",
+                    Forbidden.EXECUTORS,
+                    "recognizes the JDK's pools, and copies them for the nodes that use them"),
+            new Exemption("junit.threads.JdkLocks", Forbidden.EXECUTORS, "recognizes the pool of carrier threads"),
             new Exemption(
                     "identity.BouncyCastle",
                     Forbidden.OWN_RANDOMNESS,
@@ -101,6 +105,7 @@ record Exemption(String name, Forbidden forbidden, String reason) {
             new Exemption(
                     "node.service.JavaCommand", Forbidden.SOCKETS, "only turns the URL of its own jar into a path"),
             socketTypes("sim.disk"),
+            socketTypes("junit.agent.FileStreamHooks"),
             socketTypes("sockets.ConfigurableSocket"),
             socketTypes("sockets.PeerServerSocketFactory"),
             socketTypes("sockets.PeerSocketAddress"),

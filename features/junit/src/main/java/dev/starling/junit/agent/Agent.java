@@ -3,10 +3,14 @@ package dev.starling.junit.agent;
 import dev.starling.junit.scope.Caller;
 import dev.starling.junit.scope.Escape;
 import dev.starling.junit.scope.Escapes;
+import dev.starling.junit.scope.FreshClassLoader;
 import dev.starling.junit.scope.RunScope;
+import dev.starling.junit.threads.Monitors;
+import dev.starling.junit.threads.ThreadScope;
+import dev.starling.sim.handler.SimHandler;
+import java.io.IOException;
 import java.lang.instrument.Instrumentation;
 import java.lang.instrument.UnmodifiableClassException;
-import java.lang.invoke.MethodHandles;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +26,7 @@ public final class Agent {
      */
     @SuppressWarnings("exports") // Only java.instrument sees this package.
     public static void premain(@Nullable String options, Instrumentation instrumentation)
-            throws ReflectiveOperationException, UnmodifiableClassException {
+            throws IOException, ReflectiveOperationException, UnmodifiableClassException {
         if (options != null && !options.isEmpty()) {
             throw new IllegalArgumentException(
                     "Starling's agent has no options; remove \"=" + options + "\" from -javaagent");
@@ -30,7 +34,16 @@ public final class Agent {
         if (Escapes.areDetectable()) {
             return;
         }
-        List<Hook> hooks = Stream.of(
+        HookTable hooks = new HookTable(Stream.of(
+                        ThreadHooks.all(),
+                        LockHooks.all(),
+                        StepHooks.all(),
+                        PoolHooks.all(),
+                        CoroutineHooks.all(),
+                        ProcessHooks.all(),
+                        FileNameHooks.all(),
+                        FileStreamHooks.all(),
+                        List.of(SynchronizedMethods.forSerialization()),
                         ClockHooks.all(),
                         RandomHooks.all(),
                         WaitHooks.all(),
@@ -38,18 +51,29 @@ public final class Agent {
                         EscapeHooks.all(),
                         Slf4jHooks.all())
                 .flatMap(List::stream)
-                .toList();
-        // Loading a class reads a file, which calls a hook, so the classes on that path must be loaded first.
-        for (Class<?> type : List.of(Call.class, Escape.class, RunScope.class)) {
-            MethodHandles.lookup().ensureInitialized(type);
+                .toList());
+        // Loading a class reads a file and takes monitors, which calls hooks, so the classes on that path must be
+        // loaded first.
+        for (Class<?> type : List.of(
+                Call.class,
+                Escape.class,
+                RunScope.class,
+                ThreadScope.class,
+                Monitors.class,
+                SimHandler.class,
+                FreshClassLoader.class,
+                ClassKind.class)) {
+            Class.forName(type.getName());
         }
         var unused = Caller.find();
 
-        Bridge.define(instrumentation, index -> hooks.get(index).handler().get());
+        Bridge.define(instrumentation, hooks::handler);
         Transformer transformer = new Transformer(hooks);
         Class<?>[] jdkClasses = transformer.loadJdkClasses();
+        transformer.warmUp();
         instrumentation.addTransformer(transformer, true);
         instrumentation.retransformClasses(jdkClasses);
+        instrumentation.retransformClasses(transformer.otherLoadedClasses(instrumentation));
         transformer.requireHooksIn(jdkClasses);
         Escapes.markDetectable();
     }

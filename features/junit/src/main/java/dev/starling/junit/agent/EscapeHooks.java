@@ -1,11 +1,13 @@
 package dev.starling.junit.agent;
 
 import dev.starling.junit.scope.Escape;
+import dev.starling.junit.threads.JdkLocks;
+import dev.starling.junit.threads.ThreadScope;
+import java.io.File;
 import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.ForkJoinPool;
 import java.util.stream.Stream;
 
 /** Reports the timers, threads, files, sockets and processes that a run uses outside the simulation. The calls themselves proceed. */
@@ -15,9 +17,9 @@ final class EscapeHooks {
     private EscapeHooks() {}
 
     static List<Hook> all() {
-        Hook.Action timer = call -> call.report(Escape.TIMER);
-        Hook.Action thread = call -> schedulesVirtualThreads(call.receiver()) ? null : call.report(Escape.THREAD);
-        Hook.Action file = call -> call.report(Escape.FILE);
+        Hook.Action timer = call -> ThreadScope.current() == null ? call.report(Escape.TIMER) : null;
+        Hook.Action thread = call -> startsRealThread(call.receiver()) ? call.report(Escape.THREAD) : null;
+        Hook.Action file = call -> isSimulated(call) ? null : call.report(Escape.FILE);
         Hook.Action path = call -> isReal(call.argument(0)) ? call.report(Escape.FILE) : null;
         Hook.Action socket = call -> call.report(Escape.SOCKET);
         return Stream.of(
@@ -39,6 +41,8 @@ final class EscapeHooks {
                         hooks(path, "java/nio/file/Files", "provider(", "newDirectoryStream("),
                         hooks(path, "java/nio/channels/FileChannel", "open("),
                         hooks(path, "java/nio/channels/AsynchronousFileChannel", "open("),
+                        List.of(Hook.withThreads(
+                                "java/nio/channels/Selector", "open(", (threads, call) -> call.report(Escape.SOCKET))),
                         hooks(socket, "sun/nio/ch/Net", "socket(", "serverSocket("),
                         hooks(call -> call.report(Escape.PROCESS), "java/lang/ProcessBuilder", "start("))
                 .flatMap(List::stream)
@@ -52,10 +56,28 @@ final class EscapeHooks {
     }
 
     /** Any code that releases a lock may wake a virtual thread, and thereby use the JDK's pool of carrier threads. */
-    private static boolean schedulesVirtualThreads(Object receiver) {
-        return receiver instanceof ForkJoinPool pool
-                ? pool.getFactory().getClass().getName().startsWith("java.lang.VirtualThread")
-                : receiver.getClass().getName().startsWith("jdk.internal.misc.");
+    private static boolean startsRealThread(Object receiver) {
+        if (JdkLocks.schedulesVirtualThreads(receiver)) {
+            return false;
+        }
+        ThreadScope threads = ThreadScope.includingInitializers();
+        if (threads != null && receiver instanceof Thread thread) {
+            // The thread of a static timer stays idle, because each node gets a copy of the timer.
+            return !threads.tasks().contains(thread)
+                    && !thread.getClass().getName().equals("java.util.TimerThread")
+                    && !(thread.isVirtual() && ThreadScope.current() != null);
+        }
+        return ThreadScope.current() == null;
+    }
+
+    private static boolean isSimulated(Call call) {
+        ThreadScope threads = ThreadScope.current();
+        if (threads == null) {
+            return false;
+        }
+        Object[] arguments = call.arguments();
+        Object file = call.target() != null ? call.target() : arguments.length > 2 ? arguments[2] : null;
+        return file instanceof File && FileNameHooks.resolve(threads, file) != null;
     }
 
     private static boolean isReal(Object argument) {

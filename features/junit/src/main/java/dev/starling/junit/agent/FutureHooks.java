@@ -2,6 +2,7 @@ package dev.starling.junit.agent;
 
 import dev.starling.junit.scope.Escape;
 import dev.starling.junit.scope.RunScope;
+import dev.starling.junit.threads.ThreadScope;
 import dev.starling.peer.Pending;
 import java.time.Duration;
 import java.util.List;
@@ -66,7 +67,11 @@ final class FutureHooks {
     }
 
     private static boolean waitsInVirtualTime(Call call) {
-        return !future(call).isDone() && !call.scope().usesRealThreads() && call.mayBlock();
+        // A run that simulates threads needs no help, because the JDK's own method parks in virtual time.
+        return !future(call).isDone()
+                && ThreadScope.current() == null
+                && !call.scope().usesRealThreads()
+                && call.mayBlock();
     }
 
     private static void await(Call call, Duration timeout) {

@@ -1,6 +1,7 @@
 package dev.starling.junit.agent;
 
 import dev.starling.junit.scope.RunScope;
+import dev.starling.junit.threads.ThreadScope;
 import java.lang.reflect.InvocationHandler;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -12,8 +13,13 @@ import org.jspecify.annotations.Nullable;
  * @param owner the internal name of the class
  * @param method the name and the beginning of the descriptor, such as {@code sleep(} for all overloads
  * @param handler returns null if the hook does not apply to the calling thread; the handler's result is that of an {@link Action}
+ * @param forThreads whether the hook is off until a test simulates threads
  */
-record Hook(String owner, String method, Supplier<@Nullable InvocationHandler> handler) {
+record Hook(String owner, String method, Supplier<@Nullable InvocationHandler> handler, boolean forThreads) {
+    Hook(String owner, String method, Supplier<@Nullable InvocationHandler> handler) {
+        this(owner, method, handler, /* forThreads= */ false);
+    }
+
     /** The result of an action that has replaced a void method. */
     static final Object DONE = new Object();
 
@@ -22,6 +28,32 @@ record Hook(String owner, String method, Supplier<@Nullable InvocationHandler> h
         /** Returns the result of the intercepted method, or null to let that method run. */
         @Nullable
         Object apply(Call call) throws Throwable;
+    }
+
+    /** Like {@link Action}, in a run that simulates threads. */
+    @FunctionalInterface
+    interface ThreadAction {
+        @Nullable
+        Object apply(ThreadScope threads, Call call) throws Throwable;
+    }
+
+    /** Returns a hook for a method, which applies only to the threads of a run that simulates them. */
+    static Hook withThreads(String owner, String method, ThreadAction action) {
+        return withThreads(owner, method, ThreadScope::current, action);
+    }
+
+    /** Like {@link #withThreads}, but also for static initializers. */
+    static Hook alsoInInitializers(String owner, String method, ThreadAction action) {
+        return withThreads(owner, method, ThreadScope::includingInitializers, action);
+    }
+
+    private static Hook withThreads(
+            String owner, String method, Supplier<@Nullable ThreadScope> scope, ThreadAction action) {
+        InvocationHandler handler = (receiver, unused, arguments) -> {
+            ThreadScope threads = scope.get();
+            return threads == null ? null : action.apply(threads, new Call(threads.scope(), receiver, arguments));
+        };
+        return new Hook(owner, method, () -> handler, /* forThreads= */ true);
     }
 
     /** Returns a hook for a method, which applies only to the threads of a run. */

@@ -12,7 +12,7 @@ import org.objectweb.asm.Type;
  * Inserts a {@link Hook} into a method. The code uses no local variable, so the method's own stack map frames stay valid. It is equivalent to:
  *
  * <pre>{@code
- * InvocationHandler handler = StarlingBridge.handlers.apply(index);
+ * InvocationHandler handler = handlers == null ? null : handlers.apply(index);
  * Object result = handler == null ? null : handler.invoke(this, null, new Object[] {arguments});
  * if (result != null) return (ReturnType) result;
  * }</pre>
@@ -28,14 +28,23 @@ final class HookInserter extends MethodVisitor {
             Type.DOUBLE_TYPE, Double.class);
 
     private final int index;
+    private final String field;
     private final boolean isStatic;
     private final boolean isConstructor;
     private final Type type;
     private final boolean hasFrames;
 
-    HookInserter(MethodVisitor next, int index, int access, String name, String descriptor, boolean hasFrames) {
+    HookInserter(
+            MethodVisitor next,
+            int index,
+            String field,
+            int access,
+            String name,
+            String descriptor,
+            boolean hasFrames) {
         super(Opcodes.ASM9, next);
         this.index = index;
+        this.field = field;
         this.hasFrames = hasFrames;
         isStatic = (access & Opcodes.ACC_STATIC) != 0;
         isConstructor = name.equals("<init>");
@@ -49,7 +58,9 @@ final class HookInserter extends MethodVisitor {
             return;
         }
         Label original = new Label();
-        loadHandler();
+        loadHandlers();
+        jumpIfNull(original);
+        selectHandler();
         jumpIfNull(original);
         invokeHandler();
         jumpIfNull(original);
@@ -65,7 +76,8 @@ final class HookInserter extends MethodVisitor {
     @Override
     public void visitInsn(int opcode) {
         if (isConstructor && opcode == Opcodes.RETURN) {
-            loadHandler();
+            loadHandlers();
+            selectHandler();
             invokeHandler();
             super.visitInsn(Opcodes.POP);
         }
@@ -77,8 +89,11 @@ final class HookInserter extends MethodVisitor {
         super.visitMaxs(maxStack + STACK_SLOTS, maxLocals);
     }
 
-    private void loadHandler() {
-        super.visitFieldInsn(Opcodes.GETSTATIC, Bridge.NAME, Bridge.HANDLERS, Bridge.HANDLERS_TYPE);
+    private void loadHandlers() {
+        super.visitFieldInsn(Opcodes.GETSTATIC, Bridge.NAME, field, Bridge.HANDLERS_TYPE);
+    }
+
+    private void selectHandler() {
         super.visitIntInsn(Opcodes.SIPUSH, index);
         super.visitMethodInsn(
                 Opcodes.INVOKEINTERFACE, "java/util/function/IntFunction", "apply", "(I)Ljava/lang/Object;", true);

@@ -31,8 +31,8 @@ final class RandomHooks {
             "Xoroshiro128PlusPlus",
             "Xoshiro256PlusPlus");
 
-    private static final WeakIdentitySet UNSEEDED = new WeakIdentitySet();
-    private static final WeakIdentitySet SEEDED_SECURE = new WeakIdentitySet();
+    private static final WeakIdentityMap<Boolean> UNSEEDED = new WeakIdentityMap<>();
+    private static final WeakIdentityMap<Boolean> SEEDED_SECURE = new WeakIdentityMap<>();
 
     private RandomHooks() {}
 
@@ -67,7 +67,7 @@ final class RandomHooks {
     }
 
     private static Hook constructor(String owner) {
-        return Hook.everywhere(owner, "<init>()", (generator, arguments) -> UNSEEDED.add(generator));
+        return Hook.everywhere(owner, "<init>()", (generator, arguments) -> UNSEEDED.put(generator, true));
     }
 
     /** Only SHA1PRNG is a function of its seed, and some code derives keys in that way. {@code SecureRandom} ignores the seed 0. */
@@ -75,7 +75,7 @@ final class RandomHooks {
         if (!Objects.equals(arguments[0], 0L)
                 && generator.getClass() == SecureRandom.class
                 && ((SecureRandom) generator).getAlgorithm().equalsIgnoreCase("SHA1PRNG")) {
-            SEEDED_SECURE.add(generator);
+            SEEDED_SECURE.put(generator, true);
         }
     }
 

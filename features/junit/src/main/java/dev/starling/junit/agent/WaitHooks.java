@@ -3,6 +3,7 @@ package dev.starling.junit.agent;
 import dev.starling.junit.scope.Caller;
 import dev.starling.junit.scope.Escape;
 import dev.starling.junit.scope.RunScope;
+import dev.starling.junit.threads.ThreadScope;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import java.time.Duration;
@@ -50,10 +51,14 @@ final class WaitHooks {
         if (!duration.isPositive()) {
             return null;
         }
-        if (!call.mayBlock()) {
+        ThreadScope threads = ThreadScope.current();
+        if (threads != null && call.scope().mayBlock()) {
+            threads.tasks().sleep(duration);
+        } else if (call.mayBlock()) {
+            await(call.scope(), call.scope().world().pending(), duration, false);
+        } else {
             return call.report(Escape.WAIT);
         }
-        await(call.scope(), call.scope().world().pending(), duration, false);
         if (Thread.interrupted()) {
             throw new InterruptedException("sleep interrupted");
         }
@@ -96,7 +101,9 @@ final class WaitHooks {
     private static @Nullable Object interrupt(Call call) {
         Thread thread = (Thread) call.receiver();
         Runnable interrupter = call.scope().interrupter(thread);
-        if (interrupter == null || thread.equals(Thread.currentThread()) || Caller.find() == null) {
+        if (interrupter == null
+                || thread.equals(Thread.currentThread())
+                || (ThreadScope.current() == null && Caller.find() == null)) {
             return null;
         }
         interrupter.run();

@@ -2,6 +2,8 @@ package dev.starling.junit.scope;
 
 import java.lang.StackWalker.StackFrame;
 import java.security.CodeSource;
+import java.security.ProtectionDomain;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -20,7 +22,12 @@ public final class Caller {
         APPLICATION
     }
 
-    private static final List<String> AGENT = List.of("dev.starling.junit.agent.", "dev.starling.junit.scope.");
+    /** The location of a stack that has no frame of the application. */
+    public static final String IN_JDK = "a place in the JDK";
+
+    private static final List<String> AGENT =
+            List.of("dev.starling.junit.agent.", "dev.starling.junit.scope.", "dev.starling.junit.threads.");
+    private static final List<String> NOT_APPLICATION = List.of("java.", "jdk.", "sun.", "kotlin.", "dev.starling.");
     private static final List<String> LANGUAGES = List.of("kotlin.", "scala.");
     private static final List<String> INFRASTRUCTURE = List.of(
             "dev.starling.sim.handler.",
@@ -35,18 +42,20 @@ public final class Caller {
             "org.apache.maven.surefire.",
             "org.gradle.",
             "org.jacoco.",
+            "org.mockito.",
+            "net.bytebuddy.",
             "com.intellij.rt.");
 
     private static final ClassValue<Role> ROLES = new ClassValue<>() {
         @Override
         protected Role computeValue(Class<?> type) {
             Predicate<String> isPrefix = type.getName()::startsWith;
-            if (AGENT.stream().anyMatch(isPrefix)) {
-                return Role.AGENT;
-            }
             if (ClassLoader.class.isAssignableFrom(type)
                     || INFRASTRUCTURE.stream().anyMatch(isPrefix)) {
                 return Role.INFRASTRUCTURE;
+            }
+            if (AGENT.stream().anyMatch(isPrefix)) {
+                return Role.AGENT;
             }
             return isJdk(type.getModule()) || LANGUAGES.stream().anyMatch(isPrefix) ? Role.RUNTIME : Role.APPLICATION;
         }
@@ -76,8 +85,9 @@ public final class Caller {
             return null;
         }
         for (StackFrame frame : frames) {
-            if (frame.getMethodName().equals("<clinit>")) {
-                Class<?> type = frame.getDeclaringClass();
+            Class<?> type = frame.getDeclaringClass();
+            // The initializer of a fresh class runs at each start, so it is ordinary code of its node.
+            if (frame.getMethodName().equals("<clinit>") && !(type.getClassLoader() instanceof FreshClassLoader)) {
                 return isJdk(type.getModule()) ? null : new Caller(frames, index, type);
             }
         }
@@ -134,8 +144,28 @@ public final class Caller {
                         .orElse("");
     }
 
-    private static boolean isInFolder(Class<?> type) {
-        CodeSource source = type.getProtectionDomain().getCodeSource();
+    /** Returns the innermost location of a stack that is in the application or in a library. */
+    public static String location(StackTraceElement[] stack) {
+        return Arrays.stream(stack)
+                .filter(frame -> NOT_APPLICATION.stream().noneMatch(frame.getClassName()::startsWith))
+                .findFirst()
+                .map(frame -> new StackTraceElement(
+                                frame.getClassName(), frame.getMethodName(), frame.getFileName(), frame.getLineNumber())
+                        .toString())
+                .orElse(IN_JDK);
+    }
+
+    public static boolean isInfrastructure(Class<?> type) {
+        return ROLES.get(type) == Role.INFRASTRUCTURE;
+    }
+
+    /** Returns whether a class comes from a folder, and so probably from the project's own build. */
+    public static boolean isInFolder(Class<?> type) {
+        return isFolder(type.getProtectionDomain());
+    }
+
+    public static boolean isFolder(@Nullable ProtectionDomain domain) {
+        CodeSource source = domain == null ? null : domain.getCodeSource();
         return source != null && String.valueOf(source.getLocation()).endsWith("/");
     }
 

@@ -2,12 +2,19 @@ package dev.starling.junit.scope;
 
 /** A kind of call that the simulation does not control. */
 public enum Escape {
-    TIMER("a JDK timer", "use World.newScheduledExecutor"),
-    THREAD("a real thread", "use World.spawn or World.newScheduledExecutor"),
-    WAIT("a wait in real time", "wait in a task, with World.sleep, World.pending, World.newLock or World.newQueue"),
+    TIMER("a JDK timer", "set simulateThreads in the annotation, and do not use the timer in a static initializer"),
+    THREAD(
+            "a real thread",
+            "set simulateThreads in the annotation, and do not start the thread in a static initializer"),
+    WAIT(
+            "a wait in real time",
+            "set simulateThreads in the annotation, and do not wait in a listener, an invariant or a static initializer"),
     FILE("a real file", "use a Path below Node.folder"),
     SOCKET("a real socket", "use the streams of a Peer"),
-    PROCESS("a real process", "replace it with a fake in this test");
+    PROCESS("a real process", "replace it with a fake in this test"),
+    STATIC_FIELD(
+            "state that several nodes or starts share",
+            "keep it in an object of the node, or use Simulation.nodeWithFreshClasses");
 
     private final String noun;
     final String remedy;

@@ -79,6 +79,10 @@ public final class RunScope {
         return world;
     }
 
+    public ExecutionContext context() {
+        return context;
+    }
+
     /** Returns the name of the node whose code is running, or null for the test's own code. */
     public @Nullable String node() {
         return context.hostName();
@@ -135,7 +139,10 @@ public final class RunScope {
     public void report(Escape escape, Caller caller) {
         // A timer has a thread too, even if that was started before this run.
         usesRealThreads |= (escape == Escape.THREAD || escape == Escape.TIMER) && caller.initializingClass() == null;
-        String location = caller.location();
+        report(escape, caller.location());
+    }
+
+    public void report(Escape escape, String location) {
         if (escapes.add(escape, location)) {
             log.applicationLine(node(), "NOT SIMULATED: " + escape.at(location), /* problem= */ false);
         }

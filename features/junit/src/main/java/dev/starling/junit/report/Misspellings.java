@@ -1,4 +1,4 @@
-package dev.starling.junit;
+package dev.starling.junit.report;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -7,14 +7,14 @@ import java.util.Locale;
 import java.util.TreeSet;
 
 /** Finds the names that resemble a setting. They cause only a warning, because they may belong to the application. */
-final class Misspellings {
+public final class Misspellings {
     /** This covers a wrong, a missing or an extra letter, and two swapped ones. */
     private static final int DIFFERING_LETTERS_MAX = 2;
 
     private Misspellings() {}
 
     /** Returns a warning for each given name that is almost one of the known names. */
-    static List<String> find(Collection<String> given, List<String> known) {
+    public static List<String> find(Collection<String> given, List<String> known) {
         List<String> warnings = new ArrayList<>();
         for (String name : new TreeSet<>(given)) {
             known.stream()

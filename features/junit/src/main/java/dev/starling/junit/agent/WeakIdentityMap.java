@@ -3,28 +3,33 @@ package dev.starling.junit.agent;
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** A thread-safe set that neither keeps its elements alive nor calls their methods, so it can hold an object that is still under construction. */
-final class WeakIdentitySet {
-    private final Set<Reference<?>> keys = ConcurrentHashMap.newKeySet();
+/** A thread-safe map that neither keeps its keys alive nor calls their methods, so it can hold an object that is still under construction. */
+final class WeakIdentityMap<V> {
+    private final Map<Reference<?>, V> values = new ConcurrentHashMap<>();
     private final ReferenceQueue<Object> collected = new ReferenceQueue<>();
 
-    void add(Object element) {
+    void put(Object element, V value) {
         for (Reference<?> key = collected.poll(); key != null; key = collected.poll()) {
-            keys.remove(key);
+            values.remove(key);
         }
-        keys.add(new Key(element, collected));
+        values.put(new Key(element, collected), value);
     }
 
     void remove(Object element) {
-        keys.remove(new Key(element, null));
+        values.remove(new Key(element, null));
+    }
+
+    @Nullable
+    V get(Object element) {
+        return values.get(new Key(element, null));
     }
 
     boolean contains(Object element) {
-        return keys.contains(new Key(element, null));
+        return get(element) != null;
     }
 
     private static final class Key extends WeakReference<Object> {

@@ -1,4 +1,4 @@
-package dev.starling.junit;
+package dev.starling.junit.report;
 
 import dev.starling.sim.TraceHash;
 import java.util.ArrayList;
@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** The events of one run, for comparison with a second. Beyond a limit, only their hash is kept. */
-final class EventRecording implements TraceHash.Listener {
+public final class EventRecording implements TraceHash.Listener {
     private static final int EVENTS_MAX = 500_000;
     private static final int CONTEXT = 4;
 
@@ -34,7 +34,7 @@ final class EventRecording implements TraceHash.Listener {
     }
 
     /** Describes the first event that differs, with the events before it, or returns empty if the runs are equal. */
-    Optional<String> firstDifference(EventRecording second) {
+    public Optional<String> firstDifference(EventRecording second) {
         if (total == second.total) {
             return Optional.empty();
         }
@@ -67,7 +67,7 @@ final class EventRecording implements TraceHash.Listener {
     private String line(int index) {
         return index >= events.size()
                 ? "  the run has ended"
-                : RunLog.timed(
+                : LogExcerpt.timed(
                         events.get(index).timeNs() / 1_000_000,
                         events.get(index).description().get());
     }

@@ -1,0 +1,80 @@
+package dev.starling.junit.threads;
+
+import dev.starling.junit.scope.FreshClassLoader;
+import java.io.Serializable;
+import java.lang.invoke.MethodHandleInfo;
+import java.lang.invoke.MethodType;
+import java.lang.invoke.SerializedLambda;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Runs the code of a lambda expression in a new class loader at each start of a node. */
+public final class FreshStart {
+    private static final String ADVICE =
+            "; call a static method from it, and pass only objects of the JDK and of Starling, such as a local variable with a List";
+
+    private final Class<?> kind;
+    private final SerializedLambda lambda;
+    private final List<String> packages;
+
+    public FreshStart(Serializable program, List<String> packages) {
+        kind = program.getClass();
+        lambda = describe(program);
+        this.packages = packages;
+        if (lambda.getImplMethodKind() != MethodHandleInfo.REF_invokeStatic) {
+            throw new IllegalArgumentException("a program with fresh classes cannot use an instance of "
+                    + lambda.getImplClass().replace('/', '.') + ADVICE);
+        }
+        for (String name : packages) {
+            // A jar need not have entries for its folders, so only the form of the name can be checked.
+            if (!name.matches("\\p{javaJavaIdentifierStart}[\\p{javaJavaIdentifierPart}.]*(?<!\\.)")) {
+                throw new IllegalArgumentException("\"" + name + "\" is not a package; write its name, such as org.h2");
+            }
+        }
+    }
+
+    private static SerializedLambda describe(Serializable program) {
+        try {
+            Method writeReplace = program.getClass().getDeclaredMethod("writeReplace");
+            writeReplace.setAccessible(true);
+            return (SerializedLambda) writeReplace.invoke(program);
+        } catch (ReflectiveOperationException | ClassCastException e) {
+            throw new IllegalArgumentException(
+                    "a program with fresh classes must be a lambda expression or a reference to a static method, not "
+                            + program.getClass().getName(),
+                    e);
+        }
+    }
+
+    /** Calls the lambda expression with its one argument. */
+    public void run(Object node) throws Exception {
+        ClassLoader loader = new FreshClassLoader(kind.getClassLoader(), packages);
+        Thread.currentThread().setContextClassLoader(loader);
+        Method method = Class.forName(lambda.getImplClass().replace('/', '.'), false, loader)
+                .getDeclaredMethod(
+                        lambda.getImplMethodName(),
+                        MethodType.fromMethodDescriptorString(lambda.getImplMethodSignature(), loader)
+                                .parameterArray());
+        List<Object> arguments = new ArrayList<>();
+        for (int i = 0; i < lambda.getCapturedArgCount(); i++) {
+            Class<?> type = method.getParameterTypes()[i];
+            if (loader.equals(type.getClassLoader())) {
+                throw new IllegalArgumentException(
+                        "a program with fresh classes cannot use the test's instance of " + type.getName() + ADVICE);
+            }
+            arguments.add(lambda.getCapturedArg(i));
+        }
+        arguments.add(node);
+        method.setAccessible(true);
+        try {
+            method.invoke(null, arguments.toArray());
+        } catch (InvocationTargetException e) {
+            if (e.getTargetException() instanceof Error error) {
+                throw error;
+            }
+            throw e.getTargetException() instanceof Exception exception ? exception : e;
+        }
+    }
+}
