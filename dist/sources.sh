@@ -15,7 +15,8 @@ copy_sources() {
   done | tar -C "$ROOT" --null -cf - -T - | tar -C "$1" -xf -
   [[ ${PIPESTATUS[*]} == '0 0 0 0' ]] || return
   # The sed of macOS edits in place only with a suffix.
-  find "$1" -name pom.xml -exec sed -i.before -e "s|>${current//./\\.}<|>$2<|" -e "s|<groupId>dev\.starling<|<groupId>$RELEASE_GROUP<|" {} + \
+  find "$1" -name pom.xml -exec sed -i.before -e "s|>${current//./\\.}<|>$2<|" -e "s|<groupId>dev\.starling<|<groupId>$RELEASE_GROUP<|" \
+    -e "s|localRepository}/dev/starling/|localRepository}/${RELEASE_GROUP//.//}/|" {} + \
     && find "$1" -name pom.xml.before -delete
 }
 
