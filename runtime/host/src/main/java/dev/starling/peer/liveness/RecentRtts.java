@@ -1,10 +1,7 @@
 package dev.starling.peer.liveness;
 
 import dev.starling.liveness.Timing;
-import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.Deque;
-import java.util.Iterator;
 
 /**
  * The recent probe round-trip times over all connections of a host. If most are slow, the host or its uplink is busy,
@@ -15,27 +12,29 @@ final class RecentRtts {
     private static final int SAMPLES_MIN = 3;
     private static final long WINDOW_NS = Timing.KEEP_ALIVE_NS;
 
-    private record Sample(long atNs, long rttNs) {}
-
-    private final Deque<Sample> latest = new ArrayDeque<>();
+    private final long[] timesNs = new long[SAMPLES_MAX];
+    private final long[] rttsNs = new long[SAMPLES_MAX];
+    private long recorded;
 
     void record(long ns, long nowNs) {
-        if (latest.size() == SAMPLES_MAX) {
-            latest.removeFirst();
-        }
-        latest.add(new Sample(nowNs, ns));
+        int oldest = (int) (recorded++ % SAMPLES_MAX);
+        timesNs[oldest] = nowNs;
+        rttsNs[oldest] = ns;
     }
 
     /** Returns the median, or 0 if there are too few samples. */
     long medianNs(long nowNs) {
-        latest.removeIf(sample -> nowNs - sample.atNs > WINDOW_NS);
-        if (latest.size() < SAMPLES_MIN) {
+        long[] recent = new long[SAMPLES_MAX];
+        int count = 0;
+        for (int i = 0; i < Math.min(recorded, SAMPLES_MAX); i++) {
+            if (nowNs - timesNs[i] <= WINDOW_NS) {
+                recent[count++] = rttsNs[i];
+            }
+        }
+        if (count < SAMPLES_MIN) {
             return 0;
         }
-        long[] all = new long[latest.size()];
-        Iterator<Sample> samples = latest.iterator();
-        Arrays.setAll(all, index -> samples.next().rttNs);
-        Arrays.sort(all);
-        return all[(all.length - 1) / 2];
+        Arrays.sort(recent, 0, count);
+        return recent[(count - 1) / 2];
     }
 }
