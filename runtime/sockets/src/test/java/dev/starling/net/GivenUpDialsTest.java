@@ -111,6 +111,8 @@ class GivenUpDialsTest {
                         || path.contains(".streamHost.verified")
                         // A packet that arrives after its connection has closed leaves an entry in this bounded cache.
                         || path.endsWith(".guard.credits")
+                        // Liveness remembers a reset connection for longer than this test waits.
+                        || path.endsWith(".failures.failures")
                         || path.contains(".loops"));
         return all;
     }

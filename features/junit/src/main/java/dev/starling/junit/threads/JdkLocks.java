@@ -37,7 +37,9 @@ public final class JdkLocks {
         }
         Thread holder = blocker instanceof AbstractOwnableSynchronizer ? holder(blocker) : null;
         if (holder != null) {
-            return !isInRun.test(holder) && holder.isAlive();
+            // The holder may have released the lock and ended since it was read. Only a lock that a dead thread
+            // still holds stays taken.
+            return !isInRun.test(holder) && (holder.isAlive() || !holder.equals(holder(blocker)));
         }
         // A lock without a holder is being taken or released, unless the run has yet to resume the first in its queue.
         if (host == ReentrantLock.class && blocker instanceof AbstractQueuedSynchronizer lock) {
