@@ -146,8 +146,13 @@ public final class FileSync {
         }
     }
 
-    /** Makes a folder's entries durable. It is not an error that Windows and some network file systems cannot do so. */
+    /**
+     * Makes a folder's entries durable, also on an interrupted thread that cleans up. It is not an error that Windows and some network file
+     * systems cannot do so.
+     */
     public static void folder(Path folder) throws IOException {
+        // A pending interrupt would close the channel before the sync.
+        boolean interrupted = Thread.interrupted();
         try (FileChannel entries = FileChannel.open(folder, StandardOpenOption.READ)) {
             entries.force(true);
         } catch (AccessDeniedException | NoSuchFileException cannotBeOpened) {
@@ -155,6 +160,10 @@ public final class FileSync {
         } catch (IOException e) {
             if (!meansUnsupported(e)) {
                 throw e;
+            }
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
             }
         }
     }
