@@ -53,7 +53,9 @@ class TorrentSimulationTest {
     private Metainfo metainfo;
     private Path torrentFile;
 
-    @SimulationTest(seeds = 2)
+    @SimulationTest(
+            seeds = 2,
+            regressions = "20270103057,unordered-disk:magnet@0,crash:magnet@23237+100:magnet:disk:17")
     void a_torrent_file_and_a_magnet_link_complete_after_the_faults(Simulation simulation) throws IOException {
         Variety variety = new Variety(simulation);
         download(simulation, variety, PEER_LIFETIME.plusMinutes(4));

@@ -259,6 +259,8 @@ final class WorkingFiles implements Closeable {
     public void close() throws IOException {
         try (channel) {
             if (channel.isOpen() && !FileTrees.exists(part)) {
+                // Otherwise a power cut could bring the part back without its record, as another program's file.
+                syncParent(part);
                 Files.deleteIfExists(record);
             }
         }
