@@ -78,7 +78,12 @@ class TorrentSimulationTest {
 
     @SimulationTest(
             seeds = 2,
-            regressions = "7",
+            regressions = {
+                "7",
+                "20270103030,crash:tracker@7186+4746,crash:tracker@11896+2469,crash:file@13217+3333,"
+                        + "crash:magnet@13670+46,crash:magnet@16239+46,crash:magnet@17331+833,crash:magnet@18544+46,"
+                        + "crash:file@19524+2412,crash:magnet@21352+4335,crash:seeder@22443+4712"
+            },
             faults = {
                 FaultKind.CRASH,
                 FaultKind.CRASH_DURING_WRITE,

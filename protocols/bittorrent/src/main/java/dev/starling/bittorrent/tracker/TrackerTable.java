@@ -5,7 +5,9 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.tables.ExpiringMap;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /** A tracker's table of swarms and their peers. Not thread-safe. */
@@ -51,23 +53,27 @@ public final class TrackerTable {
         swarm.expire(nowNs);
         // A peer id is not secret, so the key includes the address to prevent impersonation.
         Bytes key = Bytes.concat(request.peerId(), Bytes.wrap(from.toArray()));
+        Endpoint own = new Endpoint(from, request.port());
         if (request.event() == Announce.Event.STOPPED) {
             swarm.remove(key, nowNs);
         } else {
-            swarm.put(key, new Peer(new Endpoint(from, request.port()), request.left() == 0), nowNs + PEER_LIFETIME_NS);
+            swarm.put(key, new Peer(own, request.left() == 0), nowNs + PEER_LIFETIME_NS);
         }
-        List<Endpoint> others = new ArrayList<>();
+        // Each restart of a client leaves an entry with another peer id. It is not replaced, because it may also belong
+        // to a second client behind the same NAT, but each endpoint is listed and counted once.
+        Set<Endpoint> distinct = new LinkedHashSet<>();
         List<Endpoint> alike = new ArrayList<>();
         int[] complete = {0};
         swarm.forEach(nowNs, (id, peer) -> {
             complete[0] += peer.complete() ? 1 : 0;
             if (!id.equals(key)) {
-                (request.left() == 0 && peer.complete() ? alike : others).add(peer.at());
+                (request.left() == 0 && peer.complete() ? alike : distinct).add(peer.at());
             }
         });
         // Seeders are listed last for a seeder, but not omitted, because aria2 also reports left=0 for a magnet link.
-        int first = others.size();
-        others.addAll(alike);
+        int first = distinct.size();
+        distinct.addAll(alike);
+        List<Endpoint> others = new ArrayList<>(distinct);
         int count = request.event() == Announce.Event.STOPPED ? 0 : Math.min(request.wanted(), others.size());
         for (int i = 0; i < count; i++) {
             int j = i + random.nextInt((i < first ? first : others.size()) - i);
@@ -76,9 +82,8 @@ public final class TrackerTable {
             others.set(j, one);
         }
         // A leecher in a small swarm gets a shorter interval, so that it finds new peers soon.
-        int again = request.left() == 0 || others.size() >= FEW
-                ? INTERVAL_SECONDS
-                : others.isEmpty() ? ALONE_SECONDS : FEW_SECONDS;
+        int remote = distinct.size() - (distinct.contains(own) ? 1 : 0);
+        int again = request.left() == 0 || remote >= FEW ? INTERVAL_SECONDS : remote == 0 ? ALONE_SECONDS : FEW_SECONDS;
         return new Announce.Response(again, complete[0], swarm.size() - complete[0], others.subList(0, count));
     }
 

@@ -91,6 +91,38 @@ class TrackerTest {
     }
 
     @Test
+    void the_entries_of_a_restarted_client_are_listed_once_and_do_not_lengthen_the_interval() {
+        TrackerTable table = new TrackerTable(10, 10);
+        for (int run = 1; run <= 6; run++) {
+            assertThat(table.announce(announceAtPeerPort(run, Announce.Event.STARTED), PEER.ip(), nowNs, random)
+                            .intervalSeconds())
+                    .isEqualTo(60);
+        }
+
+        Announce.Response other = table.announce(announce(7, 9, Announce.Event.STARTED), TRACKER.ip(), nowNs, random);
+
+        assertThat(other.peers()).containsExactly(PEER);
+        assertThat(other.intervalSeconds()).isEqualTo(300);
+    }
+
+    @Test
+    void a_client_stays_listed_when_another_one_with_the_same_endpoint_leaves() {
+        TrackerTable table = new TrackerTable(10, 10);
+        table.announce(announceAtPeerPort(1, Announce.Event.STARTED), PEER.ip(), nowNs, random);
+        table.announce(announceAtPeerPort(2, Announce.Event.STARTED), PEER.ip(), nowNs, random);
+        table.announce(announceAtPeerPort(2, Announce.Event.STOPPED), PEER.ip(), nowNs, random);
+
+        assertThat(table.announce(announce(3, 9, Announce.Event.STARTED), TRACKER.ip(), nowNs, random)
+                        .peers())
+                .containsExactly(PEER);
+    }
+
+    private static Announce announceAtPeerPort(int peer, Announce.Event event) {
+        Announce usual = announce(peer, 9, event);
+        return new Announce(usual.infoHash(), usual.peerId(), PEER.port(), 0, 0, usual.left(), event, usual.wanted());
+    }
+
+    @Test
     void nobody_leaves_in_the_name_of_another() {
         TrackerTable table = new TrackerTable(10, 10);
         table.announce(announce(1, 0, Announce.Event.STARTED), PEER.ip(), nowNs, random);
