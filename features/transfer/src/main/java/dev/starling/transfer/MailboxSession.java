@@ -80,18 +80,19 @@ final class MailboxSession implements AutoCloseable {
         timer = host.eventLoop().timer(() -> handle(new WormholeInput.Tick()));
         retryTimer = host.eventLoop().timer(this::connect);
         deadlineTimer = host.eventLoop().timer(this::onDeadline);
+        long startNs = host.eventLoop().nowNs();
         host.eventLoop().execute(() -> {
-            options.serverTimeout().ifPresent(this::retryFor);
+            options.serverTimeout().ifPresent(timeout -> retryFor(timeout, startNs));
             connect();
         });
     }
 
     // ---- on the host's event loop
 
-    private void retryFor(Duration timeout) {
+    private void retryFor(Duration timeout, long startNs) {
         failureAtDeadline = "the mailbox server " + MailboxUrl.host(addresses.getLast())
                 + " could not be reached within " + Timeouts.text(timeout);
-        deadlineTimer.at(host.eventLoop().nowNs() + timeout.toNanos());
+        deadlineTimer.at(startNs + timeout.toNanos());
     }
 
     private void stopRetrying() {

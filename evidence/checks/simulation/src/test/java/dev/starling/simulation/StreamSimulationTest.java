@@ -55,7 +55,10 @@ class StreamSimulationTest {
         Baseline.check(simulation);
     }
 
-    @SimulationTest(seeds = 2)
+    @SimulationTest(
+            seeds = 2,
+            regressions = "20270103011,pause:client@2+500,suspension:server@823+1300,suspension:server@2160+600,"
+                    + "suspension:server@5060+100")
     void a_banned_or_gated_peer_opens_no_stream_on_any_path(Simulation simulation) {
         List<Duration> served = new ArrayList<>();
         Node server = simulation.node("server", node -> {

@@ -156,8 +156,11 @@ final class BlockingConnect implements ConnectRequests.Callback {
     /** Submits the request, and blocks the application's thread until the result is available. */
     HostedConnection run(ConnectRetries retries, long token, Duration timeout) {
         LinkLoop home = host.transports().hostLoop();
+        long startNs = home.nowNs();
         home.execute(() -> retries.submit(
-                token, new ConnectRequests.ConnectRequest(peer, to, forceNew, timeout.toNanos(), this).asTrusted()));
+                token,
+                new ConnectRequests.ConnectRequest(peer, to, forceNew, timeout.toNanos(), this).asTrusted(),
+                startNs));
         Runnable cancel = () -> home.execute(() -> retries.cancel(token));
         // The swarm enforces the timeout. The margin allows for a busy event loop.
         Optional<HostedConnection> connection;

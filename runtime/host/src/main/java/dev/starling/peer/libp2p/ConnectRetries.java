@@ -39,8 +39,13 @@ final class ConnectRetries {
         this.searches = searches;
     }
 
-    void submit(long token, ConnectRequest request) {
-        Retry retry = new Retry(token, request);
+    /**
+     * Starts a request.
+     *
+     * @param startNs the time of the call, from which the timeout counts even if the event loop takes the request later
+     */
+    void submit(long token, ConnectRequest request, long startNs) {
+        Retry retry = new Retry(token, request, startNs);
         open.put(token, retry);
         retry.startRound();
     }
@@ -91,7 +96,7 @@ final class ConnectRetries {
     private final class Retry implements ConnectRequests.Callback {
         private final long token;
         private final ConnectRequest request;
-        private final long startNs = home.nowNs();
+        private final long startNs;
         private final LinkLoop.Timer timer = home.timer(this::startRound);
         private final List<Attempt> attempts = new ArrayList<>(0);
         private boolean namesUnanswered;
@@ -99,9 +104,10 @@ final class ConnectRetries {
         private long roundStartNs;
         private @Nullable FailedRound lastRound;
 
-        Retry(long token, ConnectRequest request) {
+        Retry(long token, ConnectRequest request, long startNs) {
             this.token = token;
             this.request = request;
+            this.startNs = startNs;
         }
 
         private long remainingNs() {
@@ -116,7 +122,7 @@ final class ConnectRetries {
             attempts.clear();
             roundStartNs = home.nowNs();
             namesUnanswered = false;
-            searches.submit(token, request.with(remainingNs(), this));
+            searches.submit(token, request.with(Math.max(0, remainingNs()), this));
         }
 
         @Override

@@ -403,7 +403,9 @@ record DefaultProtocolHost(
     }
 
     private void submit(ConnectRequests.ConnectRequest request, Answer answer) {
-        eventLoop.execute(() -> swarm.requestConnection(request, attempt -> guarded(() -> answer.started(attempt))));
+        long startNs = eventLoop.nowNs();
+        eventLoop.execute(
+                () -> swarm.requestConnection(request, startNs, attempt -> guarded(() -> answer.started(attempt))));
     }
 
     private ConnectRequests.Callback adapt(Answer answer) {

@@ -463,13 +463,13 @@ final class SwarmDriver implements ConnectionLifecycleListener {
 
     /** Starts a connection request. */
     void requestConnection(ConnectRequests.ConnectRequest request) {
-        requestConnection(request, attempt -> {});
+        requestConnection(request, home.nowNs(), attempt -> {});
     }
 
-    void requestConnection(ConnectRequests.ConnectRequest request, Consumer<Dialing> started) {
+    void requestConnection(ConnectRequests.ConnectRequest request, long startNs, Consumer<Dialing> started) {
         long token = tokens.incrementAndGet();
         started.accept(() -> retries.cancel(token));
-        retries.submit(token, request);
+        retries.submit(token, request, startNs);
     }
 
     /** Implements {@link CarrierHost#redial}. */
