@@ -23,6 +23,9 @@ public final class PlumtreeMachine
         implements Machine<OverlayInput<PlumtreeMessage, Publish>, OverlayOutput<PlumtreeMessage, Delivered>> {
     private static final int NO_PEER = -1;
 
+    /** A broadcast is taken to be in progress for this many times {@code graftAfterNs}. */
+    private static final int RECENT_GRAFT_DELAYS = 10;
+
     private final PlumtreeConfig config;
     private final List<NeighbourLink> links;
     private final SeenIds seen;
@@ -93,7 +96,11 @@ public final class PlumtreeMachine
                     spread(item, 0, NO_PEER, env);
                 }
             }
-            case OverlayInput.LinkUp<PlumtreeMessage, Publish> in -> up(in.peer());
+            case OverlayInput.LinkUp<PlumtreeMessage, Publish> in -> {
+                if (up(in.peer())) {
+                    announceRecent(in.peer(), env);
+                }
+            }
             case OverlayInput.LinkDown<PlumtreeMessage, Publish> in -> down(in.peer());
             case OverlayInput.Tick<PlumtreeMessage, Publish> in -> tick(env);
         }
@@ -108,9 +115,23 @@ public final class PlumtreeMachine
         return null;
     }
 
-    private void up(int peer) {
-        if (find(peer) == null && links.size() < config.neighboursMax()) {
-            links.add(new NeighbourLink(peer));
+    /** Returns whether the link is new. */
+    private boolean up(int peer) {
+        return find(peer) == null && links.size() < config.neighboursMax() && links.add(new NeighbourLink(peer));
+    }
+
+    /** A peer that changes its neighbours during a broadcast may get the item from neither the old nor the new ones. */
+    private void announceRecent(int peer, Env<? super OverlayOutput<PlumtreeMessage, Delivered>> env) {
+        List<Gossip> recent = stored.reversed().stream()
+                .takeWhile(one -> (env.nowNs() - one.storedNs) / RECENT_GRAFT_DELAYS < config.graftAfterNs())
+                .limit(config.idsMax())
+                .map(one -> one.copy)
+                .toList()
+                .reversed();
+        if (!recent.isEmpty()) {
+            long[] ids = recent.stream().mapToLong(copy -> copy.item().id()).toArray();
+            int[] hops = recent.stream().mapToInt(Gossip::hops).toArray();
+            env.out(new OverlayOutput.Send<>(peer, new IHave(ids, hops)));
         }
     }
 
@@ -165,7 +186,7 @@ public final class PlumtreeMachine
         if (stored.size() == config.itemsMax()) {
             stored.remove();
         }
-        stored.add(new StoredItem(copy, except));
+        stored.add(new StoredItem(copy, except, env.nowNs()));
         for (NeighbourLink link : links) {
             if (link.eager && link.peer != except) {
                 env.out(new OverlayOutput.Send<>(link.peer, copy));

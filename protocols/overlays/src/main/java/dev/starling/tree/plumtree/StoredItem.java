@@ -14,7 +14,10 @@ final class StoredItem {
     /** The parent on that path, towards the source. */
     int from;
 
-    StoredItem(Gossip copy, int from) {
+    final long storedNs;
+
+    StoredItem(Gossip copy, int from, long storedNs) {
+        this.storedNs = storedNs;
         this.copy = copy;
         this.from = from;
         hops = copy.hops() - 1;

@@ -17,6 +17,9 @@
  * graft. A PRUNE that is in flight while its link is grafted would undo that graft. Links therefore count their grafts,
  * and a PRUNE with an older count is ignored.
  *
+ * <p>In addition to the paper, a peer announces its recent items to each new neighbour. Otherwise a peer whose links
+ * change during a broadcast could miss the item.
+ *
  * <p>If a path is at least {@code thresholdHops} longer than an announced one, the peer switches (§3.8 of the paper):
  * it sends GRAFT to the announcer and PRUNE to its old parent. With several sources, a threshold well below the
  * overlay's diameter makes the tree unstable.

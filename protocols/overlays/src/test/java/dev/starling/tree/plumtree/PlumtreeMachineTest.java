@@ -34,6 +34,19 @@ class PlumtreeMachineTest {
     }
 
     @Test
+    void a_new_neighbour_is_told_of_the_items_of_the_last_five_seconds() {
+        peer.receive(2, new Gossip(NEWS, 4));
+        peer.at(4_900_000_000L);
+        assertThat(peer.on(new OverlayInput.LinkUp<>(4))).singleElement().isInstanceOfSatisfying(Send.class, send -> {
+            assertThat(send.to()).isEqualTo(4);
+            assertThat(((IHave) send.message()).ids()).containsExactly(NEWS.id());
+        });
+        assertThat(peer.on(new OverlayInput.LinkUp<>(4))).isEmpty();
+        peer.at(5_000_000_000L);
+        assertThat(peer.on(new OverlayInput.LinkUp<>(5))).isEmpty();
+    }
+
+    @Test
     void a_duplicate_prunes_its_link() {
         peer.receive(2, new Gossip(NEWS, 4));
         assertThat(peer.receive(1, new Gossip(NEWS, 4))).containsExactly(new Send<>(1, new Prune(0)));

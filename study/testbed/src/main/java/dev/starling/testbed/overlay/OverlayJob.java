@@ -26,6 +26,8 @@ public final class OverlayJob implements AutoCloseable {
     private static final int PEERS_LEFT_MIN = 2;
     private static final long PAINTED_NS = 100_000_000;
     private static final int PAINTING = 20;
+    /** Each repair of Plumtree's tree takes 0.6 s, and one message may need several in a row. */
+    private static final int LATE_ROUNDS_MAX = 4;
 
     private static final long PAUSE_NS_MAX = 2_000_000_000L;
 
@@ -136,22 +138,27 @@ public final class OverlayJob implements AutoCloseable {
         return true;
     }
 
-    /** Publishes or searches, waits for the duration of a round, and returns the result. */
+    /**
+     * Publishes or searches, waits for the duration of a round, and returns the result. If the previous round was complete and nothing
+     * has happened since, the round also waits a limited time for late deliveries, so that they do not count as lost.
+     */
     public OverlayRound round() {
-        return round(settings.every(), () -> false);
+        boolean steady = events.isEmpty() && (rounds.isEmpty() || rounds.getLast().isWhole());
+        return round(settings.every(), steady ? settings.every().multipliedBy(LATE_ROUNDS_MAX) : Duration.ZERO);
     }
 
     /** Runs a round that ends as soon as everything is reached, or at the timeout. */
     public OverlayRound roundUntilWhole() {
-        return round(settings.patience(), () -> net.reach().whole());
+        return round(Duration.ZERO, settings.patience());
     }
 
-    private OverlayRound round(Duration atMost, BooleanSupplier done) {
+    private OverlayRound round(Duration atLeast, Duration furtherUntilWhole) {
         net.count();
         TrafficCounter.Count before = traffic.count();
         double beganMs = world.elapsed().toNanos() / 1e6;
         net.begin();
-        await(atMost, done);
+        await(atLeast, () -> false);
+        await(furtherUntilWhole, () -> net.reach().whole());
         net.count();
         RunningOverlay.Reach reach = net.reach();
         TrafficCounter.Count sent = traffic.count().minus(before);

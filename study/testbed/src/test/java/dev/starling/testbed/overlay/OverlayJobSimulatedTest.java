@@ -1,5 +1,6 @@
 package dev.starling.testbed.overlay;
 
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -56,6 +57,31 @@ class OverlayJobSimulatedTest {
         // Nobody was left with fewer links than before.
         assertThat(rounds.getLast().linksMean()).isGreaterThan(3);
         assertThat(summary.ok()).isTrue();
+    }
+
+    /** With this seed, two peers change their neighbours while the first round's message spreads. */
+    @Test
+    void plumtree_reaches_peers_whose_links_change_during_the_broadcast() {
+        OverlaySettings settings = OverlaySettings.of(OverlayKind.PLUMTREE, 50, 17).simulated();
+        try (SimulatedWorld world = SimulatedWorld.seeded(settings.seed());
+                OverlayJob job = new OverlayJob(world, settings, Progress.NONE, () -> {})) {
+            assertThat(job.start()).isTrue();
+            assertThat(job.round().reached()).isEqualTo(49);
+        }
+    }
+
+    @Test
+    void a_late_delivery_in_a_steady_overlay_does_not_count_as_lost() {
+        OverlaySettings usual = settings(OverlayKind.PLUMTREE);
+        OverlaySettings hasty = new OverlaySettings(
+                usual.kind(), PEERS, usual.version(), usual.listenHost(), 5, Duration.ofMillis(200), usual.patience());
+        try (SimulatedWorld world = SimulatedWorld.seeded(hasty.seed());
+                OverlayJob job = new OverlayJob(world, hasty, Progress.NONE, () -> {})) {
+            assertThat(job.start()).isTrue();
+            List<OverlayRound> rounds = Stream.generate(job::round).limit(5).toList();
+            assertThat(rounds).anyMatch(round -> round.latencyMsMax() > 200);
+            assertThat(job.problems()).isEmpty();
+        }
     }
 
     @Test
