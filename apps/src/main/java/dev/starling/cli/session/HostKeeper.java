@@ -107,7 +107,7 @@ final class HostKeeper {
             LocalSearch.on(peer, member, Set.copyOf(contacts.current().memberIds())::contains);
         }
         refresh();
-        if ((listens || publisher != null) && !started) {
+        if ((listens || publisher != null || hasFleet()) && !started) {
             started = true;
             Thread.ofVirtual().name("profile").start(this::run);
         }

@@ -46,6 +46,7 @@ public final class HostSession implements AutoCloseable {
     private final World world;
     private final Peer peer;
     private Optional<NamedPeer> named = Optional.empty();
+    private Optional<FleetCheck> fleetCheck = Optional.empty();
     private @Nullable DrainOptions drainOptions;
 
     private HostSession(
@@ -231,9 +232,13 @@ public final class HostSession implements AutoCloseable {
         return share != null || settings.key != null || state != null;
     }
 
-    /** Lets {@link #connect} use a ticket's addresses for that peer. */
+    /** Lets {@link #connect} use a ticket's addresses for that peer, and makes it refuse a machine that the fleet has removed. */
     void hint(NamedPeer remote) {
         named = Optional.of(remote);
+        // A running host of the profile already follows the fleet, and members must not see its identity twice.
+        if (share == null || !share.isBesideHost()) {
+            fleetCheck = remote.ticket().flatMap(ticket -> FleetCheck.start(shell, console, peer, ticket.peerId()));
+        }
     }
 
     public Peer peer() {
@@ -261,12 +266,16 @@ public final class HostSession implements AutoCloseable {
         Optional<Ticket> ticket = named.flatMap(NamedPeer::ticket)
                 .filter(known -> address.peerId().equals(Optional.of(known.peerId())));
         Duration began = world.elapsed();
-        try {
-            Duration timeout = settings.connectTimeout();
-            Connection connection = awaitConnection(
-                    address.toString(),
-                    () -> ticket.isPresent() ? ticket.get().connect(peer, timeout) : peer.connect(address, timeout));
+        Duration timeout = settings.connectTimeout();
+        Supplier<TimedConnection> dial = () -> {
+            Connection connection =
+                    ticket.isPresent() ? ticket.get().connect(peer, timeout) : peer.connect(address, timeout);
             return new TimedConnection(connection, world.elapsed().minus(began));
+        };
+        try {
+            return awaitConnection(
+                    address.toString(),
+                    () -> fleetCheck.map(check -> check.dial(dial)).orElseGet(dial));
         } catch (PeerException e) {
             if (e.code() != PeerException.Code.UNREACHABLE) {
                 throw e;
@@ -349,6 +358,7 @@ public final class HostSession implements AutoCloseable {
                 share) {
             beginClosing();
             drainIfRequested();
+            fleetCheck.ifPresent(check -> check.finish(stop));
             world.close();
         }
     }

@@ -77,6 +77,11 @@ public final class ProfileShare implements AutoCloseable {
         return process.isHost();
     }
 
+    /** Returns whether another process of the profile listens with its identity. */
+    boolean isBesideHost() {
+        return process.others().stream().anyMatch(other -> other.rank() != Rank.CLIENT);
+    }
+
     /** Returns the name of the process that is the host, for a message. */
     public String describeHost() {
         return process.describeHost();

@@ -1,5 +1,6 @@
 package dev.starling.node.host;
 
+import java.util.concurrent.atomic.AtomicReference;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.net.tunnel.Exposure;
@@ -244,11 +245,22 @@ public final class ProfileHost implements TunnelHost {
     /** Returns the service unless the fleet has removed its peer. See {@link DialGuard#verify}. */
     private RemoteService verified(ServiceRequest request, Consumer<RemoteService> dial, Duration wait) {
         RemoteService service = remote(request);
+        request.peerId().ifPresent(target -> verify(target, () -> dial.accept(service), wait));
+        return service;
+    }
+
+    private void verify(PeerId target, Runnable dial, Duration wait) {
         DialGuard present = guard;
         if (present != null) {
-            request.peerId().ifPresent(target -> present.verify(target, () -> dial.accept(service), wait));
+            present.verify(target, dial, wait);
         }
-        return service;
+    }
+
+    /** Returns the result of a dial, unless the fleet has removed its target. See {@link DialGuard#verify}. */
+    public <T> T dialUnlessRemoved(PeerId target, Supplier<T> dial) {
+        AtomicReference<@Nullable T> result = new AtomicReference<>();
+        verify(target, () -> result.set(dial.get()), WAIT_AFTER_DIAL);
+        return Objects.requireNonNullElseGet(result.get(), dial);
     }
 
     private Registration listenTo(ServiceRequest service, Consumer<TunnelNotice> notices) {
@@ -347,10 +359,10 @@ public final class ProfileHost implements TunnelHost {
 
     /** Pings a peer on its newest direct connection, which tunnels prefer too, or else on the one that a dial returns. */
     HostStatus.Route ping(Ticket remote, Duration connectTimeout, Duration timeout) {
-        Connection connection = peer.connections().reversed().stream()
+        Connection connection = dialUnlessRemoved(remote.peerId(), () -> peer.connections().reversed().stream()
                 .filter(one -> one.remote().equals(remote.peerId()) && one.isOpen() && !one.relayed())
                 .findFirst()
-                .orElseGet(() -> remote.connect(peer, connectTimeout));
+                .orElseGet(() -> remote.connect(peer, connectTimeout)));
         return HostStatus.Route.measure(peer, connection, timeout);
     }
 
