@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class LivenessMachine implements Machine<LivenessInput, LivenessOutput> {
     private final Map<Long, PathState> paths = new LinkedHashMap<>(2);
     private final Census census = new Census(paths.values());
+    private final FalseAlarms falseAlarms = new FalseAlarms();
     private final Trials trials;
     private final DialBudget dials;
     private @Nullable Snapshot snapshot;
@@ -95,7 +96,7 @@ public final class LivenessMachine implements Machine<LivenessInput, LivenessOut
         snapshot = next;
         waitingNs = Collections.disjoint(Need.POLLING, next.needs()) ? Env.NEVER : Math.min(waitingNs, nowNs);
         for (Path path : next.paths()) {
-            paths.computeIfAbsent(path.id(), id -> new PathState(path, opened++))
+            paths.computeIfAbsent(path.id(), id -> new PathState(path, opened++, falseAlarms))
                     .update(path, nowNs);
         }
         if (paths.size() > next.paths().size()) {

@@ -43,6 +43,10 @@ final class PathState {
     /** The time at which {@link #better} ends without a trial. */
     long betterUntilNs = Env.NEVER;
 
+    private final FalseAlarms falseAlarms;
+    /** The beginning of a silence that has outlasted the timeout, or would have without {@link #falseAlarms}. */
+    private long overdueSinceNs = Env.NEVER;
+
     private long stallPenaltyNs;
     private long streamDataNs;
     private Verdict reported = Verdict.LIVE;
@@ -61,7 +65,8 @@ final class PathState {
     private long timeoutMaxNs = Env.NEVER;
     private long abortedAtCount = -1;
 
-    PathState(Path path, long sequence) {
+    PathState(Path path, long sequence, FalseAlarms falseAlarms) {
+        this.falseAlarms = falseAlarms;
         this.sequence = sequence;
         this.path = path;
     }
@@ -184,7 +189,10 @@ final class PathState {
             suspect(/* roundTrip= */ path.medium() == Medium.QUIC, env);
         }
         if (verdict == Verdict.SUSPECT) {
-            long timeoutNs = quietNs + Math.min(gapAllowanceNs + probeTimeoutNs(), timeoutMaxNs);
+            if (nowNs - quietNs >= gapAllowanceNs + probeTimeoutNs()) {
+                overdueSinceNs = Math.min(overdueSinceNs, quietNs);
+            }
+            long timeoutNs = quietNs + Math.min(allowanceNs(nowNs) + probeTimeoutNs(), timeoutMaxNs);
             if (nowNs < timeoutNs) {
                 return Math.min(timeoutNs, nowNs + RETRANSMISSION_NS);
             }
@@ -197,6 +205,11 @@ final class PathState {
             probe(env);
         }
         return nowNs + RETRANSMISSION_NS;
+    }
+
+    private long allowanceNs(long nowNs) {
+        // Heartbeats do not wait behind this host's data.
+        return Math.max(gapAllowanceNs, path.heartbeats() || path.addressGone() ? 0 : falseAlarms.allowanceNs(nowNs));
     }
 
     private long probeTimeoutNs() {
@@ -240,8 +253,14 @@ final class PathState {
                             : new LivenessOutput.Superseded(
                                     path.id(), successor.path.id(), better != null ? reason : Preference.SILENT));
         }
+        if (verdict == Verdict.LIVE && overdueSinceNs != Env.NEVER) {
+            if (wasReplaced || falseAlarms.allowanceNs(env.nowNs()) > 0) {
+                falseAlarms.record(env.nowNs() - overdueSinceNs, env.nowNs());
+            }
+            overdueSinceNs = Env.NEVER;
+        }
         wasReplaced = replacement != null || (wasReplaced && verdict.isSilent());
-        Verdict shown = verdict == Verdict.SUSPECT && env.nowNs() < quietNs + gapAllowanceNs ? Verdict.LIVE : verdict;
+        Verdict shown = verdict == Verdict.SUSPECT && env.nowNs() < quietNs + allowanceNs(env.nowNs()) ? Verdict.LIVE : verdict;
         boolean changed = shown.isSilent() != reported.isSilent();
         if (shown != reported) {
             reported = shown;

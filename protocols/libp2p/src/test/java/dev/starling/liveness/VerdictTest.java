@@ -59,6 +59,31 @@ final class VerdictTest {
     }
 
     @Test
+    void two_false_alarms_make_the_host_wait_longer_for_half_a_minute() {
+        peer.connect();
+        for (int alarm = 0; alarm < 2; alarm++) {
+            path.suspect(false);
+            assertThat(after(2000)).isEqualTo(Verdict.REPLACED);
+            path.receive(10);
+            path.responds = true;
+            peer.give(new LivenessInput.Probed(path.id, true, LivenessInput.Probed.UNKNOWN, false));
+            path.responds = false;
+            assertThat(after(1000)).isEqualTo(Verdict.LIVE);
+        }
+
+        path.suspect(false);
+        assertThat(after(3900)).isEqualTo(Verdict.LIVE);
+        assertThat(after(400)).isEqualTo(Verdict.REPLACED);
+
+        peer.run(30_000);
+        ScriptedPeer.Path later = peer.connect();
+        later.responds = false;
+        later.suspect(false);
+        peer.run(250);
+        assertThat(later.verdict).isEqualTo(Verdict.REPLACED);
+    }
+
+    @Test
     void a_report_of_a_failure_finds_the_connection_that_the_peer_has_lost() {
         peer.remoteConnections = 2;
         peer.remoteLostOne = true;
