@@ -91,14 +91,15 @@ public final class StunServer {
     }
 
     private Optional<Limit> limitBehind(Refusal refusal) {
-        if (!refusal.request().equals("allocation")) {
+        boolean evicted = refusal.request().equals("eviction");
+        if (!evicted && !refusal.request().equals("allocation")) {
             return Optional.empty();
         }
         return switch (refusal.reason()) {
             case Refusal.FULL ->
                 Optional.of(new Limit(
                         "turn-allocations",
-                        "refused a TURN allocation",
+                        evicted ? "ended a TURN allocation for a new one" : "refused a TURN allocation",
                         turnLimits.allocations() + " allocations",
                         SettingHint.TURN_ALLOCATIONS.after("raise the limit")));
             case Refusal.QUOTA ->

@@ -24,6 +24,8 @@ final class Allocation {
     final Endpoint relayed;
     /** The creation time, in milliseconds since 1970. */
     long sinceMs;
+    /** The time of the last relayed datagram, or else of the creation. */
+    long usedNs;
     /** The reservation token for the next port, if one was requested. */
     Optional<Bytes> token = Optional.empty();
 

@@ -12,7 +12,10 @@ import dev.starling.core.IpAddress;
 import dev.starling.stun.StunAttribute;
 import dev.starling.stun.StunMessage;
 import dev.starling.tables.ExpiringMap;
+import dev.starling.util.FairEviction;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,8 +55,8 @@ final class AllocationHandler {
     private final ExpiringMap<FiveTuple, Allocation> byClient;
     private final Map<Integer, Allocation> bySocket = new HashMap<>();
     private final Map<Endpoint, Allocation> byRelayed = new HashMap<>();
-    /** The clients whose relay sockets are being opened, with the transaction id of each Allocate request. */
-    private final Map<FiveTuple, Bytes> opening = new HashMap<>();
+    /** The clients whose relay sockets are being opened, with the Allocate request of each. */
+    private final Map<FiveTuple, PendingAllocation> opening = new HashMap<>();
     /** The reserved second sockets of port pairs, by reservation token. */
     private final ExpiringMap<Bytes, Reserved> reserved;
 
@@ -65,6 +68,23 @@ final class AllocationHandler {
      * @param user the user whose quota it counts against until it is claimed
      */
     private record Reserved(RelaySockets.RelayPort relayPort, Authenticator.User user) {}
+
+    /**
+     * One socket that counts towards the limit on allocations.
+     *
+     * @param release frees the socket; it is null while the socket is being opened
+     */
+    private record Slot(
+            IpAddress client, long usedNs, @Nullable Runnable release) {
+        static Slot opening(IpAddress client) {
+            return new Slot(client, Long.MAX_VALUE, null);
+        }
+
+        /** Returns the unit that counts as one address, which for IPv6 is the /64 prefix. */
+        IpAddress holder() {
+            return client.v4() ? client : client.prefix();
+        }
+    }
 
     AllocationHandler(TurnLimits limits, PeerAddressFilter peerFilter, Refusals refusals) {
         this.limits = limits;
@@ -85,8 +105,7 @@ final class AllocationHandler {
             IpAddress client = allocation.client.endpoint().ip();
             if (!allowed.allows(client)) {
                 refusals.add("allocation", Refusal.REVOKED, client);
-                byClient.remove(allocation.client, env.nowNs());
-                delete(allocation, env);
+                end(allocation, env);
             }
         }
     }
@@ -150,10 +169,11 @@ final class AllocationHandler {
                     ? succeed(reply, env, allocationAttributes(existing, reply, lifetimeSeconds(reply)))
                     : reject(reply, env, 437, "Allocation Mismatch");
         }
-        Bytes before = opening.get(reply.client());
+        PendingAllocation before = opening.get(reply.client());
         if (before != null) {
             // A retransmission while the socket is being opened needs no response, because one will follow.
-            return before.equals(request.transaction()) || reject(reply, env, 437, "Allocation Mismatch");
+            return before.reply.request().transaction().equals(request.transaction())
+                    || reject(reply, env, 437, "Allocation Mismatch");
         }
         Optional<Integer> transport = request.number(StunAttribute.REQUESTED_TRANSPORT);
         Optional<Bytes> token = request.value(StunAttribute.RESERVATION_TOKEN);
@@ -185,14 +205,69 @@ final class AllocationHandler {
             releaseQuota(reservation.user(), 1);
             return createAllocation(reply, user, reservation.relayPort(), env);
         }
-        // Each pending request may need two sockets.
-        if (bySocket.size() + reserved.size() + 2 * opening.size() + more > limits.allocations()) {
+        if (!makeRoom(user.from(), more, env)) {
             return rejectAsFull(reply, env);
         }
-        opening.put(reply.client(), request.transaction());
+        PendingAllocation pending = new PendingAllocation(reply, user, more);
+        opening.put(reply.client(), pending);
         socketsByUser.merge(user, more, Integer::sum);
-        sockets.find(port(even), new PendingAllocation(reply, user, more), env);
+        sockets.find(port(even), pending, env);
         return true;
+    }
+
+    /**
+     * Returns whether a client can have more sockets. A full server takes them from the address that holds the most
+     * (ADR 76), and evicts nothing unless the whole request then fits.
+     */
+    private boolean makeRoom(IpAddress client, int count, Env<? super DatagramOutput<Void>> env) {
+        int used = bySocket.size()
+                + reserved.size()
+                + opening.values().stream().mapToInt(pending -> pending.count).sum();
+        if (used + count <= limits.allocations()) {
+            return true;
+        }
+        if (used > limits.allocations()) {
+            // The limit has been lowered, so an eviction would not free a slot.
+            return false;
+        }
+        List<Slot> slots = slots(env);
+        Slot wanted = Slot.opening(client);
+        List<Runnable> evictions = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            if (slots.size() >= limits.allocations()) {
+                Slot victim = FairEviction.victim(
+                                slots, Slot::holder, wanted.holder(), Comparator.comparingLong(Slot::usedNs))
+                        .orElse(wanted);
+                Runnable release = victim.release();
+                if (release == null) {
+                    return false;
+                }
+                slots.remove(victim);
+                evictions.add(release);
+                evictions.add(() -> refusals.add("eviction", Refusal.FULL, victim.client()));
+            }
+            slots.add(wanted);
+        }
+        evictions.forEach(Runnable::run);
+        return true;
+    }
+
+    /** Lists the sockets. A reserved one has never been used, so it is evicted before an allocation. */
+    private List<Slot> slots(Env<? super DatagramOutput<Void>> env) {
+        List<Slot> slots = new ArrayList<>();
+        for (Allocation allocation : bySocket.values()) {
+            slots.add(new Slot(allocation.user.from(), allocation.usedNs, () -> end(allocation, env)));
+        }
+        reserved.forEach(
+                env.nowNs(),
+                (token, reservation) -> slots.add(new Slot(reservation.user().from(), Long.MIN_VALUE, () -> {
+                    reserved.remove(token, env.nowNs());
+                    delete(reservation, env);
+                })));
+        for (PendingAllocation pending : opening.values()) {
+            slots.addAll(Collections.nCopies(pending.count, Slot.opening(pending.user.from())));
+        }
+        return slots;
     }
 
     /**
@@ -285,6 +360,7 @@ final class AllocationHandler {
         }
         allocation.token = token;
         allocation.sinceMs = env.epochMs();
+        allocation.usedNs = env.nowNs();
         return succeed(reply, env, allocationAttributes(allocation, reply, seconds));
     }
 
@@ -312,8 +388,7 @@ final class AllocationHandler {
         int seconds =
                 reply.request().number(StunAttribute.LIFETIME).equals(Optional.of(0)) ? 0 : lifetimeSeconds(reply);
         if (seconds == 0) {
-            byClient.remove(existing.client, env.nowNs());
-            delete(existing, env);
+            end(existing, env);
         } else {
             byClient.put(existing.client, existing, env.nowNs() + seconds * SECOND);
         }
@@ -407,18 +482,24 @@ final class AllocationHandler {
         sockets.failed(socket, env);
         Allocation lost = bySocket.get(socket);
         if (lost != null) {
-            byClient.remove(lost.client, env.nowNs());
-            delete(lost, env);
+            end(lost, env);
         }
     }
 
     /** Removes the expired allocations and port reservations. */
     void expire(Env<? super DatagramOutput<Void>> env) {
         byClient.expire(env.nowNs()).forEach(left -> delete(left.value(), env));
-        reserved.expire(env.nowNs()).forEach(left -> {
-            releaseQuota(left.value().user(), 1);
-            sockets.close(left.value().relayPort().socket(), env);
-        });
+        reserved.expire(env.nowNs()).forEach(left -> delete(left.value(), env));
+    }
+
+    private void end(Allocation allocation, Env<? super DatagramOutput<Void>> env) {
+        byClient.remove(allocation.client, env.nowNs());
+        delete(allocation, env);
+    }
+
+    private void delete(Reserved reservation, Env<? super DatagramOutput<Void>> env) {
+        releaseQuota(reservation.user(), 1);
+        sockets.close(reservation.relayPort().socket(), env);
     }
 
     private void delete(Allocation allocation, Env<? super DatagramOutput<Void>> env) {

@@ -4,7 +4,8 @@ package dev.starling.turn;
  * The limits of a TURN server. A user is an account at one IP address, so that people who share a password do not share
  * a quota.
  *
- * @param allocations the maximum number of concurrent allocations, each of which has a socket
+ * @param allocations the maximum number of concurrent allocations, each of which has a socket. At this limit, the
+ *     IP address that holds the most loses its least recently used one to a client at another address
  * @param ofUser the maximum number of allocations per user; a whole office behind one address may count as one user
  * @param peers the maximum number of peers per allocation
  * @param bytesPerSecond the rate limit per user for both directions together. The burst size is one second's worth, and

@@ -142,7 +142,11 @@ public final class TurnServerMachine implements Machine<DatagramInput<Void>, Dat
         revocationDue = allocations.size() > 0;
     }
 
-    /** Returns the refusals since the last call, for the driver to log. At most 64 are held; the counters have all. */
+    /**
+     * Returns the refusals since the last call, for the driver to log. At most 64 are held; the counters have all. A
+     * client that a full server has evicted for a new one appears with the request {@code eviction} and the reason
+     * {@link Refusal#FULL}.
+     */
     public List<Refusal> takeRefusals() {
         return refusals.take();
     }
@@ -316,6 +320,7 @@ public final class TurnServerMachine implements Machine<DatagramInput<Void>, Dat
             refusals.add("datagram", Refusal.BANDWIDTH, allocation.user.from());
             return false;
         }
+        allocation.usedNs = env.nowNs();
         return true;
     }
 

@@ -16,6 +16,7 @@ import dev.starling.stun.StunCodec;
 import dev.starling.stun.StunMessage;
 import dev.starling.stun.StunSeal;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +30,7 @@ class TurnServerMachineTest {
     private static final Endpoint ANN = Endpoint.parse("198.51.100.7:40000");
     private static final Endpoint PEER = Endpoint.parse("203.0.113.9:5000");
     private static final StunAttribute UDP = StunAttribute.number(StunAttribute.REQUESTED_TRANSPORT, 17 << 24);
+    private static final StunAttribute PAIR = new StunAttribute(StunAttribute.EVEN_PORT, Bytes.of((byte) 0x80));
     private static final Bytes KEY = StunSeal.longTermKey("ann", "starling", "secret");
     private static final TurnLimits LIMITS = new TurnLimits(6, 3, 2, 2000, 3600, 1000);
 
@@ -80,13 +82,16 @@ class TurnServerMachineTest {
         return ask(from, nonce(from), method, attributes);
     }
 
-    private StunMessage ask(Endpoint from, String nonce, int method, StunAttribute... attributes) {
+    private static byte[] signed(String nonce, int method, StunAttribute... attributes) {
         List<StunAttribute> all = new ArrayList<>(List.of(attributes));
         all.add(StunAttribute.text(StunAttribute.USERNAME, "ann"));
         all.add(StunAttribute.text(StunAttribute.REALM, "starling"));
         all.add(StunAttribute.text(StunAttribute.NONCE, nonce));
-        byte[] data = StunSeal.SHA1.sign(StunCodec.encode(request(method, all.toArray(StunAttribute[]::new))), KEY);
-        List<DatagramOutput.Send<Void>> answers = give(from, data);
+        return StunSeal.SHA1.sign(StunCodec.encode(request(method, all.toArray(StunAttribute[]::new))), KEY);
+    }
+
+    private StunMessage ask(Endpoint from, String nonce, int method, StunAttribute... attributes) {
+        List<DatagramOutput.Send<Void>> answers = give(from, signed(nonce, method, attributes));
         assertThat(answers).hasSize(1);
         byte[] answer = answers.getFirst().data();
         StunMessage read = StunCodec.decode(answer);
@@ -151,14 +156,13 @@ class TurnServerMachineTest {
     /** As RTP and RTCP want it. */
     @Test
     void an_even_port_and_the_next_one_are_found_and_the_second_is_kept_for_its_token() {
-        StunAttribute pair = new StunAttribute(StunAttribute.EVEN_PORT, Bytes.of((byte) 0x80));
-        StunMessage answer = ask(ANN, TurnCodec.ALLOCATE, UDP, pair);
+        StunMessage answer = ask(ANN, TurnCodec.ALLOCATE, UDP, PAIR);
         int port = answer.xorAddress(StunAttribute.XOR_RELAYED_ADDRESS)
                 .orElseThrow()
                 .port();
         assertThat(port).isEven();
         Bytes token = answer.value(StunAttribute.RESERVATION_TOKEN).orElseThrow();
-        assertThat(ask(ANN, TurnCodec.ALLOCATE, UDP, pair).value(StunAttribute.RESERVATION_TOKEN))
+        assertThat(ask(ANN, TurnCodec.ALLOCATE, UDP, PAIR).value(StunAttribute.RESERVATION_TOKEN))
                 .as("the first answer was lost")
                 .contains(token);
         Endpoint second = new Endpoint(ANN.ip(), 40_001);
@@ -188,26 +192,24 @@ class TurnServerMachineTest {
 
     @Test
     void ports_that_are_kept_for_tokens_count_for_their_user() {
-        StunAttribute pair = new StunAttribute(StunAttribute.EVEN_PORT, Bytes.of((byte) 0x80));
         StunAttribute over = StunAttribute.number(StunAttribute.LIFETIME, 0);
         List<Integer> codes = new ArrayList<>();
         for (int i = 0; i < LIMITS.allocations(); i++) {
-            codes.add(code(ask(ANN, TurnCodec.ALLOCATE, UDP, pair)));
+            codes.add(code(ask(ANN, TurnCodec.ALLOCATE, UDP, PAIR)));
             ask(ANN, TurnCodec.REFRESH, over);
         }
         assertThat(codes).containsExactly(0, 0, 486, 486, 486, 486);
         assertThat(code(ask(Endpoint.parse("198.51.100.8:40000"), TurnCodec.ALLOCATE, UDP)))
                 .isZero();
         bench.nowNs += 31_000_000_000L;
-        assertThat(code(ask(ANN, TurnCodec.ALLOCATE, UDP, pair)))
+        assertThat(code(ask(ANN, TurnCodec.ALLOCATE, UDP, PAIR)))
                 .as("they were let go")
                 .isZero();
     }
 
     @Test
     void who_has_all_that_he_may_have_still_gets_the_port_that_is_kept_for_him() {
-        StunAttribute pair = new StunAttribute(StunAttribute.EVEN_PORT, Bytes.of((byte) 0x80));
-        Bytes token = ask(ANN, TurnCodec.ALLOCATE, UDP, pair)
+        Bytes token = ask(ANN, TurnCodec.ALLOCATE, UDP, PAIR)
                 .value(StunAttribute.RESERVATION_TOKEN)
                 .orElseThrow();
         assertThat(code(ask(new Endpoint(ANN.ip(), 1000), TurnCodec.ALLOCATE, UDP)))
@@ -419,6 +421,100 @@ class TurnServerMachineTest {
 
         server.configure(LIMITS, ServicePolicy.OPEN);
         assertThat(code(ask(PEER, TurnCodec.ALLOCATE, UDP))).isZero();
+    }
+
+    private static Endpoint office(int client) {
+        return new Endpoint(ANN.ip(), 1000 + client);
+    }
+
+    /** Limits the server to a number of allocations, and gives them to the clients, one each second. */
+    private void fill(Endpoint... clients) {
+        server.configure(new TurnLimits(clients.length, 128, 2, 2000, 3600, 1000), ServicePolicy.OPEN);
+        for (Endpoint client : clients) {
+            assertThat(code(ask(client, TurnCodec.ALLOCATE, UDP))).isZero();
+            bench.nowNs += 1_000_000_000L;
+        }
+    }
+
+    private boolean hasAllocation(Endpoint client) {
+        return code(ask(client, TurnCodec.REFRESH)) == 0;
+    }
+
+    @Test
+    void a_full_server_evicts_the_least_recently_used_allocation_of_the_address_that_holds_the_most() {
+        Endpoint alone = Endpoint.parse("198.51.100.8:40000");
+        fill(alone, office(0), office(1), office(2));
+        ask(office(0), TurnCodec.CHANNEL_BIND, StunAttribute.port(StunAttribute.CHANNEL_NUMBER, 0x4001), peer(PEER));
+        assertThat(give(office(0), TurnCodec.channelData(0x4001, new byte[1]))).hasSize(1);
+
+        assertThat(code(ask(PEER, TurnCodec.ALLOCATE, UDP))).isZero();
+
+        assertThat(List.of(alone, office(0), office(1), office(2)))
+                .map(this::hasAllocation)
+                .containsExactly(true, true, false, true);
+        assertThat(server.counters()).containsEntry("turn.allocations", 4L);
+        assertThat(server.takeRefusals())
+                .containsExactly(
+                        new Refusal("turn", "eviction", Refusal.FULL, Optional.of(ANN.ip()), Optional.empty()));
+    }
+
+    @Test
+    void two_addresses_never_take_allocations_from_each_other_in_turn() {
+        fill(office(0), office(1), office(2));
+        assertThat(code(ask(PEER, TurnCodec.ALLOCATE, UDP))).isZero();
+
+        assertThat(code(ask(new Endpoint(PEER.ip(), 5001), TurnCodec.ALLOCATE, UDP)))
+                .isEqualTo(508);
+        assertThat(code(ask(office(0), TurnCodec.ALLOCATE, UDP))).isEqualTo(508);
+    }
+
+    @Test
+    void the_clients_of_one_ipv6_prefix_count_as_one_address() {
+        fill(Endpoint.parse("[2001:db8::1]:1000"), Endpoint.parse("[2001:db8::2]:1000"));
+
+        assertThat(code(ask(Endpoint.parse("[2001:db8::3]:1000"), TurnCodec.ALLOCATE, UDP)))
+                .isEqualTo(508);
+        assertThat(code(ask(Endpoint.parse("[2001:db8:0:1::1]:1000"), TurnCodec.ALLOCATE, UDP)))
+                .isZero();
+    }
+
+    @Test
+    void a_request_for_two_ports_evicts_nothing_if_only_one_is_due() {
+        fill(office(0), office(1), office(2));
+
+        assertThat(code(ask(PEER, TurnCodec.ALLOCATE, UDP, PAIR))).isEqualTo(508);
+        assertThat(server.counters()).containsEntry("turn.allocations", 3L);
+    }
+
+    @Test
+    void a_reserved_port_is_evicted_before_an_allocation() {
+        fill(office(0), office(1), office(2), office(3));
+        Bytes token = ask(PEER, TurnCodec.ALLOCATE, UDP, PAIR)
+                .value(StunAttribute.RESERVATION_TOKEN)
+                .orElseThrow();
+
+        assertThat(code(ask(Endpoint.parse("198.51.100.8:40000"), TurnCodec.ALLOCATE, UDP)))
+                .isZero();
+
+        assertThat(List.of(office(2), office(3), PEER)).allMatch(this::hasAllocation);
+        StunAttribute claim = new StunAttribute(StunAttribute.RESERVATION_TOKEN, token);
+        assertThat(code(ask(new Endpoint(PEER.ip(), 5001), TurnCodec.ALLOCATE, UDP, claim)))
+                .isEqualTo(508);
+    }
+
+    @Test
+    void requests_whose_sockets_are_still_opening_count_for_their_address() {
+        fill(office(0), office(1), office(2), office(3));
+        Map<Endpoint, String> nonces = new LinkedHashMap<>();
+        for (int port = 5000; port < 5004; port++) {
+            Endpoint client = new Endpoint(PEER.ip(), port);
+            nonces.put(client, nonce(client));
+        }
+        nonces.forEach((client, nonce) ->
+                server.handle(new DatagramInput.Received<>(0, client, signed(nonce, TurnCodec.ALLOCATE, UDP)), bench));
+
+        assertThat(bench.wanted()).hasSize(2);
+        assertThat(server.counters()).containsEntry("turn.allocations", 2L);
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.admission.ServicePolicy;
+import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Connection;
@@ -12,6 +13,8 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.Stream;
+import dev.starling.peer.link.DatagramDriver;
+import dev.starling.peer.link.DatagramJob;
 import dev.starling.peer.link.TextServer;
 import dev.starling.peer.problems.ProblemLog;
 import dev.starling.relay.CircuitLimit;
@@ -24,6 +27,8 @@ import dev.starling.sim.Absent;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.transfer.Mailboxes;
+import dev.starling.turn.TurnClientMachine;
+import dev.starling.turn.TurnLimits;
 import dev.starling.wormhole.mailbox.MailboxLimits;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -272,6 +277,31 @@ class ReachedLimitsTest {
         Seed seed = seed(8, 8, 3);
         fillCircuitsFromOneAddress(seed);
         assertReported(seed.peer(), "relay-circuits-of-peer", "3 circuits of one peer", "RelayLimits.circuitsOfPeer");
+    }
+
+    @Test
+    void a_full_turn_server_takes_an_allocation_from_the_address_that_has_the_most() {
+        Seed seed = Seed.start(
+                world,
+                options -> options.turn(new TurnLimits(3, 128, 256, 1 << 20, 3600, 100), ServicePolicy.OPEN)
+                        .turnUser("ann", "secret")
+                        .peer(this::log));
+        Endpoint server = Endpoint.parse(seed.turnAddress());
+        DatagramDriver office = world.newDatagramDriver();
+        List<TurnClientMachine.Event> events = new ArrayList<>();
+        for (DatagramDriver host : List.of(office, office, office, world.newDatagramDriver())) {
+            host.open(new DatagramJob<TurnClientMachine.Command, TurnClientMachine.Event>(
+                            "turn",
+                            new TurnClientMachine(server, "ann", "secret"),
+                            List.of(Endpoint.parse("0.0.0.0:0")),
+                            2048,
+                            events::add,
+                            broken -> {}))
+                    .begin();
+            world.run(ofSeconds(1));
+        }
+        assertThat(events).hasSize(4).hasOnlyElementsOfType(TurnClientMachine.Event.Borrowed.class);
+        assertReported(seed.peer(), "turn-allocations", "for a new one", "3 allocations", "TurnLimits.allocations");
     }
 
     @Test
