@@ -93,6 +93,12 @@ final class PeerAddresses {
         return known.values().stream().anyMatch(one -> one.isDue(complete, nowNs));
     }
 
+    /** Tests whether the user named an address. */
+    boolean isOwn(Endpoint at) {
+        Contact contact = known.get(at);
+        return contact != null && contact.own;
+    }
+
     /** Marks an address as connected, so that it is not dialed. */
     void use(Endpoint at) {
         Contact contact = known.get(at);

@@ -4,7 +4,8 @@ package dev.starling.bittorrent.swarm;
  * The settings for taking part in a swarm.
  *
  * @param slots the number of regular upload slots; the default is 8, as in libtorrent 2
- * @param peersMax the connection limit; the default is 80
+ * @param peersMax the connection limit; the default is 80. At the limit, the IP address that holds the most loses one
+ *     to a peer at another address
  * @param dialingMax the limit on concurrent dials; the default is 400, because most addresses from trackers never
  *     respond
  * @param uploadPerSecond the upload limit in bytes per second, or 0 for none

@@ -8,13 +8,14 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
-import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -22,9 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput> {
     private static final long ROUND_NS = 10 * SECOND;
     private static final int OPTIMISTIC_ROUNDS = 3;
-    private static final int PER_ADDRESS_MAX = 4;
     private static final long PEX_INTERVAL_NS = 60 * SECOND;
-    private static final long IDLE_NS = 300 * SECOND;
     private static final long LASTED_NS = 60 * SECOND;
 
     private final TorrentConfig config;
@@ -32,6 +31,7 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
     private final Function<Metainfo, BitSet> unwanted;
     private final MetadataExchange metadata;
     private final PeerAddresses addresses;
+    private final PeerCapacity capacity;
     private final Slots slots;
     private final BlockUploader uploads;
     private final Map<Integer, SwarmPeer> peers = new LinkedHashMap<>();
@@ -40,6 +40,8 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
     private @Nullable PiecePicker picker;
     private boolean isPrivate;
     private int dialing;
+    private long refused;
+    private long evicted;
     private long secondNs = Env.NEVER;
     private long roundNs;
     private long contactsNs;
@@ -60,8 +62,14 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
         this.peerId = peerId;
         metadata = new MetadataExchange(infoHash);
         addresses = new PeerAddresses(config.privateAddresses());
+        capacity = new PeerCapacity(config, peers.values(), addresses);
         slots = new Slots(config.slots(), OPTIMISTIC_ROUNDS, true);
         uploads = new BlockUploader(config.uploadPerSecond());
+    }
+
+    /** Returns the numbers of peers that the connection limit has cost: {@code peers.refused} and {@code peers.evicted}. */
+    public SortedMap<String, Long> counters() {
+        return new TreeMap<>(Map.of("peers.refused", refused, "peers.evicted", evicted));
     }
 
     @Override
@@ -147,14 +155,7 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
             partner.listenPort = same.address().port();
             drop(same, "connected already", env);
         }
-        long fromSameAddress = peers.values().stream()
-                .filter(one -> one.addressKey.equals(partner.addressKey))
-                .count();
-        // More dials may succeed than there are slots, so some slots stay reserved for inbound connections.
-        int slotsMax = config.peersMax() - (in.dialed() ? config.peersMax() / 4 : 0);
-        if (corruption.isBanned(partner)
-                || (peers.size() >= slotsMax && !partner.webSeed)
-                || fromSameAddress >= PER_ADDRESS_MAX) {
+        if (corruption.isBanned(partner) || !makeRoomFor(partner, env)) {
             addresses.left(in.at(), true, env.nowNs());
             env.out(new TorrentOutput.Drop(in.peer(), "no place"));
             return;
@@ -174,6 +175,21 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
         if (partner.handshake.dht() && config.dht() && !isPrivate) {
             partner.send(new WireMessage.DhtPort(config.port()), env);
         }
+    }
+
+    /** Returns whether a new peer can stay, and evicts another for it if necessary. */
+    private boolean makeRoomFor(SwarmPeer newcomer, Env<? super TorrentOutput> env) {
+        if (!capacity.isFullFor(newcomer)) {
+            return true;
+        }
+        Optional<SwarmPeer> victim = capacity.victimFor(newcomer);
+        victim.ifPresentOrElse(one -> evict(one, "its address holds the most connections", env), () -> refused++);
+        return victim.isPresent();
+    }
+
+    private void evict(SwarmPeer partner, String reason, Env<? super TorrentOutput> env) {
+        evicted++;
+        drop(partner, reason, env);
     }
 
     /** Records a peer's listening port, so that it is not dialed while it is connected. */
@@ -235,8 +251,7 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
 
     private void dial(Env<? super TorrentOutput> env) {
         int room = config.dialingMax() - dialing;
-        // Dialing stops when half of the connection slots are in use.
-        if (room <= 0 || 2 * peers.size() >= config.peersMax()) {
+        if (room <= 0 || !capacity.mayDial()) {
             return;
         }
         peers.values().forEach(partner -> addresses.use(partner.address()));
@@ -325,7 +340,9 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
             }
             case PeerExtensions.PEX -> {
                 // BEP 11 allows one message per minute. More would evict the addresses from other sources.
-                if (!isPrivate && from.extensions.admitPex(env.nowNs(), PEX_INTERVAL_NS / 2)) {
+                if (!isPrivate
+                        && from.extensions.admitPex(env.nowNs(), PEX_INTERVAL_NS / 2)
+                        && capacity.isWithinShare(from)) {
                     PeerExtensions.addedPeers(message.body()).forEach(at -> addresses.found(at, false));
                     dial(env);
                 }
@@ -520,7 +537,8 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
         requestMetadata(env);
         if (env.nowNs() >= roundNs) {
             roundNs = env.nowNs() + ROUND_NS;
-            makeRoom(env);
+            capacity.idleVictim(picker != null && picker.complete(), env.nowNs())
+                    .ifPresent(one -> evict(one, "neither wants anything, and places are short", env));
             round(env);
         }
         if (env.nowNs() >= contactsNs) {
@@ -561,28 +579,9 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
         }
     }
 
-    /** Drops the longest-idle peer when slots are scarce, because idle peers would otherwise occupy them all. */
-    private void makeRoom(Env<? super TorrentOutput> env) {
-        boolean complete = picker != null && picker.complete();
-        boolean crowded = peers.size() >= config.peersMax()
-                || (2 * peers.size() >= config.peersMax() && addresses.hasDue(complete, env.nowNs()));
-        if (crowded) {
-            peers.values().stream()
-                    .filter(one -> !one.interested && !one.choking.interested && env.nowNs() - one.tradedAtNs > IDLE_NS)
-                    .min(Comparator.comparingLong(one -> one.tradedAtNs))
-                    .ifPresent(one -> drop(one, "neither wants anything, and places are short", env));
-        }
-    }
-
     private void round(Env<? super TorrentOutput> env) {
-        List<ChokeState> wanting = new ArrayList<>();
-        for (SwarmPeer partner : peers.values()) {
-            partner.choking.beginRound(slots.round() + 1);
-            if (partner.choking.interested) {
-                wanting.add(partner.choking);
-            }
-        }
-        Set<Integer> open = slots.next(wanting, picker != null && picker.complete(), env.random());
+        peers.values().forEach(partner -> partner.choking.beginRound(slots.round() + 1));
+        Set<Integer> open = slots.next(capacity.uploadCandidates(), picker != null && picker.complete(), env.random());
         for (SwarmPeer partner : peers.values()) {
             setUnchoked(partner, open.contains(partner.peer), env);
             partner.choking.endRound();

@@ -256,16 +256,6 @@ class TorrentMachineTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"203.0.113.1:70%02d", "'[2001:db8::%d]:7000'"})
-    void one_address_gets_four_places(String at) {
-        for (int peer = 1; peer <= 30; peer++) {
-            link(peer, Endpoint.parse(at.formatted(peer)), false, true);
-        }
-
-        assertThat(outputs(TorrentOutput.Drop.class)).hasSize(26);
-    }
-
-    @ParameterizedTest
     @CsvSource({"'[64:ff9b::c0a8:101]:7000'", "'[2002:c0a8:101::1]:7000'"})
     void a_private_address_inside_one_of_ipv6_is_not_dialed(String at) {
         give(new TorrentInput.Found(List.of(Endpoint.parse(at)), false));
