@@ -91,7 +91,8 @@ public final class SeedTorrentCommand extends CliCommand {
             throw new CommandFailed("cannot find the torrent's data: \"" + given + "\" does not exist" + FILES_HINT);
         }
         try (TorrentSession session = TorrentSession.open(shell(), console);
-                TorrentClient client = options.applyTo(new TorrentOptions()).openClient(session.world())) {
+                TorrentClient client = options.applyTo(new TorrentOptions().onNotice(console::note))
+                        .openClient(session.world())) {
             Torrent seeded =
                     client.add(torrent, known -> shell().worlds().files().openExisting(given, listing, known.pieces()));
             verify(session, seeded, torrent, given);

@@ -88,7 +88,7 @@ public final class TorrentDownload implements AutoCloseable {
         target.createFolder();
         saved = world.pending();
         monitor = new DownloadMonitor(world, this, options);
-        client = options.openClient(world);
+        client = options.openClient(world).onNotice(this::clientNotice);
         try {
             torrent = join.apply(client, target);
             torrent.addPeers(List.copyOf(options.peers), true);
@@ -278,6 +278,15 @@ public final class TorrentDownload implements AutoCloseable {
 
     private void notice(String notice) {
         options.noticeListener.accept(notice);
+    }
+
+    /** The listeners run one at a time, so the download's task reports the client's notices for as long as it runs. */
+    private void clientNotice(String notice) {
+        if (saved.isDone()) {
+            notice(notice);
+        } else {
+            monitor.post(notice);
+        }
     }
 
     static PeerException cancelled() {

@@ -158,7 +158,7 @@ public final class TorrentOptions {
      * @throws PeerException with {@code CANNOT_BIND} if the port is not available
      */
     public TorrentClient openClient(World world) {
-        TorrentClient client = listen(world);
+        TorrentClient client = listen(world).onNotice(noticeListener);
         if (dhtReadOnly) {
             client.makeDhtReadOnly();
         }

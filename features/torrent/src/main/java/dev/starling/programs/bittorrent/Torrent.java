@@ -15,6 +15,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;
 import dev.starling.peer.runner.MachineRunner;
+import dev.starling.peer.runner.RunnerLimitLog;
 import dev.starling.transfer.Store;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -87,6 +88,7 @@ public final class Torrent implements AutoCloseable {
     private final BlockBufferPool arrays = new BlockBufferPool(2 * TorrentDisk.BEHIND_BYTES);
     private final Swarm swarm = new Swarm();
     private final WebSeeds webSeeds;
+    private final PeerLimitReport peerLimit;
 
     private volatile @Nullable TorrentDisk disk;
     private volatile @Nullable Metainfo torrent;
@@ -105,6 +107,8 @@ public final class Torrent implements AutoCloseable {
 
         /** Fetches a byte range of a URL. It blocks. */
         byte[] fetch(String address, long begin, int bytes);
+
+        RunnerLimitLog peerLimitLog();
     }
 
     /**
@@ -134,12 +138,9 @@ public final class Torrent implements AutoCloseable {
         over = world.pending();
         announced = world.pending();
         filesClosed = world.pending();
-        run = new MachineRunner<>(
-                world,
-                new TorrentMachine(config, infoHash, peerId, unwanted),
-                new TorrentInput.Tick(),
-                random,
-                this::perform);
+        TorrentMachine machine = new TorrentMachine(config, infoHash, peerId, unwanted);
+        peerLimit = new PeerLimitReport(machine, dials.peerLimitLog());
+        run = new MachineRunner<>(world, machine, new TorrentInput.Tick(), random, this::perform);
         webSeeds = new WebSeeds(world, this::fetch, run::submitUnbounded, nextNumber::getAndIncrement);
         run.start("a swarm");
     }
@@ -209,7 +210,7 @@ public final class Torrent implements AutoCloseable {
     List<TorrentSource> sources() {
         List<TorrentSource> all = new ArrayList<>(webSeeds.sources());
         String status = links.size() + " connected; " + dialCount.get() + " dialed, of which " + unreachable.get()
-                + " could not be reached";
+                + " could not be reached" + peerLimit.status();
         all.add(new TorrentSource("peers", "", status, false));
         return all;
     }
@@ -342,6 +343,7 @@ public final class Torrent implements AutoCloseable {
                 dials.dial(this, out.at());
             }
             case TorrentOutput.Drop out -> {
+                peerLimit.update();
                 webSeeds.dropped(out.peer(), out.reason(), !finished);
                 uploadQueues.remove(out.peer());
                 PeerLink gone = links.remove(out.peer());

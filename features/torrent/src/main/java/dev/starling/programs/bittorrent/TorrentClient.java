@@ -20,6 +20,7 @@ import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.listen.DualStackListener;
 import dev.starling.peer.runner.HostLookup;
+import dev.starling.peer.runner.RunnerLimitLog;
 import dev.starling.peer.runner.TimedDial;
 import dev.starling.transfer.Store;
 import java.nio.ByteBuffer;
@@ -29,8 +30,10 @@ import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -55,10 +58,14 @@ public final class TorrentClient implements AutoCloseable {
     private final Map<Bytes, Torrent> torrents = new ConcurrentHashMap<>();
     private final DatagramPort port;
     private final Pending<Boolean> closed;
+    private final RunnerLimitLog peerLimitLog;
+    private volatile Consumer<? super String> noticeListener =
+            notice -> System.getLogger("dev.starling.torrent").log(System.Logger.Level.INFO, notice);
 
     private TorrentClient(World world, Multiaddr listen, TorrentConfig config) {
         this.world = world;
         closed = world.pending();
+        peerLimitLog = PeerLimitReport.newLog(world, config.peersMax(), this::notice);
         // A secret that is unpredictable on the real network and reproducible in a simulation.
         byte[] secret = Hashes.sha256(world.newIdentity().peerId().bytes().toArray());
         random = new SplittableRandom(ByteBuffer.wrap(secret).getLong());
@@ -103,6 +110,19 @@ public final class TorrentClient implements AutoCloseable {
      */
     public static TorrentClient open(World world, Multiaddr listen, TorrentConfig config) {
         return new TorrentClient(world, listen, config);
+    }
+
+    /**
+     * Sets a listener for human-readable notices, such as that a torrent has reached its connection limit. It runs on a task of the
+     * world. By default, they are logged to the system logger {@code dev.starling.torrent}.
+     */
+    public TorrentClient onNotice(Consumer<? super String> listener) {
+        noticeListener = Objects.requireNonNull(listener, "listener");
+        return this;
+    }
+
+    private void notice(String notice) {
+        world.spawn("reports a notice of a torrent", () -> noticeListener.accept(notice));
     }
 
     /** Returns the address on which the client listens. */
@@ -215,6 +235,11 @@ public final class TorrentClient implements AutoCloseable {
         @Override
         public byte[] fetch(String address, long begin, int bytes) {
             return links.fetch(trackers.request(UrlText.toUri(address), bytes).withRange(begin, bytes));
+        }
+
+        @Override
+        public RunnerLimitLog peerLimitLog() {
+            return peerLimitLog;
         }
     };
 

@@ -100,6 +100,26 @@ class TorrentSwarmTest {
     }
 
     @Test
+    void a_full_torrent_counts_each_declined_peer_and_logs_one_notice_with_the_limit() {
+        List<String> notices = new ArrayList<>();
+        TorrentConfig twoPeers = new TorrentConfig(8, 2, 400, 1024, false, 0, false);
+        TorrentClient seeder = TorrentClient.open(world, Multiaddr.parse("/ip4/0.0.0.0/tcp/6881"), twoPeers)
+                .onNotice(notices::add);
+        Torrent seeded = seeder.add(torrent, known -> MemoryFiles.of(film, PIECE));
+        for (int i = 0; i < 5; i++) {
+            client().add(torrent, known -> new MemoryFiles(BYTES)).addPeers(List.of(seeder.listenAddress()), false);
+            world.run(Duration.ofSeconds(1));
+        }
+
+        assertThat(notices)
+                .containsExactly("declined a further peer, because the limit is 2 peers of one torrent: this is normal"
+                        + " in a large swarm and needs no action (TorrentConfig.peersMax sets the limit)");
+        assertThat(seeder.sources(seeded).getLast().status())
+                .startsWith("2 connected")
+                .endsWith("3 declined and 0 replaced at the limit");
+    }
+
+    @Test
     void a_magnet_link_is_enough() {
         MemoryFiles got = new MemoryFiles(BYTES);
         Endpoint from = seed(MemoryFiles.of(film, PIECE));
