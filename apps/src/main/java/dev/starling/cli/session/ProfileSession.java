@@ -26,6 +26,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.World;
+import dev.starling.peer.problems.LimitLog;
 import dev.starling.reach.Ticket;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -275,6 +276,11 @@ public final class ProfileSession implements ContactNetwork, AutoCloseable {
     @Override
     public Subscription serve(String service, List<String> allowed, Handler handler) {
         return offer(host -> host.serve(service, allowed, handler));
+    }
+
+    @Override
+    public Optional<LimitLog> limits() {
+        return ownHosts.stream().findFirst().flatMap(own -> own.tunnels().limits());
     }
 
     /**

@@ -12,6 +12,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.node.host.ProfileHost;
 import dev.starling.node.inbox.Inbox;
 import dev.starling.node.profile.Contacts;
+import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.sim.SimulatedWorld;
@@ -66,6 +67,7 @@ class InboxTest {
 
     static final class Arrivals implements Inbox.Listener {
         final List<Inbox.Arrival> all = new ArrayList<>();
+        final List<String> notes = new ArrayList<>();
 
         @Override
         public void accepted(PeerId from, Listing listing) {}
@@ -79,7 +81,9 @@ class InboxTest {
         public void failed(PeerId from, String name, String reason, boolean resumable) {}
 
         @Override
-        public void note(String sentence) {}
+        public void note(String sentence) {
+            notes.add(sentence);
+        }
     }
 
     /** Files full of the letter x. */
@@ -113,6 +117,19 @@ class InboxTest {
 
     private boolean send(int id, Listing listing) {
         return send(id, listing, position -> {});
+    }
+
+    private void countLimitsInTheStatus() {
+        inbox.serveContacts(new ProfileHost(receiver, () -> Contacts.NONE, notice -> {}), () -> Contacts.NONE);
+    }
+
+    private void assertReported(String limit, long times, String... words) {
+        assertThat(receiver.status().counters()).containsEntry("limits." + limit, times);
+        assertThat(arrivals.notes)
+                .filteredOn(note -> note.contains("because the limit is"))
+                .singleElement()
+                .asString()
+                .contains(words);
     }
 
     private void sendAndBreakAt(long end, int id, Listing listing) {
@@ -189,6 +206,41 @@ class InboxTest {
         assertThatThrownBy(() -> send(1, folderOf(IntStream.range(0, 3000).mapToObj(n -> n + (n % 2 == 0 ? "/" : "")))))
                 .hasMessageContaining("limit of 10.00 MiB");
         assertThat(folder).isEmptyDirectory();
+    }
+
+    @Test
+    void transfers_beyond_four_of_one_sender_are_postponed_and_reported() {
+        countLimitsInTheStatus();
+        for (int i = 0; i < 4; i++) {
+            int id = i;
+            world.spawn("sends", () -> send(id, file("slow" + id, 1), position -> world.sleep(ofSeconds(20))));
+            world.sleep(ofSeconds(1));
+        }
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertThatThrownBy(() -> send(4, file("fifth", 1))).hasMessageContaining("other files from you");
+        }
+        assertReported("inbox-transfers-of-sender", 2, "4 concurrent transfers of one sender", "tries again");
+
+        world.sleep(ofSeconds(60));
+        assertThat(send(4, file("fifth", 1))).isTrue();
+    }
+
+    @Test
+    void streams_beyond_sixteen_of_one_sender_are_reset_and_reported() {
+        countLimitsInTheStatus();
+        Connection connection = sender.connect(receiver.addresses().getFirst(), ofSeconds(5));
+        for (int i = 0; i < 18; i++) {
+            connection.open(PROTOCOL).write(new byte[0]);
+        }
+        world.sleep(ofSeconds(1));
+        assertReported("inbox-streams-of-sender", 2, "16 streams of one sender");
+    }
+
+    @Test
+    void a_transfer_that_does_not_fit_is_reported_with_the_setting() {
+        countLimitsInTheStatus();
+        assertThatThrownBy(() -> send(1, file("large", 11 * MIB))).hasMessageContaining("limit");
+        assertReported("inbox-size", 1, "refused a transfer", "10.00 MiB", "--inbox-limit");
     }
 
     @Test
@@ -271,6 +323,7 @@ class InboxTest {
             sendAndBreakAt(0, id, new Listing("f" + id, true, file("a", 1).entries()));
         }
         assertThat(inbox.status().partials()).hasSize(16);
+        assertThat(arrivals.notes).anyMatch(note -> note.contains("limit is 16 unfinished transfers of one sender"));
     }
 
     @Test
@@ -279,6 +332,8 @@ class InboxTest {
         caller = receiver.peerId();
         assertThat(send(2, file("second", 8 * MIB))).isTrue();
         assertThat(inbox.status().partials()).isEmpty();
+        assertThat(arrivals.notes)
+                .anyMatch(note -> note.startsWith("removed an unfinished transfer, because the limit"));
     }
 
     @Test

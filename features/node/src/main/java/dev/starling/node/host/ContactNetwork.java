@@ -5,9 +5,11 @@ import dev.starling.node.profile.TunnelDeclaration;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.Subscription;
+import dev.starling.peer.problems.LimitLog;
 import dev.starling.reach.Ticket;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Streams to and from contacts under the profile's identity, whichever process has it. The streams need not support
@@ -47,4 +49,9 @@ public interface ContactNetwork {
      * @throws PeerException with {@code UNSUPPORTED} if the name is in use
      */
     Subscription serve(String service, List<String> allowed, Handler handler);
+
+    /** Returns the log of reached limits of the profile's peer, if that peer runs in this process. It does not block. */
+    default Optional<LimitLog> limits() {
+        return Optional.empty();
+    }
 }

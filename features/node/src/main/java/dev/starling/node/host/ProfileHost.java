@@ -18,6 +18,8 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.Subscription;
+import dev.starling.peer.problems.LimitLog;
+import dev.starling.peer.problems.ProblemLog;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.serving.InFlight;
 import dev.starling.reach.Ticket;
@@ -85,6 +87,13 @@ public final class ProfileHost implements TunnelHost {
 
     public Peer peer() {
         return peer;
+    }
+
+    @Override
+    public Optional<LimitLog> limits() {
+        return peer instanceof ProblemLog.Source log
+                ? Optional.of(log.problems().limits())
+                : Optional.empty();
     }
 
     /** Sets how long the connections of later tunnels wait for the network, unless their requests say otherwise. */

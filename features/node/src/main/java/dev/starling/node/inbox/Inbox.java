@@ -43,8 +43,6 @@ public final class Inbox {
     public static final long UNLIMITED = Long.MAX_VALUE;
 
     private static final Duration CLEANUP_INTERVAL = Duration.ofSeconds(5);
-    private static final int TRANSFERS_PER_SENDER_MAX = 4;
-    private static final int STREAMS_PER_SENDER_MAX = 16;
     private static final Duration REPLACEMENT_WAIT = Duration.ofSeconds(10);
 
     /**
@@ -90,6 +88,7 @@ public final class Inbox {
     private final InboxFolder folder;
     private final Receipts receipts;
     private final Listener listener;
+    private final InboxLimits limits;
     private final Map<PeerId, Integer> streams = new ConcurrentHashMap<>();
 
     /** Guards the fields below, and the folder against changes while it is measured. */
@@ -118,7 +117,8 @@ public final class Inbox {
         this.listener = listener;
         lock = world.newLock();
         receipts = new Receipts(profileData);
-        this.folder = new InboxFolder(folder, profileData, bytesMax, listener::note);
+        limits = new InboxLimits(world, listener::note);
+        this.folder = new InboxFolder(folder, profileData, bytesMax, listener::note, limits::report);
         try {
             FileSync.createFolders(folder);
             this.folder.removeAbandoned(Set.of(), world.clock().instant(), sender -> true);
@@ -173,6 +173,7 @@ public final class Inbox {
 
     /** Like {@link #serveContacts(ContactNetwork, Supplier)}, for the contacts that an allow-list names. */
     public Subscription serveContacts(ContactNetwork network, Supplier<Contacts> contacts, List<String> allowed) {
+        limits.countIn(network);
         Subscription service = network.serve(SERVICE, allowed, this::serve);
         Pending<Boolean> closed = world.pending();
         world.spawn("inbox cleanup", () -> {
@@ -215,7 +216,8 @@ public final class Inbox {
     /** Serves one stream of an authenticated sender that is allowed to send, and blocks until it has ended. */
     public void serve(PeerId sender, Stream stream) {
         try {
-            if (streams.merge(sender, 1, Integer::sum) > STREAMS_PER_SENDER_MAX) {
+            if (streams.merge(sender, 1, Integer::sum) > InboxLimits.STREAMS_PER_SENDER_MAX) {
+                limits.report(InboxLimits.STREAMS);
                 stream.reset();
                 return;
             }
@@ -315,7 +317,11 @@ public final class Inbox {
         long ofSender = running.values().stream()
                 .filter(other -> other.sender().equals(attempt.sender()))
                 .count();
-        if (running.containsKey(attempt.staged()) || ofSender >= (single ? 1 : TRANSFERS_PER_SENDER_MAX)) {
+        boolean conflicts = running.containsKey(attempt.staged()) || (single && ofSender > 0);
+        if (conflicts || ofSender >= InboxLimits.TRANSFERS_PER_SENDER_MAX) {
+            if (!conflicts) {
+                limits.report(InboxLimits.TRANSFERS);
+            }
             throw new PeerException(PeerException.Code.BUSY, "it is receiving other files from you");
         }
         running.put(attempt.staged(), attempt);

@@ -4,6 +4,7 @@ import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 import dev.starling.net.FileProblems;
 import dev.starling.net.disk.FileSync;
+import dev.starling.peer.problems.Limit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -20,18 +21,18 @@ import java.util.function.Predicate;
 
 /** The folder of an inbox, and the limits on its unfinished transfers. The caller keeps changes from running concurrently. */
 final class InboxFolder {
-    private static final int PARTIALS_PER_SENDER_MAX = 16;
-
     private final Path path;
     private final String tag;
     private final long bytesMax;
     private final Receipts receipts;
     private final Consumer<String> notes;
+    private final Consumer<Limit> reached;
 
-    InboxFolder(Path path, Path profileData, long bytesMax, Consumer<String> notes) {
+    InboxFolder(Path path, Path profileData, long bytesMax, Consumer<String> notes, Consumer<Limit> reached) {
         this.path = path.toAbsolutePath();
         this.bytesMax = bytesMax;
         this.notes = notes;
+        this.reached = reached;
         tag = StagingArea.tagOf(profileData);
         receipts = new Receipts(profileData);
     }
@@ -74,7 +75,7 @@ final class InboxFolder {
         try {
             StagingArea staging = locate();
             List<PartialTransfer> partials = staging.partials(running);
-            long used = new InboxSpace(staging, bytesMax).finished()
+            long used = new InboxSpace(staging, bytesMax, reached).finished()
                     + partials.stream().mapToLong(PartialTransfer::bytes).sum();
             return new InboxStatus(path, used, bytesMax, partials, Optional.empty());
         } catch (IOException e) {
@@ -128,15 +129,17 @@ final class InboxFolder {
             boolean own = !partial.running() && partial.sender().equals(Optional.of(origin.sender()));
             if (own && partial.name().equals(origin.name())) {
                 remove(other, "its sender has begun another version");
-            } else if (own && ++ofSender > PARTIALS_PER_SENDER_MAX) {
-                remove(other, "its sender has " + PARTIALS_PER_SENDER_MAX + " newer ones");
+            } else if (own && ++ofSender > InboxLimits.PARTIALS_PER_SENDER_MAX) {
+                remove(other, "its sender has " + InboxLimits.PARTIALS_PER_SENDER_MAX + " newer ones");
+                reached.accept(InboxLimits.PARTIALS);
             } else if (!other.equals(staged)) {
                 others.addFirst(partial);
             }
         }
-        for (PartialTransfer evicted :
-                new InboxSpace(staging, bytesMax).require(origin.sender(), staged, bytes, reserved, others)) {
+        InboxSpace space = new InboxSpace(staging, bytesMax, reached);
+        for (PartialTransfer evicted : space.require(origin.sender(), staged, bytes, reserved, others)) {
             remove(new StagedTransfer(evicted.folder()), "another sender needs the space");
+            reached.accept(InboxLimits.size("removed an unfinished transfer", bytesMax));
         }
     }
 

@@ -3,6 +3,7 @@ package dev.starling.node.inbox;
 import dev.starling.display.SizeText;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.problems.Limit;
 import dev.starling.transfer.Listing;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** Decides whether a transfer fits into an inbox. Everything in the folder counts, and a running transfer counts with its final size. */
 final class InboxSpace {
@@ -27,10 +29,12 @@ final class InboxSpace {
 
     private final StagingArea staging;
     private final long bytesMax;
+    private final Consumer<Limit> reached;
 
-    InboxSpace(StagingArea staging, long bytesMax) {
+    InboxSpace(StagingArea staging, long bytesMax, Consumer<Limit> reached) {
         this.staging = staging;
         this.bytesMax = bytesMax;
+        this.reached = reached;
     }
 
     /**
@@ -88,6 +92,7 @@ final class InboxSpace {
                 ? ", or delete the unfinished transfers in " + staging.folders().getFirst()
                 : "";
         if (bytes - freed > left) {
+            reached.accept(InboxLimits.size("refused a transfer", bytesMax));
             throw new PeerException(
                     PeerException.Code.STORAGE,
                     "the transfer needs " + text(bytes) + ", but the inbox has only " + text(Math.max(0, left))
