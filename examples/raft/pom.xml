@@ -7,17 +7,19 @@
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <starling.version>0.1.0-SNAPSHOT</starling.version>
+    <argLine>"-javaagent:${settings.localRepository}/dev/starling/starling-junit/${starling.version}/starling-junit-${starling.version}.jar"</argLine>
   </properties>
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>
       <artifactId>starling</artifactId>
-      <version>0.1.0-SNAPSHOT</version>
+      <version>${starling.version}</version>
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>
       <artifactId>starling-junit</artifactId>
-      <version>0.1.0-SNAPSHOT</version>
+      <version>${starling.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -174,6 +174,12 @@ class Faulty {
     }
 
     @SimulationTest(simulateThreads = true)
+    void misspelled_library(Simulation simulation) {
+        simulation.nodeWithFreshClasses("database", node -> {}, "org.h3");
+        simulation.runWithFaults(PERIOD);
+    }
+
+    @SimulationTest(simulateThreads = true)
     void needs_all_replicas(Simulation simulation) {
         var replicas = List.of("a", "b", "c").stream()
                 .map(name -> simulation.node(name, node -> {}))

@@ -161,6 +161,11 @@ class ThreadsTest {
     }
 
     @Test
+    void a_library_for_fresh_classes_must_exist() {
+        assertThat(reports.get("misspelled_library")).contains("there is no package \"org.h3\"");
+    }
+
+    @Test
     void a_run_that_is_stuck_ends_and_says_where_its_threads_wait() {
         assertThat(reports.get("monitor_that_is_never_released"))
                 .contains("the test method has waited for 10 minutes")

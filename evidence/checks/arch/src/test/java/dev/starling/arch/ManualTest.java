@@ -1,5 +1,10 @@
 package dev.starling.arch;
 
+import java.io.File;
+import java.util.jar.Manifest;
+import java.util.jar.JarOutputStream;
+import java.util.concurrent.TimeUnit;
+import org.junit.platform.launcher.listeners.TestExecutionSummary;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
@@ -190,18 +195,17 @@ class ManualTest {
                 .map(example -> dynamicTest(example.page() + ": " + example.name(), () -> run(example)));
     }
 
-    private static void run(Example example) throws IOException, ReflectiveOperationException {
+    private static void run(Example example) throws IOException, ReflectiveOperationException, InterruptedException {
+        if (example.source().contains("@SimulationTest")) {
+            simulate(example);
+            return;
+        }
         PrintStream original = System.out;
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         URL[] classes = {folder.toUri().toURL()};
         try (URLClassLoader loader = new URLClassLoader(classes, ManualTest.class.getClassLoader())) {
             System.setOut(new PrintStream(printed, true, UTF_8));
-            Class<?> type = loader.loadClass(example.name());
-            if (example.source().contains("@SimulationTest")) {
-                simulate(type, example.failure());
-            } else {
-                invoke(type);
-            }
+            invoke(loader.loadClass(example.name()));
         } finally {
             System.setOut(original);
         }
@@ -224,22 +228,55 @@ class ManualTest {
         }
     }
 
-    private static void simulate(Class<?> type, Optional<String> failure) {
-        SummaryGeneratingListener listener = new SummaryGeneratingListener();
-        LauncherFactory.create()
-                .execute(
-                        LauncherDiscoveryRequestBuilder.request()
-                                .selectors(DiscoverySelectors.selectClass(type))
-                                .configurationParameter("starling.seeds", failure.isPresent() ? "50" : "10")
-                                .configurationParameter("starling.shrink-seconds", "0")
-                                .build(),
-                        listener);
-        List<String> messages = listener.getSummary().getFailures().stream()
-                .map(failed -> failed.getException().toString())
-                .toList();
-        assertThat(listener.getSummary().getTestsStartedCount()).isOne();
-        failure.ifPresentOrElse(
-                text -> assertThat(messages).singleElement().asString().contains(text),
-                () -> assertThat(messages).isEmpty());
+    /** The agent changes the JDK's classes, so these examples get a JVM of their own. */
+    private static void simulate(Example example) throws IOException, InterruptedException {
+        Manifest manifest = new Manifest();
+        manifest.getMainAttributes().putValue("Manifest-Version", "1.0");
+        manifest.getMainAttributes().putValue("Premain-Class", "dev.starling.junit.agent.Agent");
+        manifest.getMainAttributes().putValue("Can-Retransform-Classes", "true");
+        Path agent = folder.resolve(example.name() + "-agent.jar");
+        new JarOutputStream(Files.newOutputStream(agent), manifest).close();
+        Path output = folder.resolve(example.name() + ".out");
+        Process process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-javaagent:" + agent,
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
+                        "-Dstarling.seeds=" + (example.failure().isPresent() ? 50 : 10),
+                        "-Dstarling.shrink-seconds=0",
+                        "-Dstarling.reports=" + folder.resolve("reports"),
+                        "-cp",
+                        folder + File.pathSeparator + System.getProperty("java.class.path"),
+                        OneTest.class.getName(),
+                        example.name())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        try {
+            assertThat(process.waitFor(10, TimeUnit.MINUTES)).isTrue();
+            String printed = new String(Files.readAllBytes(output), UTF_8);
+            assertThat(process.exitValue()).as(printed).isEqualTo(example.failure().isPresent() ? 1 : 0);
+            assertThat(printed).contains(example.failure().orElse("runs passed"));
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    /** Runs the single test of a class, and exits with 1 if it fails. */
+    static final class OneTest {
+        private OneTest() {}
+
+        public static void main(String[] arguments) {
+            SummaryGeneratingListener listener = new SummaryGeneratingListener();
+            LauncherFactory.create()
+                    .execute(
+                            LauncherDiscoveryRequestBuilder.request()
+                                    .selectors(DiscoverySelectors.selectClass(arguments[0]))
+                                    .build(),
+                            listener);
+            TestExecutionSummary summary = listener.getSummary();
+            summary.getFailures().forEach(failure -> System.out.println(failure.getException()));
+            System.exit(summary.getTestsStartedCount() != 1 ? 2 : (int) summary.getTotalFailureCount());
+        }
     }
 }

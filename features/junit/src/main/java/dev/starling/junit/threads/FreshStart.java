@@ -1,5 +1,10 @@
 package dev.starling.junit.threads;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.JarURLConnection;
+import java.net.URL;
+import java.util.jar.JarFile;
 import dev.starling.junit.scope.FreshClassLoader;
 import java.io.Serializable;
 import java.lang.invoke.MethodHandleInfo;
@@ -28,10 +33,27 @@ public final class FreshStart {
                     + lambda.getImplClass().replace('/', '.') + ADVICE);
         }
         for (String name : packages) {
-            // A jar need not have entries for its folders, so only the form of the name can be checked.
-            if (!name.matches("\\p{javaJavaIdentifierStart}[\\p{javaJavaIdentifierPart}.]*(?<!\\.)")) {
-                throw new IllegalArgumentException("\"" + name + "\" is not a package; write its name, such as org.h2");
+            if (name.isEmpty() || name.contains("/") || !exists(name.replace('.', '/') + "/", kind.getClassLoader())) {
+                throw new IllegalArgumentException("there is no package \"" + name
+                        + "\" on the test's class path; write the name of a library's package, such as org.h2");
             }
+        }
+    }
+
+    private static boolean exists(String folder, ClassLoader loader) {
+        // A jar need not have entries for its folders.
+        return loader.getResource(folder) != null
+                || loader.resources(JarFile.MANIFEST_NAME).anyMatch(manifest -> isInJar(folder, manifest));
+    }
+
+    private static boolean isInJar(String folder, URL manifest) {
+        try {
+            // The JDK caches this jar, so it stays open.
+            return manifest.openConnection() instanceof JarURLConnection jar
+                    && jar.getJarFile().stream()
+                            .anyMatch(entry -> entry.getName().startsWith(folder));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
