@@ -260,7 +260,8 @@ final class PathState {
             overdueSinceNs = Env.NEVER;
         }
         wasReplaced = replacement != null || (wasReplaced && verdict.isSilent());
-        Verdict shown = verdict == Verdict.SUSPECT && env.nowNs() < quietNs + allowanceNs(env.nowNs()) ? Verdict.LIVE : verdict;
+        Verdict shown =
+                verdict == Verdict.SUSPECT && env.nowNs() < quietNs + allowanceNs(env.nowNs()) ? Verdict.LIVE : verdict;
         boolean changed = shown.isSilent() != reported.isSilent();
         if (shown != reported) {
             reported = shown;

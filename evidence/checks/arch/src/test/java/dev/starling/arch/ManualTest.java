@@ -1,15 +1,11 @@
 package dev.starling.arch;
 
-import java.io.File;
-import java.util.jar.Manifest;
-import java.util.jar.JarOutputStream;
-import java.util.concurrent.TimeUnit;
-import org.junit.platform.launcher.listeners.TestExecutionSummary;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import java.io.ByteArrayOutputStream;
+import java.io.File;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.StringWriter;
@@ -21,7 +17,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -38,6 +37,7 @@ import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
+import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 /**
  * Compiles and runs the Java code of the README, the tutorials and the how-to guides, as it stands on the page. A block is a whole class, a test method or
@@ -255,7 +255,9 @@ class ManualTest {
         try {
             assertThat(process.waitFor(10, TimeUnit.MINUTES)).isTrue();
             String printed = new String(Files.readAllBytes(output), UTF_8);
-            assertThat(process.exitValue()).as(printed).isEqualTo(example.failure().isPresent() ? 1 : 0);
+            assertThat(process.exitValue())
+                    .as(printed)
+                    .isEqualTo(example.failure().isPresent() ? 1 : 0);
             assertThat(printed).contains(example.failure().orElse("runs passed"));
         } finally {
             process.destroyForcibly();

@@ -1,11 +1,8 @@
 package dev.starling.junit.threads;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.JarURLConnection;
-import java.net.URL;
-import java.util.jar.JarFile;
 import dev.starling.junit.scope.FreshClassLoader;
+import java.io.File;
+import java.io.IOException;
 import java.io.Serializable;
 import java.lang.invoke.MethodHandleInfo;
 import java.lang.invoke.MethodType;
@@ -14,6 +11,8 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
+import java.util.zip.ZipFile;
 
 /** Runs the code of a lambda expression in a new class loader at each start of a node. */
 public final class FreshStart {
@@ -43,17 +42,17 @@ public final class FreshStart {
     private static boolean exists(String folder, ClassLoader loader) {
         // A jar need not have entries for its folders.
         return loader.getResource(folder) != null
-                || loader.resources(JarFile.MANIFEST_NAME).anyMatch(manifest -> isInJar(folder, manifest));
+                || Stream.of("java.class.path", "jdk.module.path")
+                        .flatMap(key -> Stream.of(System.getProperty(key, "").split(File.pathSeparator, -1)))
+                        .anyMatch(jar -> jar.endsWith(".jar") && isInJar(folder, jar));
     }
 
-    private static boolean isInJar(String folder, URL manifest) {
-        try {
-            // The JDK caches this jar, so it stays open.
-            return manifest.openConnection() instanceof JarURLConnection jar
-                    && jar.getJarFile().stream()
-                            .anyMatch(entry -> entry.getName().startsWith(folder));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+    private static boolean isInJar(String folder, String jar) {
+        try (ZipFile entries = new ZipFile(jar)) {
+            return entries.stream().anyMatch(entry -> entry.getName().startsWith(folder));
+        } catch (IOException unreadable) {
+            // The class loader skips such an entry too.
+            return false;
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.starling.node.host;
 
-import java.util.concurrent.atomic.AtomicReference;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.net.tunnel.Exposure;
@@ -32,6 +31,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -368,10 +368,12 @@ public final class ProfileHost implements TunnelHost {
 
     /** Pings a peer on its newest direct connection, which tunnels prefer too, or else on the one that a dial returns. */
     HostStatus.Route ping(Ticket remote, Duration connectTimeout, Duration timeout) {
-        Connection connection = dialUnlessRemoved(remote.peerId(), () -> peer.connections().reversed().stream()
-                .filter(one -> one.remote().equals(remote.peerId()) && one.isOpen() && !one.relayed())
-                .findFirst()
-                .orElseGet(() -> remote.connect(peer, connectTimeout)));
+        Connection connection = dialUnlessRemoved(
+                remote.peerId(),
+                () -> peer.connections().reversed().stream()
+                        .filter(one -> one.remote().equals(remote.peerId()) && one.isOpen() && !one.relayed())
+                        .findFirst()
+                        .orElseGet(() -> remote.connect(peer, connectTimeout)));
         return HostStatus.Route.measure(peer, connection, timeout);
     }
 

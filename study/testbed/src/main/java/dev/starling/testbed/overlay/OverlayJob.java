@@ -143,7 +143,8 @@ public final class OverlayJob implements AutoCloseable {
      * has happened since, the round also waits a limited time for late deliveries, so that they do not count as lost.
      */
     public OverlayRound round() {
-        boolean steady = events.isEmpty() && (rounds.isEmpty() || rounds.getLast().isWhole());
+        boolean steady =
+                events.isEmpty() && (rounds.isEmpty() || rounds.getLast().isWhole());
         return round(settings.every(), steady ? settings.every().multipliedBy(LATE_ROUNDS_MAX) : Duration.ZERO);
     }
 

@@ -1,12 +1,12 @@
 package dev.starling.testbed.overlay;
 
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.testbed.Progress;
 import dev.starling.testbed.overlay.OverlaySettings.GnutellaVersion;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -62,7 +62,8 @@ class OverlayJobSimulatedTest {
     /** With this seed, two peers change their neighbours while the first round's message spreads. */
     @Test
     void plumtree_reaches_peers_whose_links_change_during_the_broadcast() {
-        OverlaySettings settings = OverlaySettings.of(OverlayKind.PLUMTREE, 50, 17).simulated();
+        OverlaySettings settings =
+                OverlaySettings.of(OverlayKind.PLUMTREE, 50, 17).simulated();
         try (SimulatedWorld world = SimulatedWorld.seeded(settings.seed());
                 OverlayJob job = new OverlayJob(world, settings, Progress.NONE, () -> {})) {
             assertThat(job.start()).isTrue();
