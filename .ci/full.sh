@@ -49,6 +49,8 @@ step last 190 1200 "${seeds[@]}" "$last,!${machines//,/,!}"
 
 part machines
 step fresh-seeds 190 1200 "${seeds[@]}" "$machines"
+step fleet 110 1200 .ci/german evidence/system/tunnels/fleet
+step contacts 90 900 .ci/german evidence/system/contacts/run
 
 # The day computes for about 50 minutes on one core. Its peers touch much memory, so huge pages and a large young generation save time.
 part community
@@ -58,6 +60,8 @@ part release
 step libraries 150 1200 evidence/checks/package/libraries
 
 part packages
+step installed 120 900 evidence/checks/package/run
+step services 90 900 evidence/checks/platforms/services
 step image 130 900 evidence/checks/package/run image
 step download 150 900 .ci/check dist/download 0.0.1 --native
 step site 110 900 docs/build-site
@@ -67,6 +71,7 @@ step bundles 100 600 dist/third-party/yjs/run
 part compat
 step newest 100 1200 evidence/compat/run newest
 step oldest 100 900 evidence/compat/run oldest
+step extended 90 900 evidence/compat/run extended
 step scenarios 140 900 evidence/compat/run scenarios
 step repeated 100 900 evidence/compat/run repeated
 
@@ -105,6 +110,7 @@ step file-sharing 60 600 evidence/interop/file-sharing/run
 for browser in chromium firefox; do
   part "$browser"
   pages=(env "EVIDENCE_BROWSER=$browser" evidence/system/browser/run --rest)
+  [[ $browser == chromium ]] || step quick 150 900 env EVIDENCE_BROWSER=firefox evidence/system/browser/run --quick
   step lessons 160 1200 "${pages[@]}" LessonsTest,HallTest,DemoPageTest
   step numbers 160 1200 "${pages[@]}" NumbersTest,OverlayTest,AccessTest
   step pages 160 1200 "${pages[@]}" '!LessonsTest,!HallTest,!DemoPageTest,!NumbersTest,!OverlayTest,!AccessTest'

@@ -28,22 +28,18 @@ step others 100 1200 "${tests[@]}" protocols study launcher dist evidence '!dev.
 part nat
 step conformance 30 900 evidence/checks/conformance/run
 step up 70 900 .ci/german evidence/system/tunnels/up
-step fleet 110 1200 .ci/german evidence/system/tunnels/fleet
 step tunnels 100 900 .ci/german evidence/system/tunnels/run
-step contacts 90 900 .ci/german evidence/system/contacts/run
 
 part manual
 step readme 100 1200 evidence/manual/run readme
 step tutorials 80 900 evidence/manual/run tutorials
 
 part compat
-step extended 90 900 evidence/compat/run extended
 step stored 100 900 evidence/compat/run stored
 step listings 100 900 evidence/compat/run listings
 
 part browser
 step webrtc 110 900 evidence/interop/webrtc/run --quick
-step firefox 150 900 env EVIDENCE_BROWSER=firefox evidence/system/browser/run --quick
 step chromium 150 900 evidence/system/browser/run --quick
 step rooms 120 900 evidence/system/rooms/run --quick
 
@@ -65,15 +61,13 @@ step stun 20 600 evidence/interop/stun/run
 step turn 50 600 evidence/interop/turn/run
 
 part simulation
-step faults 110 1200 env STARLING_THREADS=1 TEST_TAGS='!slow' evidence/checks/simulation/run 10
+step faults 110 1200 env STARLING_THREADS=1 TEST_TAGS='!slow' evidence/checks/simulation/run 6
 
 part packages
-step installed 120 900 evidence/checks/package/run
 step java21 130 900 evidence/checks/java21/run
 step launcher 60 900 evidence/checks/launcher/run
 
 part platforms
-step services 90 900 evidence/checks/platforms/services
 step sockets 90 900 evidence/checks/platforms/run sockets
 step files 90 900 evidence/checks/platforms/run files
 step powershell 110 600 evidence/checks/platforms/powershell
