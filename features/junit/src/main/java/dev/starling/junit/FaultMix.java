@@ -77,10 +77,14 @@ final class FaultMix {
             dice.weighted(options, kind -> kinds.contains(kind) ? 0 : companionWeight(victim, kind))
                     .ifPresent(kinds::add);
         }
-        // A wrong clock hides no other fault, and it does harm mostly while another one makes the program rely on its
-        // timeouts.
+        return addClockJump(victim, kinds);
+    }
+
+    /** A wrong clock hides no other fault, and it does harm mostly while another one makes the program rely on its timeouts. */
+    List<FaultKind> addClockJump(Node victim, List<FaultKind> others) {
+        List<FaultKind> kinds = new ArrayList<>(others);
         if (victim.activity.readsWallClock()
-                && options.contains(FaultKind.CLOCK_JUMP)
+                && allows(victim, FaultKind.CLOCK_JUMP)
                 && !kinds.contains(FaultKind.CLOCK_JUMP)
                 && dice.chance(0.8)) {
             kinds.add(FaultKind.CLOCK_JUMP);

@@ -22,7 +22,9 @@ final class FaultSearch implements FaultSource {
         AIMED(7),
         /** One incident, repeated at any change of state. */
         PURSUING(10),
-        SAVAGE(2);
+        SAVAGE(2),
+        /** Rounds that each cut the busiest replica off from the others. It is drawn separately, which keeps released seeds. */
+        ISOLATING(0);
 
         final int weight;
 
@@ -30,6 +32,8 @@ final class FaultSearch implements FaultSource {
             this.weight = weight;
         }
     }
+
+    private static final double ISOLATING_SHARE = 0.15;
 
     private final List<Fault> permanent;
     private final TimedFaults timed;
@@ -51,8 +55,13 @@ final class FaultSearch implements FaultSource {
                 ? new SwitchSearch(stream.apply("task switches"), periodMs)
                 : null;
         Dice dice = stream.apply("schedule");
-        Intensity intensity =
-                dice.weighted(List.of(Intensity.values()), one -> one.weight).orElseThrow();
+        boolean isolating = threaded
+                && kinds.contains(FaultKind.PARTITION)
+                && nodes.stream().anyMatch(node -> Incidents.canBeIsolated(node, nodes))
+                && stream.apply("isolation").chance(ISOLATING_SHARE);
+        Intensity intensity = isolating
+                ? Intensity.ISOLATING
+                : dice.weighted(List.of(Intensity.values()), one -> one.weight).orElseThrow();
         FaultMix mix = new FaultMix(dice, kinds, intensity != Intensity.ROUNDS);
         Incidents incidents = new Incidents(dice, mix, nodes, periodMs);
         long minutes = Math.clamp(periodMs / 60_000, 1, 8);
@@ -62,6 +71,7 @@ final class FaultSearch implements FaultSource {
             case NONE, PURSUING -> {}
             case LIGHT -> timed.scatter(dice.uniform(2, 5));
             case ROUNDS -> timed.alternate(dice.logUniform(2, 5 * minutes));
+            case ISOLATING -> timed.isolate(dice.uniform(2, 4 * minutes));
             case HEAVY -> timed.scatter(dice.logUniform(5, 12 * minutes));
             case AIMED -> timed.scatter(1);
             case SAVAGE -> timed.scatter(dice.logUniform(12, 30 * minutes));

@@ -3,6 +3,7 @@ package dev.starling.junit;
 import dev.starling.sim.step.Step;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -28,6 +29,24 @@ final class Incidents {
             double load = busy ? 1 + node.activity.load() : 1;
             return mix.allowsAny(node) ? load * load * load * (node.isSeed() ? 0.3 : 1) : 0;
         });
+    }
+
+    static boolean canBeIsolated(Node node, List<Node> all) {
+        return node.canHave(FaultKind.PARTITION)
+                && all.stream().anyMatch(other -> !other.equals(node) && other.isReplicaOf(node));
+    }
+
+    List<Fault> isolateBusiestReplica(long startMs, long durationMs) {
+        return nodes.stream()
+                .filter(node -> canBeIsolated(node, nodes))
+                .max(Comparator.comparingDouble(node -> node.activity.load()))
+                .map(victim -> {
+                    List<FaultKind> kinds = mix.addClockJump(victim, List.of(FaultKind.PARTITION));
+                    Incident incident =
+                            new Incident(kinds, Incident.Scope.ALONE, durationMs, Incident.Recovery.TOGETHER);
+                    return faults(incident, victim, startMs);
+                })
+                .orElse(List.of());
     }
 
     Incident draw(List<FaultKind> kinds, long durationMs) {

@@ -14,7 +14,9 @@ final class TimedFaults {
         /** The incident hits the previous victim around the end of its fault, because recovery is the least tested code. */
         DURING_RECOVERY,
         /** The previous incident happens again soon after its end, as in a restart loop or on a flapping link. */
-        REPEATED
+        REPEATED,
+        /** The incident separates the busiest replica, which is probably a leader, from the others. */
+        ISOLATING
     }
 
     private record Slot(long series, Relation relation, long durationMs) {}
@@ -45,10 +47,19 @@ final class TimedFaults {
 
     /** Plans one incident after another, with time to recover between them, as Jepsen's nemesis does. */
     void alternate(long rounds) {
+        alternate(rounds, Relation.INDEPENDENT);
+    }
+
+    /** Plans rounds in which a leader may keep serving some clients while its successor serves the others. */
+    void isolate(long rounds) {
+        alternate(rounds, Relation.ISOLATING);
+    }
+
+    private void alternate(long rounds, Relation relation) {
         long roundMs = periodMs / rounds;
         for (long round = 0; round < rounds; round++) {
             long calmMs = dice.uniform(roundMs / 5, 2 * roundMs / 5);
-            slots.put(round * roundMs + calmMs, new Slot(round, Relation.INDEPENDENT, roundMs - calmMs));
+            slots.put(round * roundMs + calmMs, new Slot(round, relation, roundMs - calmMs));
         }
     }
 
@@ -88,6 +99,9 @@ final class TimedFaults {
         Slot slot = slots.get(nowMs);
         if (slot == null) {
             return List.of();
+        }
+        if (slot.relation() == Relation.ISOLATING) {
+            return incidents.isolateBusiestReplica(nowMs, slot.durationMs());
         }
         Strike previous = latestOfSeries.get(slot.series());
         Node victim = previous == null ? incidents.drawVictim().orElse(null) : previous.victim();
