@@ -20,6 +20,13 @@
       <groupId>io.microraft</groupId>
       <artifactId>microraft</artifactId>
       <version>0.7</version>
+      <exclusions>
+        <!-- MicroRaft lists this build plugin as a dependency. It brings JUnit 3, which keeps Surefire from running the tests. -->
+        <exclusion>
+          <groupId>net.ju-n.maven.plugins</groupId>
+          <artifactId>checksum-maven-plugin</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>
