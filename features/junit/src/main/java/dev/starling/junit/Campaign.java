@@ -4,9 +4,11 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionService;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
@@ -32,6 +34,10 @@ final class Campaign {
     private final long beganNs = System.nanoTime();
     private final Coverage coverage;
     private final Map<String, Found> failures = new HashMap<>();
+    /** The runs to repeat alone. Paused tasks keep their real monitors, so two runs can deadlock on those in static fields. */
+    private final NavigableSet<Long> blocked = new ConcurrentSkipListSet<>();
+
+    private volatile boolean parallel;
     private long next;
     private long reportedSeconds;
 
@@ -40,6 +46,7 @@ final class Campaign {
         this.runner = runner;
         this.output = output;
         coverage = new Coverage(settings.kinds);
+        parallel = settings.threads > 1;
         next = -settings.regressions.size();
     }
 
@@ -51,6 +58,12 @@ final class Campaign {
         }
         for (int i = 0; i < settings.threads; i++) {
             ended.take().get();
+        }
+        if (!blocked.isEmpty()) {
+            output.accept(
+                    "a run was blocked, perhaps by a static lock that a parallel run held, so the seeds continue one at a"
+                            + " time; starling.threads=1 saves this delay");
+            workers.submit(this::workAlone).get();
         }
         output.accept(status() + coverage.details() + (settings.simulateThreads ? UNSEEN : ""));
         if (coverage.runs == coverage.skipped) {
@@ -78,11 +91,29 @@ final class Campaign {
 
     private void work() {
         for (OptionalLong taken = take(); taken.isPresent(); taken = take()) {
-            long index = taken.getAsLong();
-            RunSpec spec = index < 0
-                    ? settings.regressions.get((int) index + settings.regressions.size())
-                    : RunSpec.searching(settings.firstSeed + offset(index));
-            finished(index, index % REPEAT_EVERY == 0 ? runner.runTwice(spec) : runner.run(spec));
+            run(taken.getAsLong());
+        }
+    }
+
+    private void workAlone() {
+        parallel = false;
+        for (Long index = blocked.pollFirst(); index != null; index = blocked.pollFirst()) {
+            run(index);
+        }
+        work();
+    }
+
+    private void run(long index) {
+        RunSpec spec = index < 0
+                ? settings.regressions.get((int) index + settings.regressions.size())
+                : RunSpec.searching(settings.firstSeed + offset(index));
+        RunResult result = index % REPEAT_EVERY == 0 ? runner.runTwice(spec) : runner.run(spec);
+        if (parallel
+                && settings.simulateThreads
+                && result.failure().filter(Failure::isBlocked).isPresent()) {
+            blocked.add(index);
+        } else {
+            finished(index, result);
         }
     }
 
@@ -93,6 +124,7 @@ final class Campaign {
     /** Returns the index of the next run, which is negative for a regression. */
     private synchronized OptionalLong take() {
         boolean over = offset(next) >= settings.seeds
+                || !blocked.isEmpty()
                 || (next > 0 && seconds() >= settings.seconds)
                 || (!failures.isEmpty() && !settings.keepGoing);
         return over ? OptionalLong.empty() : OptionalLong.of(next++);

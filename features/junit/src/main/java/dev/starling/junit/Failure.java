@@ -56,8 +56,18 @@ record Failure(
                 : check + " " + root.getClass().getName() + " at " + place;
         String text = message(top) + (root.equals(top) ? "" : ": " + message(root));
         // Each repetition would wait for the watchdog again.
-        boolean blocked = chain.stream().anyMatch(HandlerBlockedException.class::isInstance);
-        return new Failure(text, signature, top, timeMs, !blocked);
+        return new Failure(text, signature, top, timeMs, !isBlocked(thrown));
+    }
+
+    /** Returns whether a task has waited for something outside the simulator. */
+    boolean isBlocked() {
+        return isBlocked(cause);
+    }
+
+    private static boolean isBlocked(@Nullable Throwable thrown) {
+        return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
+                .limit(CAUSES_MAX)
+                .anyMatch(HandlerBlockedException.class::isInstance);
     }
 
     static Failure nondeterministic(String evidence, @Nullable Failure original) {

@@ -124,6 +124,15 @@ class ThreadsTest {
     }
 
     @Test
+    @Tag("slow")
+    void seeds_that_block_each_other_on_static_monitors_continue_one_at_a_time()
+            throws IOException, InterruptedException {
+        String output = run(List.of(agent, "-Dstarling.seeds=4"), "StaticMonitors");
+        assertThat(failures(output)).isEmpty();
+        assertThat(output).contains("4 of 4 runs passed");
+    }
+
+    @Test
     void a_race_is_shrunk_to_one_switch_with_its_source_line() {
         for (String test : List.of("check_then_act", "lost_update_of_a_map", "lost_update_around_a_write")) {
             assertThat(reports.get(test)).containsPattern("shrunk from \\d+:\\n +\\S+ s  " + SWITCH + "\\nReplay");

@@ -1,6 +1,7 @@
 package dev.starling.junit.threads;
 
 import dev.starling.junit.scope.FreshClassLoader;
+import dev.starling.junit.scope.RunScope;
 import java.io.File;
 import java.io.IOException;
 import java.io.Serializable;
@@ -11,6 +12,9 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 
@@ -18,6 +22,9 @@ import java.util.zip.ZipFile;
 public final class FreshStart {
     private static final String ADVICE =
             "; call a static method from it, and pass only objects of the JDK and of Starling, such as a local variable with a List";
+
+    /** The folders of the packages that exist, so that each seed need not search the jars again. */
+    private static final Map<String, Boolean> FOUND = new ConcurrentHashMap<>();
 
     private final Class<?> kind;
     private final SerializedLambda lambda;
@@ -39,7 +46,18 @@ public final class FreshStart {
         }
     }
 
+    /** Searches outside the run, which would report the jars as real files. */
     private static boolean exists(String folder, ClassLoader loader) {
+        Optional<RunScope> run = Optional.ofNullable(RunScope.current());
+        run.ifPresent(RunScope::leave);
+        try {
+            return FOUND.computeIfAbsent(folder, absent -> isOnClassPath(folder, loader) ? true : null) != null;
+        } finally {
+            run.ifPresent(RunScope::enter);
+        }
+    }
+
+    private static boolean isOnClassPath(String folder, ClassLoader loader) {
         // A jar need not have entries for its folders.
         return loader.getResource(folder) != null
                 || Stream.of("java.class.path", "jdk.module.path")
