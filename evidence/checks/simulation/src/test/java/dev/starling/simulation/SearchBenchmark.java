@@ -10,6 +10,7 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,7 @@ public final class SearchBenchmark {
     private final int starts = Integer.getInteger("search.starts");
     private final int runsMax = Integer.getInteger("search.runs");
     private final int correctSeeds = Integer.getInteger("search.correct");
+    private final int costSeeds = Integer.getInteger("search.cost");
     private final long firstSeed = Long.getLong("search.first-seed");
     private final boolean replays = Boolean.getBoolean("search.replays");
     private int errors;
@@ -68,6 +70,9 @@ public final class SearchBenchmark {
             if (!bugs.isEmpty() && (correctSeeds > 0 || replays)) {
                 load(application, application.correct(), test -> checkCorrect(application.name(), bugs, test));
             }
+            if (!bugs.isEmpty() && costSeeds > 0) {
+                compareCost(application);
+            }
             for (Bug bug : bugs) {
                 if (replays) {
                     load(application, bug.variant(), test -> replay(bug, test));
@@ -88,6 +93,36 @@ public final class SearchBenchmark {
                 new URLClassLoader(new URL[] {folder.toUri().toURL()})) {
             action.accept(loader.loadClass(application.testClass()));
         }
+    }
+
+    /** Runs the same seeds of the application on the methods of {@code World}, and on the JDK's threads, sleeps and queues. */
+    private void compareCost(BenchmarkApplication application) throws IOException, ClassNotFoundException {
+        Variant world = application.correct().replaceAll("simulateThreads = true", "simulateThreads = false");
+        Variant threads = application
+                .correct()
+                .replaceAll("world\\.spawn\\((\"\\w+\"), ", "Thread.ofVirtual().name($1).start(")
+                .replaceAll(
+                        "(?:simulation\\.world\\(\\)|world)\\.sleep\\((.*)\\);",
+                        "java.util.concurrent.locks.LockSupport.parkNanos($1.toNanos());")
+                .replaceAll("world\\.newQueue\\(", "new java.util.concurrent.ArrayBlockingQueue<>(");
+        // The first rounds also pay for the compilation of Starling's code.
+        for (String state : List.of("round 1", "round 2", "round 3")) {
+            load(application, world, test -> measureCost(application.name() + " on World, " + state, test));
+            load(application, threads, test -> measureCost(application.name() + " on threads, " + state, test));
+        }
+    }
+
+    private void measureCost(String label, Class<?> test) {
+        Duration before = cpuTime();
+        campaign(test, firstSeed, costSeeds)
+                .ifPresentOrElse(
+                        line -> error(label, line),
+                        () -> print(
+                                label, cpuTime().minus(before).toMillis() / costSeeds + " ms of CPU time per seed"));
+    }
+
+    private static Duration cpuTime() {
+        return ProcessHandle.current().info().totalCpuDuration().orElseThrow();
     }
 
     private void checkCorrect(String application, List<Bug> bugs, Class<?> test) {

@@ -34,6 +34,13 @@ final class Variant {
         return this;
     }
 
+    /** Returns a copy in which a regular expression is replaced in all files. */
+    Variant replaceAll(String regex, String replacement) throws IOException {
+        Variant copy = new Variant(List.of());
+        sources.forEach((file, source) -> copy.sources.put(file, source.replaceAll(regex, replacement)));
+        return copy;
+    }
+
     /** Compiles the copy into an empty folder, with this JVM's class path. */
     void compile(Path folder) throws IOException {
         List<String> arguments = new ArrayList<>(
