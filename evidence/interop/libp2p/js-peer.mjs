@@ -1,5 +1,9 @@
 // One js-libp2p host as a process: options as one JSON argument, commands as JSON lines on stdin, reports as JSON lines on
-// stdout. README.md lists them; the Starling side speaks the same.
+// stdout. HostMain in ../drivers has the same interface.
+//
+// The options are `listen` (multiaddrs), `security` (in order of preference), `defaults` (keeps the default limits), `pem` (the certificate
+// and key for /tls/ws), `quic` (dials QUIC without listening on it), `nativeCurves` (Starling uses BoringSSL's curves) and `quiet` (does
+// not report each connection).
 import { peerIdFromPublicKey, peerIdFromString } from '@libp2p/peer-id'
 import { generateKeyPair, publicKeyFromProtobuf } from '@libp2p/crypto/keys'
 import { PeerRecord, RecordEnvelope } from '@libp2p/peer-record'

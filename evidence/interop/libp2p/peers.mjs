@@ -48,7 +48,7 @@ export class Host extends Child {
   }
 }
 
-/** @param options see README.md; @returns a host that may not yet be ready */
+/** @param options see js-peer.mjs; @returns a host that may not yet be ready */
 export function js (name, options = {}) {
   return new Host('js', name, process.execPath, [join(here, 'js-peer.mjs'), JSON.stringify(options)])
 }

@@ -1,4 +1,17 @@
 // What two hosts can do with each other over one connection: the checks, the same for every pair of kinds.
+//
+// The checks work around this behaviour of js-libp2p, which was observed in version 3.3.11:
+//
+// - It stops reading TLS while it cannot write. Two js-libp2p hosts deadlock when they echo 100 MiB over TLS in a WebSocket. The same
+//   happens with any peer that writes without waiting, so Starling keeps at most 1 MiB of that echo in flight.
+// - When it dials such a WebSocket and the other side stalls briefly, it closes the connection at 4 MiB of buffered data. The checks raise
+//   its `maxBufferedAmount`, except those that test its defaults.
+// - It grants stream windows of up to 16 MiB but resets a stream with 4 MiB unread (`maxReadBufferLength`). A peer that writes faster than
+//   js-libp2p can echo hits this in about one run in twelve, so Starling keeps at most 3 MiB in flight.
+// - Over QUIC, it reports a reset as the end of the stream and keeps reading for a paused reader, so only Starling judges those checks.
+// - It has no ECDSA host keys.
+// - A host that is busy for seconds counts that as broken promises of its neighbours and stops publishing to them
+//   (`PublishError.NoPeersSubscribedToTopic`).
 import { check, require } from '../../lib/checks.mjs'
 
 const MIB = 1 << 20

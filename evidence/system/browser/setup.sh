@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Builds and runs the JUnit tests that drive a browser. A script sources it after lib.sh. README.md describes the arguments.
+# Builds and runs the JUnit tests that drive a browser. A script sources it after lib.sh. The script `run` describes the arguments.
 
 # parse_browser_arguments [--quick | --rest] [TESTS] [-DNAME=VALUE…]
 # Sets TEST_TAGS, `settings`, and `tests` if the arguments name any.

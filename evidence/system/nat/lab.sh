@@ -15,8 +15,21 @@
 #   lab_bytes NAME tx|rx        prints how many bytes a public host has sent or received
 #   lab_in NAME COMMAND…        runs a command on a host; with `start`, use `ip netns exec` if $! must be the command itself
 #
-# KIND is one of LAB_KINDS, which README.md describes. The addresses are ordinary public ones, because some programs treat the
+# KIND is one of LAB_KINDS, which docs/protocol/stun.md describes. The addresses are ordinary public ones, because some programs treat the
 # documentation and benchmark ranges as private and never dial them.
+#
+# These kinds differ from that page, or are additions:
+#
+# - `fw6`: It is a stateful firewall, emulated in IPv4.
+# - `full`, `arc`: They preserve the port.
+# - `prcr`: It allocates ports from 10000 upwards.
+# - `cgneim`, `symblk`: They allocate from a block of 2,048 ports.
+# - `adm`: The port is a hash of the addresses.
+# - `prc+prc`, `prc+sym`: A home router is behind a carrier-grade NAT of the second kind.
+# - `tcp443`: UDP is blocked, and TCP is allowed only to the ports 80 and 443.
+#
+# TCP is mapped and filtered like UDP where the kernel allows it; `sym`, `symblk`, `symseq` and `adm` map each TCP destination separately.
+# With `tcp443`, the relay listens on port 443, both here and in the simulator.
 
 # Programs that drive the lab from a shell of their own do not source lib.sh.
 # shellcheck source=../../lib/isolation.sh

@@ -1,4 +1,4 @@
-// The answering side of each protocol of the checks. README.md specifies them.
+// The answering side of each protocol of the checks.
 import { digest, flood, turn, write } from './streams.mjs'
 
 export const ECHO = '/echo/1.0.0'

@@ -84,7 +84,7 @@ function certified (file) {
 
 const MANY = { maxInboundStreams: 100, maxOutboundStreams: 100, timeout: PATIENCE_MS }
 
-/** @param options {listen, security, defaults, pem, quic} as README.md describes them; `pushed` is told of each connection that pushes */
+/** @param options {listen, security, defaults, pem, quic} as js-peer.mjs describes them; `pushed` is told of each connection that pushes */
 export async function createHost (options) {
   const { privateKey, listen = [], security = ['noise', 'tls'], services = true, defaults = false, pem, quic = false, pushed = () => {} } = options
   const common = {

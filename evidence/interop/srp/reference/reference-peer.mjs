@@ -1,5 +1,41 @@
 // One peer of the unmodified public reference as a process on 127.0.0.1: commands as JSON lines on stdin, reports as
-// JSON lines on stdout, options as one JSON argument. README.md lists them.
+// JSON lines on stdout, options as one JSON argument.
+//
+// It copies the unmodified folder of @socketsupply/socket 0.6.0-rc.8 or 0.5.4 into build/, beside the shims, so this repository contains no
+// file of the reference. InteropPeer in ../../drivers has the same interface, and also the options `state` and `cacheBytes`. The options
+// are:
+//
+// - `version`: the version of the reference
+// - `indexed`: run as a seed
+// - `port`: the UDP port, which a seed requires
+// - `peerId`: 64 hexadecimal digits
+// - `cluster`: the cluster's name, whose SHA-256 is the cluster id
+// - `secret`: the secret, whose BLAKE2b-256 is the shared key; the default is the cluster's name
+// - `keepalive`: the keep-alive period in ms
+// - `seeds`: a list of `{peerId, address, port}`
+// - `events`: the event names to recognize
+// - `limitExempt`: the reference's option of that name
+//
+// Commands are JSON lines on standard input, and the field `command` selects one. The peer exits at the end of the input.
+//
+// - `emit`: `event`, and one of `text`, `base64` and `size`, which sends that many reproducible bytes; only Starling supports `after` and
+//   `wait`
+// - `stream`: `to`, `event`, `text`
+// - `query`: `message`
+// - `answer`: `on`, `text`
+// - `status`, `quit`
+//
+// Reports are JSON lines on standard output, and the field `report` names the kind. Each command also produces one.
+//
+// - `ready`: `natType`, `address`, `port`, `peerId`
+// - `event`: `event`, `size`, `sha256`, optionally `text`, `verified`, `packetId`, `hops`
+// - `stream`: the same, and `from`
+// - `query`: `message`
+// - `error`: `where`, `message` and details
+// - `connection`, `disconnection`, `join`, `intro`, `answer`, `sync`, `sync-start`
+//
+// Every datagram is decoded a second time with the reference's own decoder. One that it cannot decode is reported as an `error` with its
+// bytes. The reference's exceptions, rejections and warnings are also reported as `error`.
 import { createHash } from 'node:crypto'
 import dgram from 'node:dgram'
 import * as events from 'node:events'

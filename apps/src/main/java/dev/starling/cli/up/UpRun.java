@@ -51,7 +51,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ParameterException;
 
-/** One run of {@code starling up}. One thread at a time applies changes. */
+/**
+ * One run of {@code starling up}. One thread at a time applies changes.
+ *
+ * <p>A mistake must not lock the owner out. After an invalid option, a running {@code up} keeps all its network options, and a new one
+ * starts without that option, with the bootstrap peers of its previous run. An invalid {@code inbox-limit} or {@code inbox-allow} closes
+ * the inbox. While the file cannot be read, the tunnels stay. A new {@code resume-timeout} or {@code timeout} applies to tunnels that start
+ * afterwards.
+ *
+ * <p>If a configured {@code listen} address is unavailable at the start, {@code up} keeps trying it, and meanwhile uses free ports on the
+ * configured interfaces, or on loopback if one of those is missing. A configured {@code state} folder whose disk is absent prevents the
+ * start, because {@code up} would get a new identity. The event {@code reloaded} means that the whole file was valid and has been applied.
+ */
 final class UpRun implements DeclaredServices.Listener, AutoCloseable {
     /** The session itself applies the removal of a contact sooner. */
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);

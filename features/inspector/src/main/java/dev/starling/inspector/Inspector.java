@@ -28,6 +28,21 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This class is thread-safe. Only {@link #write}, {@link #serve} and {@link #close} block, and no method lets virtual
  * time pass.
+ *
+ * <p>The page has these limits:
+ *
+ * <ul>
+ *   <li>An arrow ends when the data reaches the remote peer, which may be before the application reads it. Writes within 1 ms form one
+ *       arrow.
+ *   <li>Traffic with a peer that is not registered, or is in another process, has dotted vertical arrows, because only one end is observed.
+ *   <li>A trace follows the handler's own thread. Work that it passes to another task, and work that a subscriber starts, begins a new
+ *       trace.
+ *   <li>A topic or group message has one arrow for each peer that it reaches, from the time at which the sending neighbour got it.
+ *       Duplicates and lost copies are not shown. A group is labelled with the start of its id.
+ *   <li>Datagrams, group queries, plain data channels and connections outside libp2p, such as BitTorrent's, are not shown.
+ *   <li>The recording retains the latest 30,000 messages and 30,000 spans of the application, 10,000 of each for background protocols, and
+ *       10,000 log lines. The page states what was dropped. The first 32 unregistered peers get a lane each, and the others share one.
+ * </ul>
  */
 public final class Inspector implements AutoCloseable {
     private final Recorder recorder;

@@ -56,6 +56,10 @@ import org.jspecify.annotations.Nullable;
  * the block itself. Only {@link #resolve} and {@link #encode} accept a path that ends at a value inside it.
  *
  * <p>Content is public: any peer that knows a CID can fetch it. This class is thread-safe. Do not call it on an event loop.
+ *
+ * <p>Content of {@code add} and {@code importCar} and pinned content are served and announced until {@code remove}, or until the peer
+ * closes. A store on the disk keeps pins across restarts. What {@code open}, {@code copy}, {@code list} and {@code stat} fetch is served
+ * until the cache evicts it, and is not announced. {@code get} and {@code exportCar} do not copy the content of files into the cache.
  */
 public final class Ipfs {
     private static final ReentrantLock START_LOCK = new ReentrantLock();

@@ -29,8 +29,16 @@ import java.util.List;
  * }</pre>
  *
  * <p>A node starts when the first packet is sent to it, so a test pays only for the nodes that it meets. The nodes' routing tables are
- * fixed: a test's own peers can store records and can be looked up, but do not enter those tables. The sources of all figures are in
+ * fixed: a test's own peers can store records and can be looked up, but do not enter those tables. The reports behind the figures are in
  * docs/reference/public-network.md. This class is not thread-safe; use it only on the threads of its simulation.
+ *
+ * <p>In RFM 19, 5,440 of the 20,811 peers in routing tables were unreachable. The model drops their packets, which costs more time than a
+ * refusal. It uses the share of stale entries in buckets that are not full for all buckets, although the first had only 3.78 %. The 12
+ * holders of a record in RFM 17 include the Hydra boosters of that time; without them, there were about 9. The latency and the slow nodes
+ * reproduce RFM 7, where dialing a provider in the cloud took 0.55 s on average, with a standard deviation of 0.48 s.
+ *
+ * <p>The shares of unresponsive nodes, outdated records, full relays and nodes with QUIC are assumed, and so is the time of 20 to 80 s
+ * after which a node closes a connection. During an incident in 2023, 60 % of the nodes were unresponsive.
  */
 public final class PublicIpfsNetwork {
     /** The bootstrap address of the real network and of this model. */

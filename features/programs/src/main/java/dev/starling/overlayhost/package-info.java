@@ -11,7 +11,7 @@
  * </pre>
  *
  * <p>Gnutella and Napster use their original wire formats on plain TCP. HyParView, gossip and Plumtree have no
- * specified wire format and use protobuf frames on libp2p streams (docs/protocol/spread.md).
+ * specified wire format and use protobuf frames on libp2p streams.
  */
 @NullMarked
 package dev.starling.overlayhost;

@@ -20,6 +20,16 @@ import org.jspecify.annotations.Nullable;
  * The state machine of a wormhole client. It meets the other side at a mailbox server, runs the key exchange with the
  * code as password, and exchanges encrypted messages. After a reconnection, it repeats everything that the server may
  * have lost.
+ *
+ * <ul>
+ *   <li>A restarted server may have lost a message that it had already echoed. After it reopens a mailbox, a client sends {@code ping}, and
+ *       repeats those of its messages that the server has not replayed before the {@code pong}.
+ *   <li>A client that is rejected as the third party in a mailbox releases its claim. It retries for two minutes, with growing jitter.
+ *   <li>Starling's server gives the slot of a side that disconnected before its first message to the next side that claims the nameplate.
+ *   <li>After such a rejection, magic-wormhole's server also locks out the first two clients unless they have opened the mailbox. A
+ *       receiver, or a sender with several receivers, therefore reconnects periodically while it has no partner, and starts over if it is
+ *       rejected. Starling's mailbox server does not lock out the first two clients.
+ * </ul>
  */
 public final class WormholeMachine implements Machine<WormholeInput, WormholeOutput> {
     private static final int SIDE_BYTES = 5;

@@ -23,6 +23,10 @@ import java.util.stream.Stream;
  *
  * <p>The queries ask for multicast responses. Several programs share port 5353, and a unicast response would reach
  * only one of them (§15.1).
+ *
+ * <p>The response must come from the local network and contain one address in it. The rule for untrusted addresses then applies with the
+ * responding neighbour as the source, so a private address is accepted and a privileged port is not. An address of the host itself is
+ * judged as if the remote peer had signalled it. Resolved candidates are not paired with TURN servers.
  */
 public final class MdnsResolver {
     private static final int LOOKUPS_MAX = 64;

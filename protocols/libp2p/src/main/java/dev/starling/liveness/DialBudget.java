@@ -17,7 +17,12 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
-/** Decides when to dial one peer. All needs share one schedule for each route, and the most pressing need sets its pace. */
+/**
+ * Decides when to dial one peer. All needs share one schedule for each route, and the most pressing need sets its pace.
+ *
+ * <p>The host asks a relay to report the peer's return after 5 s, if the peer has advertised an address there and was not reached in a private network.
+ * It assumes that a relay has limits until a reservation or a circuit shows otherwise, unless the relay is Starling.
+ */
 final class DialBudget {
     /** The time for which dials stay frequent after a reset of the backoff. */
     private static final long FREQUENT_NS = SHORT_OUTAGE_NS;

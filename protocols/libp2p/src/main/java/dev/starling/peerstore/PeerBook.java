@@ -23,6 +23,11 @@ import org.jspecify.annotations.Nullable;
  * <p>All contents are bounded. Peers that we have never reached are evicted before those that we have reached, and
  * connected peers are never evicted. Among the former, the victim is the oldest entry from the network that has
  * reported the most peers, so that one source cannot displace the entries of others.
+ *
+ * <p>An address that a dial has confirmed lasts while the peer is connected, and then for 7 days or 9 consecutive failures. One from a signed
+ * peer record lasts 24 h, and one from any other peer 1 h, or 10 min after a failure. Both are removed after 3 failures.
+ *
+ * <p>An address at which a different peer authenticated is removed for this peer.
  */
 public final class PeerBook {
     /** A placeholder for an unknown source on the internet. Only public addresses are accepted from it. */

@@ -29,6 +29,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Noise has no close notification. An end of the byte stream at a frame boundary produces {@code End}, and only the
  * layer above can detect truncation. Sending is still possible afterwards. The two directions share no buffer, so the
  * handler of an {@code Up} may pass in {@code FromAbove} immediately.
+ *
+ * <ul>
+ *   <li>As the initiator, Starling sends only the muxer that it selected, so that an implementation that chooses from the remote list
+ *       (js-libp2p, in both roles) chooses the same one. If there is no common muxer, it sends no list.
+ *   <li>As the responder, Starling lists its muxers in order of preference. A js-libp2p initiator with several muxers in a different order
+ *       may still choose another one than the specification prescribes. A single muxer, or the same order on both sides, avoids this.
+ * </ul>
  */
 public final class NoiseMachine implements Machine<LayerInput, LayerOutput<Secured>> {
     /** The protocol id. */

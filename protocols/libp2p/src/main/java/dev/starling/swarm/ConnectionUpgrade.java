@@ -20,6 +20,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Data that the upper layers send while the secure channel is inside {@code handle} is buffered until that call
  * returns, so that no machine is reentered.
+ *
+ * <p>A dialer that supports several security protocols proposes the one that the peer used before, together with its first handshake
+ * message. To an unknown peer it proposes them in sequence, which costs a round trip but no second connection. A wrong clock can cause a
+ * second dial with Noise.
  */
 final class ConnectionUpgrade implements SecureLayer {
     /** The most data that waits in a corked channel. For more, a copy would cost more than the record that it saves. */

@@ -17,6 +17,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The UPnP Internet Gateway Device client. It performs an SSDP search, fetches the device description and then invokes
  * SOAP actions.
+ *
+ * <p>It tolerates the faults of real routers. If a limited lease is rejected with error 725 or 402, it requests a permanent one. After error
+ * 718, 729 or 501, it tries the next port, five in total. It ignores blank lines before the XML and bytes after it, and examines up to eight
+ * descriptions, because other devices may respond first.
  */
 final class UpnpClient implements MappingProtocol {
     private static final int INVALID_ARGUMENTS = 402;

@@ -8,7 +8,18 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which results are accepted, and penalizes the workers that were wrong. */
+/**
+ * Decides which results are accepted, and penalizes the workers that were wrong.
+ *
+ * <ul>
+ *   <li>If two results differ, the submitter computes the unit itself. If it cannot, further volunteers decide by a lead of two.
+ *   <li>A volunteer that the submitter has refuted once, or that has been outvoted three times, gets no more work. All units that depend
+ *       only on it are recomputed. From then on, new volunteers start with a unit whose result is known. At the end of the job, the results
+ *       of all volunteers with hardly any confirmations are checked again.
+ *   <li>An unsolicited result is ignored, with two exceptions: a result for an expired lease, and one that a volunteer holds when the
+ *       submitter restarts. The latter is accepted for two minutes, and never without confirmation.
+ * </ul>
+ */
 final class ResultValidator {
     /**
      * The number of faults at which a worker is excluded. Being outvoted by remote workers counts as one fault, because

@@ -88,7 +88,7 @@ public final class PeerDatagramSocket implements AutoCloseable {
      * path, or to learn why there is none.
      *
      * @throws PeerException with {@code TOO_LARGE} above {@link #MAX_PAYLOAD_BYTES}, {@code BAD_ADDRESS} for the local peer's id,
-     *     {@code BUSY} if the socket is in use with 1,024 other peers, or {@code CLOSED}
+     *     {@code BUSY} if the socket is in use with 2,048 other peers, or {@code CLOSED}
      */
     public void send(PeerId to, byte[] payload) {
         if (payload.length > MAX_PAYLOAD_BYTES) {

@@ -5,7 +5,12 @@ import java.io.IOException;
 import java.io.Writer;
 import java.util.List;
 
-/** Writes a line of JSON for each span. */
+/**
+ * Writes a line of JSON for each span.
+ *
+ * <p>The fields are {@code traceId}, {@code spanId}, {@code parentSpanId}, {@code peer}, {@code name}, {@code kind}, {@code startNs},
+ * {@code endNs}, {@code attributes}, {@code events} and {@code failed}.
+ */
 public final class JsonLinesExporter implements SpanSink {
     private final Writer out;
     private final BatchingSpanSink batches;

@@ -9,14 +9,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** What docs/reference/attacks.md says is shown by a test is shown by a test that exists, and every test of an attack is on the page. */
 final class AttackPageTest {
     private static final Pattern NAMED = Pattern.compile("`(\\w+Test)\\.(\\w+)`");
-    private static final Pattern TARGET = Pattern.compile("^\\| ((?:`[a-z0-9-]+`(?:, )?)+) \\|", Pattern.MULTILINE);
     private static final Pattern DECLARED = Pattern.compile("    void (\\w+)\\(");
 
     /** The methods of the test class in each file. */
@@ -49,28 +47,15 @@ final class AttackPageTest {
                 .map(named -> named.group(1) + "." + named.group(2))
                 .toList();
         assertThat(missing).isEmpty();
-        assertThat(NAMED.matcher(page()).results()).hasSizeGreaterThan(50);
+        assertThat(NAMED.matcher(page()).results()).hasSizeGreaterThan(30);
     }
 
     @Test
     void every_test_class_of_attacks_is_on_the_page() throws IOException {
-        String page = page();
+        assertThat(page()).contains("<!-- docs/build-site inserts the output of AttackReference here. -->");
+        String reference = AttackReference.markdown();
         assertThat(TESTS.keySet().stream().filter(name -> name.endsWith("AttackTest")))
                 .hasSizeGreaterThanOrEqualTo(9)
-                .allMatch(name -> page.contains("`" + name + "."));
-    }
-
-    @Test
-    void every_fuzz_target_that_the_page_names_has_a_corpus() throws IOException {
-        Matcher rows = TARGET.matcher(page());
-        int targets = 0;
-        while (rows.find()) {
-            for (String name : rows.group(1).replace("`", "").split(", ")) {
-                targets++;
-                assertThat(Sources.repositoryFile("evidence/checks/fuzz/src/test/resources/corpus/" + name + ".txt"))
-                        .exists();
-            }
-        }
-        assertThat(targets).isGreaterThan(10);
+                .allMatch(name -> reference.contains("### `" + name + "`\n\n- "));
     }
 }

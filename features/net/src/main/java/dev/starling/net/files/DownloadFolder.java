@@ -22,6 +22,11 @@ import java.util.stream.Stream;
  * {@code NAME.part.has}, from which an interrupted download resumes. Existing files are never replaced. Names that the
  * file system cannot hold are changed, and {@link Store.Part#reportChanges} reports each change. Instances are
  * immutable, and their methods block on the disk.
+ *
+ * <p>A long name is shortened and keeps its extension. The limit is 240 bytes at the top level, and that of the file system inside a
+ * folder. An underscore replaces a character that the file system refuses, and a bidirectional control, which could disguise an extension.
+ * It also precedes a reserved device name. Of two names that the file system does not distinguish, the later one gets a number. In a folder
+ * with the setgid bit, all entries inherit its group.
  */
 public final class DownloadFolder implements Store {
     private final Path folder;

@@ -28,6 +28,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Saves IPFS content with the working files and the name mapping of all other downloads. Symbolic links are created last, so nothing is
  * written through one.
+ *
+ * <p>A name such as {@code ..} or {@code a/b} fails the download. A name that is not UTF-8 keeps its bytes if the file system allows them.
+ * A link that could lead out of the folder is left out. A link's target loses a trailing slash, so adding the folder again gives another
+ * CID.
  */
 final class IpfsDestination implements Destination {
     private record PendingLink(DiskItem link, Bytes targetBytes) {

@@ -14,7 +14,12 @@ import java.util.regex.Pattern;
 
 /**
  * Chooses the media type of a file from its name, or else from its first bytes. The signatures are those of the WHATWG MIME Sniffing
- * Standard, with additions for the formats that are common in IPFS ({@code docs/adr/0062-media-types.md}).
+ * Standard, with additions for the formats that are common in IPFS.
+ *
+ * <p>The gateway sends {@code nosniff}, and much content in IPFS has no name, so the type must often come from the first bytes.
+ *
+ * <p>Apache Tika would add 1.4 MB to every application, starts slowly, and takes JSON without a name for plain text. The JDK's table lacks
+ * {@code .mjs} and {@code .heic}, and depends on the machine's configuration.
  */
 final class ContentTypes {
     /** The number of bytes that {@link #ofContent} examines. */

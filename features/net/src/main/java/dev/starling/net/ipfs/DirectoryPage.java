@@ -13,7 +13,12 @@ import java.util.Map;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
-/** The HTML listing of a directory, with its folders first. */
+/**
+ * The HTML listing of a directory, with its folders first.
+ *
+ * <p>A directory does not record which of its entries are folders. A listing therefore fetches the first block of up to 1,000 dag-pb
+ * entries, for at most two seconds, and marks the rest. The size of a folder is the one that its link claims.
+ */
 final class DirectoryPage {
     private enum Kind {
         FOLDER,

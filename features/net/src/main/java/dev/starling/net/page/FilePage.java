@@ -37,6 +37,12 @@ import org.jspecify.annotations.Nullable;
  * A web page through which any browser on the local network downloads the offered files and uploads its own. A short
  * code controls access. The traffic is not encrypted, because browsers require a publicly certified name for TLS, so an
  * eavesdropper on the network can read it.
+ *
+ * <p>An upload is unsent until the command confirms it, and continues after a lost connection, a reload or a closed tab. A file of more
+ * than 256 MiB must be chosen again after a reload, and then resumes.
+ *
+ * <p>To prevent DNS rebinding, the page accepts only IP addresses and local names in the {@code Host} header. Allow a DNS name with
+ * {@code --allow-host files.example.org}, which may be repeated. A reverse proxy must pass {@code Host} on unchanged.
  */
 public final class FilePage implements AutoCloseable {
     private static final int CONNECTIONS_MAX = 256;

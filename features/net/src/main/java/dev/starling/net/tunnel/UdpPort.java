@@ -16,7 +16,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** The local port of a UDP tunnel. One thread receives, and any thread may send or close. */
+/**
+ * The local port of a UDP tunnel. One thread receives, and any thread may send or close.
+ *
+ * <p>A forwarded UDP port on {@code 0.0.0.0} or {@code [::]} responds from the address that the client has used; the exceptions are
+ * link-local addresses, and the first datagrams to an address that the machine has just gained.
+ */
 final class UdpPort implements UdpSockets.Port {
     /** The number of datagrams that are read from one socket before the others have their turn. */
     private static final int TURN_DATAGRAMS = 64;

@@ -37,6 +37,8 @@ import java.util.function.Consumer;
  * {@code ws://HOST:PORT/ROOM?password=…}, and {@code y-webrtc} signalling at {@code ws://HOST:PORT/?password=…}. Its
  * own page sends the password in headers instead (docs/protocol/rooms.md). It is meant for a trusted network; on the
  * internet it needs a reverse proxy with TLS.
+ *
+ * <p>It sends a WebSocket ping after every 32 KiB, also within a message, so that a slow reader's pongs keep its connection alive.
  */
 public final class RoomServer implements AutoCloseable {
     private static final int CONNECTIONS_MAX = 1_000;

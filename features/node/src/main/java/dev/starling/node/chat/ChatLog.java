@@ -22,6 +22,20 @@ import java.util.function.Consumer;
 /**
  * The stored conversation with one contact, which all processes of a profile share. A change is on the disk when its method returns.
  * This class is thread-safe, and its methods throw a {@link PeerException} with {@code STORAGE} if the disk fails.
+ *
+ * <p>The profile's {@code chats/CONTACT.log} is named after the contact's peer id. It is UTF-8 text that only its owner can read, and it is not
+ * encrypted. Processes lock {@code CONTACT.log.lock} while they read or change it.
+ *
+ * <p>The first line is {@code starling-chat 1} and 16 random hexadecimal digits, which change when the file is rewritten. Every other line
+ * begins with the CRC-32C of its remainder, as 8 hexadecimal digits, and a space. A damaged line is skipped and reported. An incomplete
+ * last line is overwritten.
+ *
+ * <ul>
+ *   <li>{@code out ID TIME TEXT}: An own message. A backslash or a control character is written as a backslash and three octal digits.
+ *   <li>{@code in ID TIME TEXT}: A message of the contact.
+ *   <li>{@code done ID}: The own message is delivered, or the contact's message has been shown.
+ *   <li>{@code dropped ID}: A message of the contact has left the history. The last 4,096 such ids are kept.
+ * </ul>
  */
 final class ChatLog {
     static final String FOLDER = "chats";

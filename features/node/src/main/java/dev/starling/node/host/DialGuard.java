@@ -19,6 +19,10 @@ import java.util.stream.Collectors;
 /**
  * Keeps a host from using a machine whose removal it has missed. That machine would not tell, so other members are asked while it is dialed.
  * This class is thread-safe.
+ *
+ * <p>The host opens no service, and {@code ping}, {@code call}, {@code identify} and {@code perf} do not begin, until they have responded, or 250
+ * ms after the first has. It waits at most 1 s for their connections, or 3 s before it listens at a forwarded port, and 2 s more for an
+ * exchange.
  */
 final class DialGuard {
     /** The time for which the other members' responses stay valid. */

@@ -29,6 +29,9 @@ import java.util.function.UnaryOperator;
 /**
  * Lets a machine that has only the fleet key join again. It reads the members' state, and then signs a list with itself. It works in either
  * world.
+ *
+ * <p>If it reaches only members of release 0.1.0-M5, it first exchanges a list that has only itself, under the name {@code restored-} and
+ * the end of its peer id. That entry stays if the join is then refused.
  */
 public final class FleetRestorer {
     private final Peer peer;

@@ -8,7 +8,21 @@ import dev.starling.node.profile.IdentityUse;
 import dev.starling.node.profile.RunningCommand;
 import java.util.List;
 
-/** Decides whether a command's own peer may have the profile's identity, given the other running commands. */
+/**
+ * Decides whether a command's own peer may have the profile's identity, given the other running commands.
+ *
+ * <p>When {@code chat}, {@code cursors}, {@code topic}, {@code send}, {@code ipfs add} or {@code ipfs import} has bootstrap peers and loses
+ * the host's role, it continues under a temporary id, which it prints. Codes, rooms, topics and CIDs stay valid, with these limits:
+ *
+ * <ul>
+ *   <li>A contact's name, in {@code --peer} or in a seed's {@code relay-allow}, does not cover the temporary id.
+ *   <li>{@code chat} asks you to offer your files again. {@code cursors} stays reachable for other peers only in the room on its command
+ *       line.
+ * </ul>
+ *
+ * <p>{@code compute} and {@code volunteer} get no second id. They can still dial, but cannot be called through a relay until you start them
+ * again.
+ */
 public final class SharedIdentity {
     private SharedIdentity() {}
 

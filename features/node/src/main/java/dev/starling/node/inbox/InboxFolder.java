@@ -19,7 +19,13 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** The folder of an inbox, and the limits on its unfinished transfers. The caller keeps changes from running concurrently. */
+/**
+ * The folder of an inbox, and the limits on its unfinished transfers. The caller keeps changes from running concurrently.
+ *
+ * <p>An unfinished transfer is removed after 7 days, when its files change or the disk fails, when its sender begins another version of the
+ * same name, and when its contact is removed. A sender keeps at most 16, and at most a quarter of the limit when another sender needs the
+ * space.
+ */
 final class InboxFolder {
     private final Path path;
     private final String tag;

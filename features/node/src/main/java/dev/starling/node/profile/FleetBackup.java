@@ -12,7 +12,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The fleet key's file. Its comments name members, so that a copy suffices to find the fleet again. Earlier releases skip them. */
+/**
+ * The fleet key's file. Its comments name members, so that a copy suffices to find the fleet again. Earlier releases skip them.
+ *
+ * <p>It has the format of {@code identity.key}, with a comment {@code # member TICKET} for up to 24 members.
+ */
 public final class FleetBackup {
     private static final String MEMBER = "# member ";
 

@@ -19,6 +19,10 @@ import java.util.zip.CRC32C;
  * The file with a profile's {@link FleetState}: a header line, the CRC-32C of the state, and the state. A spare copy is written first, so it
  * has every removal that the file has had. So has the anchor, which is written only when the list changes. If it alone remains, the members
  * supply the rest. They cannot replace it, because a removed machine could then offer a list from before its removal.
+ *
+ * <p>{@code fleet.list} has the line {@code starling-fleet 1}, the CRC-32C of the rest (4 bytes, big-endian), and the fields 1: this
+ * machine's peer id, 2: the state, and 3: a removed peer id, repeated. Those ids stay when the machine leaves, and enter the list of a
+ * fleet that it creates.
  */
 public record FleetFile(UserFolders folders) implements FleetState.Store {
     private static final Bytes HEADER = Bytes.utf8("starling-fleet 1\n");

@@ -20,7 +20,13 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The OpenSSH configuration that leads each contact's name to its service {@code ssh}. While the file exists, each command that uses the contacts maintains it. */
+/**
+ * The OpenSSH configuration that leads each contact's name to its service {@code ssh}. While the file exists, each command that uses the contacts maintains it.
+ *
+ * <p>It makes {@code starling forward NAME ssh --stdio} the {@code ProxyCommand} of each name, so the name reaches that contact or fails,
+ * whatever its letter case, the port, and the user's own {@code HostName}, proxies and connection sharing for it. A proxy that the user
+ * sets for an alias takes precedence.
+ */
 public record SshConfig(UserFolders folders) {
     public static final String SERVICE = "ssh";
 

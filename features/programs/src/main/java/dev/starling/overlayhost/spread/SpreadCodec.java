@@ -13,8 +13,29 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes frames as protobuf messages with a single field, whose number is the frame type (docs/protocol/spread.md).
+ * Encodes frames as protobuf messages with a single field, whose number is the frame type.
  * Peers are multiaddrs on the wire and {@link PeerNumbers} numbers in the machines.
+ *
+ * <p>These are the types, each with the fields of its nested message:
+ *
+ * <ul>
+ *   <li>1: JOIN
+ *   <li>2: FORWARDJOIN; 2 TTL, 4 peer
+ *   <li>3 / 4: NEIGHBOR / its reply; 2 high priority / accepted
+ *   <li>5: DISCONNECT; 2 leaving permanently
+ *   <li>6 / 7: SHUFFLE / its reply; 2 TTL, 4 origin, 5 peers / 5 peers
+ *   <li>8: KEEPALIVE
+ *   <li>16 / 18: PUSH / REPLY; 1 id, 2 hops, 3 payload
+ *   <li>17: PULL; 1 known ids
+ *   <li>24: GOSSIP; 1 id, 2 hops, 3 payload
+ *   <li>25: IHAVE; 1 ids, 2 hops, one for each id
+ *   <li>26 / 27: GRAFT / PRUNE; 1 id, 2 count of grafts, 6 whether the item is requested / 2 count of grafts
+ * </ul>
+ *
+ * <p>Field 1 is a fixed64, field 2 a varint, and field 3 up to 32 KiB of bytes. Fields 4 and 5 are binary multiaddrs with {@code /p2p/ID}.
+ * A frame has at most 4,096 ids and 256 peers. A frame that violates these rules resets its stream.
+ *
+ * <p>Forwarded addresses are not verified on receipt. The handshake verifies the peer id when an address is dialed.
  */
 final class SpreadCodec {
     private static final int PAYLOAD_BYTES_MAX = 32 << 10;

@@ -10,6 +10,9 @@ import java.util.SequencedMap;
  * The replay protection of a strict group, which admits each message once (docs/protocol/srp.md §19). Recent messages
  * are remembered individually. For an older message only its expiry time remains, as a floor for the messages with the
  * same author and lifetime. A flood of other authors' messages therefore does not enable a replay.
+ *
+ * <p>An author adds a random number below 1,000 ms to its lifetimes, and draws a new one at each start and whenever its clock goes back, so
+ * that earlier floors do not block it.
  */
 public final class ReplayWindow {
     private static final int MESSAGES_MAX = 16_384;

@@ -22,6 +22,9 @@
  * <p>The guarantees are tested with torn, lost and corrupted writes and with {@code kill -9}. Acknowledged data
  * survives a crash. Corrupt data is never returned, because each packet is hashed again when it is read. Damage never
  * prevents a peer from starting. See docs/adr/0005-segment-log-for-packets.md and docs/adr/0006-state-folder.md.
+ *
+ * <p>If a file of the cache cannot be read, the peer starts with an empty cache, stores nothing, and tries again. After two minutes it
+ * continues without that file. It never overwrites the file, and compaction renames it to {@code unreadable}.
  */
 @NullMarked
 package dev.starling.net.store;

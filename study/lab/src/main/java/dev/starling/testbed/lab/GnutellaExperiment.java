@@ -38,6 +38,8 @@ import java.util.SplittableRandom;
  *   <li>for 0.6 only: {@code ultrapeers}, handshake {@code refusals}, and {@code pingPongRate}, the ping and pong bytes
  *       per second in each direction of an ultrapeer link.
  * </ul>
+ *
+ * <p>A message takes 1 ms, and a free rider relays but shares nothing. The dynamic querying and the flow control of 0.6 are not simulated.
  */
 public record GnutellaExperiment(
         boolean modern,

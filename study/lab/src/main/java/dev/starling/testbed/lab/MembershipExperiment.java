@@ -33,6 +33,13 @@ import java.util.function.IntFunction;
  *   <li>{@code messagesPerPeerRound}: the message rate in the rounds after the joins.
  * </ul>
  *
+ * <p>The network grows by at most 1/200 per tick, a tick is a hundredth of a period, and a message takes one tick. The flood after the
+ * failures ({@code floodReach}) also serves neighbours that are added within two rounds, and is evaluated after those rounds.
+ *
+ * <p>In SWIM, all peers are members from the start. Their periods are aligned and failures occur at the start of a period, so detection is
+ * counted in whole periods. A slow member's messages are delayed in both directions while its timers keep running, so SWIM's usual pause
+ * detection does not apply.
+ *
  * @param fail the fraction of peers that fail
  * @param rounds the rounds between the last join and the failures
  * @param healRounds the rounds after the failures, not counting two for the first flood

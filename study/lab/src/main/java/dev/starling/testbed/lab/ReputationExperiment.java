@@ -33,6 +33,8 @@ import java.util.SplittableRandom;
  *   <li>{@code polluterTrust}: the polluters' fraction of all trust at the end (EigenTrust);
  *   <li>{@code messages}: the messages per peer and cycle.
  * </ul>
+ *
+ * <p>Peers compute their own trust values honestly, because score managers are not implemented.
  */
 public record ReputationExperiment(Method method, int peers, double polluters, int preTrusted, int cycles)
         implements Experiment {

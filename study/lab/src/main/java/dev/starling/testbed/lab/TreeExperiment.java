@@ -28,6 +28,10 @@ import dev.starling.tree.plumtree.PlumtreeConfig;
  *   <li>{@code controlMessages}: all messages of the run other than items;
  *   <li>{@code theory}: for bfs, the {@code reach} predicted by the sum of (1 − δ)^depth.
  * </ul>
+ *
+ * <p>Links take 10 ms. For RSTP, {@code convergenceMs} ends when the last link of the tree forwards items. Even without its limit on
+ * bursts, RSTP recovers slowly from the root's failure, because two bridges that select each other as the path to the root wait for three
+ * hello times.
  */
 public record TreeExperiment(
         Protocol protocol,

@@ -26,7 +26,8 @@ final class ClaimReference {
                 + item("Source", claim.source())
                 + item("Prediction", claim.form())
                 + item("Setting", claim.setting())
-                + item("Tolerance", claim.tolerance());
+                + item("Tolerance", claim.tolerance())
+                + (claim.note() == null ? "" : item("Explanation", claim.note()));
     }
 
     private static String item(String term, String text) {

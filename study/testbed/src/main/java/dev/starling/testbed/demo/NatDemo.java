@@ -12,7 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 
-/** NAT traversal with ICE (RFC 8445), one phase at a time, on the agent and the server that Starling's WebRTC uses. */
+/**
+ * NAT traversal with ICE (RFC 8445), one phase at a time, on the agent and the server that Starling's WebRTC uses.
+ *
+ * <p>It leaves out host candidates after its first step. An application runs all phases at once.
+ */
 final class NatDemo implements Demo {
     static final List<Command> COMMANDS = List.of(
             new Command("dial", "dial", "Alice sends checks to Bob's private address."),

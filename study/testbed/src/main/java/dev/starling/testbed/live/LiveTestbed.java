@@ -30,6 +30,16 @@ import org.jspecify.annotations.Nullable;
  * earlier ones, whereas {@link #now} starts a command immediately.
  *
  * <p>{@link #submit}, {@link #overview} and {@link #log} are thread-safe; {@link #run} is called by the driving thread.
+ *
+ * <ul>
+ *   <li>{@code heal A B} restores only a link that the topology has. A new topology ends the cuts of single links, but not a partition.
+ *       Over UDP, peers then need up to a minute to notice that old neighbours are gone, and messages may wait for repair.
+ *   <li>{@code add} links a new peer to seven random peers, whatever the topology.
+ * </ul>
+ *
+ * <p>On real sockets, the testbed's timeouts restart with any progress, and run up to 20 times slower while the peers wait for the CPU. The
+ * token transfers slow down equally. A ping or a snapshot that times out during an overload is tried up to five times. A failed run lists
+ * its reasons after {@code not ok}, or in the JSON field {@code problems}, and says so if the machine was too slow.
  */
 public final class LiveTestbed {
     private static final int CONTROLS_MAX = 1024;

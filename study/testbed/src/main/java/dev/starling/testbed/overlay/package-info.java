@@ -12,6 +12,12 @@
  *     └─ NapsterOverlay    programs.napster, with the same files
  * </pre>
  *
+ * <p>A round takes one second, or two with Kademlia, in the simulator, or with more than 100 peers. Rounds start once a first message or
+ * search has reached all reachable peers. In each, the peer with the lowest number publishes, or ten peers search, and only correct results
+ * count. A lookup's time runs until its last response. Killed peers close their sockets without notice.
+ *
+ * <p>Files have 128 KiB and uploads are limited to 64 KiB/s, so that transfers are in progress when peers die.
+ *
  * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked

@@ -24,7 +24,42 @@ import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The HTTP routes: {@code /api/…} for data and commands, and static files for all other paths. */
+/**
+ * The HTTP routes: {@code /api/…} for data and commands, and static files for all other paths.
+ *
+ * <ul>
+ *   <li>{@code GET /api/overview}: The run, clock, peers, links, cuts, traffic, losses and items.
+ *   <li>{@code GET /api/events}: Server-sent events: the overview ({@code "type":"all"}), then the changes ({@code "type":"changes"}) up to
+ *       ten times per second.
+ *   <li>{@code GET /api/peer/N}: A peer's row, neighbours and counters.
+ *   <li>{@code GET /api/history?from=N&most=M}: Up to 20,000 observations as rows {@code [type, timeNs, …]}, and {@code next}, the number
+ *       to request next. The types are 0 sent, 1 received, 2 lost, 3 published, 4 delivered, 5 peer up, 6 peer down, 7 control done, 8
+ *       control started, 9 link up and 10 link down.
+ *   <li>{@code GET /api/snapshots}, {@code /api/traces?search=}, {@code /api/trace/ID}: The data of those views. A row of {@code traces}
+ *       ends with a title such as {@code PING 0 → 18}.
+ *   <li>{@code GET /api/spread?overlay=plumtree&peers=40&seed=1}: One simulated message through gossip, plumtree or gossipsub, in the form
+ *       of an overlay's event.
+ *   <li>{@code GET /api/share}: {@code {"file"}}, the recording so far.
+ *   <li>{@code GET /api/scenarios}: The bundled scenarios with their steps; {@code played} is the current one, and {@code done} lists the
+ *       steps that pages have run in an overlay.
+ *   <li>{@code GET /api/checks}: The current scenario's checks as rows of name, state and detail. A scenario that runs by itself also has
+ *       {@code over} and {@code caption}.
+ *   <li>{@code POST /api/control}: Runs {@code {"command":"cut 1 2"}} and returns {@code {"ok","event","text","fields"}} when it is done.
+ *   <li>{@code POST /api/begin}, {@code GET /api/answer?number=N}: The same without holding the connection. Within 0.1 s it returns the
+ *       result, or {@code {"underWay":N}} for polling.
+ *   <li>{@code POST /api/pace}: {@code {"speed":"0.1"}} changes the speed without an entry in the log or the recording.
+ *   <li>{@code POST /api/give-up}: {@code {"command":"publish 0 hello"}} stops waiting for a running command, whose effects continue.
+ *   <li>{@code POST /api/replay}: {@code {"file":"…"}} ends this run and replays a recording.
+ *   <li>{@code POST /api/play}: {@code {"scenario":"split-brain"}} ends this run and plays a bundled scenario.
+ *   <li>{@code POST /api/play-file}: {@code {"file":"…"}} does the same with the text of your own scenario.
+ *   <li>{@code POST /api/again}: {@code {"seed":"7"}} restarts the run with another seed.
+ *   <li>{@code POST /api/reset}: {@code {}} ends this run and starts one with the command's own settings.
+ *   <li>{@code POST /api/switch}: {@code {"transport":"tcp"}} restarts the run over another transport.
+ * </ul>
+ *
+ * <p>Snapshots have the message types {@code PAYMENT}, {@code MARKER} and {@code REPORT}, and their channels {@code HELLO} and {@code ACK}.
+ * The page of an overlay uses {@code GET /api/events}, {@code GET /api/rounds?from=N} and {@code POST /api/control}.
+ */
 final class TestbedRoutes implements Site {
     private static final Pattern PEER = Pattern.compile("/api/peer/([0-9]{1,6})");
     private static final Pattern TRACE = Pattern.compile("/api/trace/([A-Za-z0-9_-]{1,64})");

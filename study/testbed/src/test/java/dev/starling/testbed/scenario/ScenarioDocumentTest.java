@@ -44,10 +44,11 @@ class ScenarioDocumentTest {
 
     @Test
     void the_page_has_every_command_of_the_bundled_demonstrations() throws IOException {
+        assertThat(page()).contains("<!-- docs/build-site inserts the output of DemoReference here. -->");
         for (String name : ScenarioLibrary.DEMOS) {
             DemoScenario lesson = DemoScenario.parse(text(name));
             for (DemoKind.Command command : DemoKind.parse(lesson.demo()).commands()) {
-                assertThat(page()).contains("| " + command.form().replace("|", "\\|") + " |");
+                assertThat(DemoReference.markdown()).contains("`" + command.form() + "`");
             }
         }
     }

@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 
-/** The answering side of each protocol of the checks; the README of the folder specifies them. */
+/** The answering side of each protocol of the checks. */
 final class Patterns {
     static final String ECHO = "/echo/1.0.0";
     static final String DIGEST = "/starling/pattern/digest/1.0.0";

@@ -1,4 +1,20 @@
 // The client for a room on any Starling peer: presence, cursors and a document. It uses y-websocket's protocol with three more messages.
+//
+// A room's document has these shared types:
+// - `text`, a `Y.Text`: Plain text. The page shows an embed as U+FFFC and a carriage return as ␍, and ignores formatting.
+// - `board`, a `Y.Array`: Polylines as `[colour, x, y, x, y, …]`, in ten-thousandths of the board's side. One that begins at the end of an
+//   earlier one of the same colour continues its stroke. The eraser deletes all polylines of a stroke.
+// - `chat`, a `Y.Array`: Messages as `{ id, after, from, text, at }`. `after` lists the ids of the preceding messages.
+//
+// A visitor's awareness state has these fields:
+// - `user`: `{ name, color }`
+// - `chat`: the message that is being typed at the pointer
+// - `cursor`: `{ anchor, head }`, the selection in `text` as Yjs relative positions, in the format of `y-codemirror.next`; sent at most
+//   every 100 ms
+// - `call`: an id of this stay in the call
+// - `muted`, `cameraOff`, `screen`: whether the participant sends no sound, no picture, or a screen in place of the camera
+//
+// A page ignores the fields that it does not know, so pages of different releases can share a room.
 import { Outbox } from './outbox.js'
 import { PIECE, concatenate, isUsable, joining } from './way.js'
 

@@ -1,0 +1,23 @@
+package dev.starling.testbed.scenario;
+
+import dev.starling.testbed.demo.DemoKind;
+
+/** Prints the commands of the demonstrations in Markdown. docs/build-site inserts them into the site. */
+final class DemoReference {
+    private DemoReference() {}
+
+    public static void main(String[] arguments) {
+        System.out.print(markdown());
+    }
+
+    static String markdown() {
+        StringBuilder text = new StringBuilder();
+        for (DemoKind kind : DemoKind.values()) {
+            text.append("\n### `" + kind.label() + "`\n\nIt starts with " + kind.peers() + " peers.\n\n");
+            for (DemoKind.Command command : kind.commands()) {
+                text.append("- `" + command.form() + "`: " + command.effect() + "\n");
+            }
+        }
+        return text.toString();
+    }
+}
