@@ -82,6 +82,9 @@ select_profile() { # select_profile ARGUMENT…
     'topic '* | 'provide '*) use general standard server ciphers native-curves ;;
     'cursors '*) use general standard short server cursors native-curves ;;
     'interop '* | 'bench '*) use general standard benchmark native-curves ;;
+    # DeclarationsTest requires a pattern for every command, so that none lacks the optimizing compiler by omission.
+    'init '* | 'pair '* | 'fleet '* | 'status '* | 'service '* | 'publish '*) use general standard short native-curves ;;
+    'netcheck '* | 'find '* | 'name '* | 'compute '* | 'volunteer '* | 'gnutella '* | 'napster '*) use general standard short native-curves ;;
     *) use general standard short native-curves ;;
   esac
 }

@@ -1,12 +1,26 @@
 package dev.starling.cli;
 
+import static dev.starling.cli.profile.ProfileUse.GROUP;
+import static dev.starling.cli.profile.ProfileUse.HOST;
+import static dev.starling.cli.profile.ProfileUse.NONE;
+import static dev.starling.cli.profile.ProfileUse.TRANSFER;
+import static dev.starling.cli.profile.ProfileUse.using;
+import static dev.starling.cli.profile.SharedKey.BOOTSTRAP;
+import static dev.starling.cli.profile.SharedKey.DELEGATED_ROUTER;
+import static dev.starling.cli.profile.SharedKey.ICE;
+import static dev.starling.cli.profile.SharedKey.KEY;
+import static dev.starling.cli.profile.SharedKey.RELAY_URL;
+import static dev.starling.cli.profile.SharedKey.TURN;
+
 import dev.starling.cli.bench.BenchCommand;
 import dev.starling.cli.compute.ComputeCommand;
 import dev.starling.cli.compute.VolunteerCommand;
 import dev.starling.cli.dht.FindCommand;
 import dev.starling.cli.dht.NameCommand;
 import dev.starling.cli.dht.ProvideCommand;
+import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Commands;
+import dev.starling.cli.frame.Shell;
 import dev.starling.cli.group.InspectCommand;
 import dev.starling.cli.group.PublishCommand;
 import dev.starling.cli.group.StatusCommand;
@@ -26,6 +40,7 @@ import dev.starling.cli.interop.InteropCommand;
 import dev.starling.cli.ipfs.IpfsCommand;
 import dev.starling.cli.key.KeyCommand;
 import dev.starling.cli.netcheck.NetcheckCommand;
+import dev.starling.cli.profile.ProfileUse;
 import dev.starling.cli.seed.SeedCommand;
 import dev.starling.cli.sharing.LiveGnutellaCommand;
 import dev.starling.cli.sharing.LiveNapsterCommand;
@@ -46,32 +61,42 @@ import dev.starling.cli.up.UpCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** The top-level commands, grouped by task. A new command needs one line here. */
+/** The top-level commands, grouped by task. A new command needs one line here, and its name in launcher/profiles.sh. */
 final class CommandTable {
     /** The commands that the overview lists under one heading. */
-    record Group(String heading, List<Commands.Entry> entries) {}
+    record Group(String heading, List<Row> rows) {
+        List<Commands.Entry> entries() {
+            return rows.stream().map(Row::entry).toList();
+        }
+    }
+
+    record Row(Commands.Entry entry, ProfileUse profileUse) {}
 
     static final List<Group> GROUPS = List.of(
             group(
                     "Reach another machine by name",
-                    new Commands.Entry("init", InitCommand::new),
-                    new Commands.Entry("pair", PairCommand::new),
-                    new Commands.Entry("fleet", FleetCommand::new),
-                    new Commands.Entry("up", UpCommand::new),
-                    new Commands.Entry("status", StatusCommand::new),
-                    new Commands.Entry("expose", ExposeCommand::new),
-                    new Commands.Entry("forward", ForwardCommand::new),
-                    new Commands.Entry(
+                    command("init", NONE, InitCommand::new),
+                    command("pair", using(BOOTSTRAP, KEY, RELAY_URL), PairCommand::new),
+                    command("fleet", using(BOOTSTRAP, RELAY_URL), FleetCommand::new),
+                    command("up", HOST, UpCommand::new),
+                    command("status", NONE, StatusCommand::new),
+                    command("expose", HOST, ExposeCommand::new),
+                    command("forward", HOST, ForwardCommand::new),
+                    command(
                             "service",
+                            NONE,
                             shell -> new ServiceCommand(
                                     shell,
                                     arguments -> ConfigurationLoader.load("up", new UpCommand(shell), arguments))),
-                    new Commands.Entry("id", IdCommand::new),
-                    new Commands.Entry("contacts", ContactsCommand::new),
-                    new Commands.Entry(
+                    command("id", using(BOOTSTRAP, KEY), IdCommand::new),
+                    command("contacts", NONE, ContactsCommand::new),
+                    command(
                             "config",
+                            NONE,
                             shell -> new ConfigCommand(
                                     shell,
                                     () -> ConfigurationLoader.commandVariables(shell),
@@ -79,52 +104,52 @@ final class CommandTable {
                                     new ConfigurationEditor(shell)))),
             group(
                     "Send and share files",
-                    new Commands.Entry("send", SendCommand::new),
-                    new Commands.Entry("get", GetCommand::new, List.of("receive")),
-                    new Commands.Entry("torrent", TorrentCommand::new),
-                    new Commands.Entry("ipfs", IpfsCommand::new),
-                    new Commands.Entry("tracker", TrackerCommand::new)),
+                    command("send", TRANSFER, SendCommand::new),
+                    command("get", TRANSFER, GetCommand::new, "receive"),
+                    command("torrent", NONE, TorrentCommand::new),
+                    command("ipfs", HOST.and(DELEGATED_ROUTER), IpfsCommand::new),
+                    command("tracker", NONE, TrackerCommand::new)),
             group(
                     "Chat and publish messages",
-                    new Commands.Entry("chat", ChatCommand::new),
-                    new Commands.Entry("cursors", CursorsCommand::new),
-                    new Commands.Entry("topic", TopicCommand::new),
-                    new Commands.Entry("subscribe", SubscribeCommand::new),
-                    new Commands.Entry("publish", PublishCommand::new)),
+                    command("chat", HOST, ChatCommand::new),
+                    command("cursors", HOST.and(ICE), CursorsCommand::new),
+                    command("topic", HOST, TopicCommand::new),
+                    command("subscribe", GROUP, SubscribeCommand::new),
+                    command("publish", GROUP, PublishCommand::new)),
             group(
                     "Connect to peers and diagnose",
-                    new Commands.Entry("ping", PingCommand::new),
-                    new Commands.Entry("identify", IdentifyCommand::new),
-                    new Commands.Entry("call", CallCommand::new),
-                    new Commands.Entry("perf", PerfCommand::new),
-                    new Commands.Entry("netcheck", NetcheckCommand::new),
-                    new Commands.Entry("inspect", InspectCommand::new)),
+                    command("ping", HOST, PingCommand::new),
+                    command("identify", HOST, IdentifyCommand::new),
+                    command("call", HOST, CallCommand::new),
+                    command("perf", HOST, PerfCommand::new),
+                    command("netcheck", using(BOOTSTRAP, TURN).onlySeeds(), NetcheckCommand::new),
+                    command("inspect", NONE, InspectCommand::new)),
             group(
                     "Run a node",
-                    new Commands.Entry("seed", SeedCommand::new),
-                    new Commands.Entry("host", HostCommand::new),
-                    new Commands.Entry("key", KeyCommand::new)),
+                    command("seed", NONE, SeedCommand::new),
+                    command("host", HOST, HostCommand::new),
+                    command("key", NONE, KeyCommand::new)),
             group(
                     "Use the DHT",
-                    new Commands.Entry("find", FindCommand::new),
-                    new Commands.Entry("provide", ProvideCommand::new),
-                    new Commands.Entry("name", NameCommand::new)),
+                    command("find", HOST, FindCommand::new),
+                    command("provide", HOST, ProvideCommand::new),
+                    command("name", HOST, NameCommand::new)),
             group(
                     "Share computing time",
-                    new Commands.Entry("compute", ComputeCommand::new),
-                    new Commands.Entry("volunteer", VolunteerCommand::new)),
+                    command("compute", HOST.onlySeeds(), ComputeCommand::new),
+                    command("volunteer", HOST.onlySeeds(), VolunteerCommand::new)),
             group(
                     "Test and measure",
-                    new Commands.Entry("testbed", TestbedCommand::new),
-                    new Commands.Entry("simulate", SimulateCommand::new),
-                    new Commands.Entry("lab", LabCommand::new),
-                    new Commands.Entry("bench", BenchCommand::new),
-                    new Commands.Entry("interop", InteropCommand::new)),
+                    command("testbed", NONE, TestbedCommand::new),
+                    command("simulate", NONE, SimulateCommand::new),
+                    command("lab", NONE, LabCommand::new),
+                    command("bench", NONE, BenchCommand::new),
+                    command("interop", NONE, InteropCommand::new)),
             group(
                     "Join historical networks",
-                    new Commands.Entry("gnutella", LiveGnutellaCommand::new),
-                    new Commands.Entry("napster", LiveNapsterCommand::new)),
-            group("Set up your shell", new Commands.Entry("completion", CompletionCommand::new)));
+                    command("gnutella", NONE, LiveGnutellaCommand::new),
+                    command("napster", NONE, LiveNapsterCommand::new)),
+            group("Set up your shell", command("completion", NONE, CompletionCommand::new)));
 
     static final Commands COMMANDS = all();
 
@@ -134,13 +159,35 @@ final class CommandTable {
             Stream.of(
                             "send", "get", "chat", "init", "pair", "fleet", "up", "status", "expose", "forward", "seed",
                             "testbed")
-                    .map(name -> Objects.requireNonNull(COMMANDS.find(name)))
+                    .map(name -> Objects.requireNonNull(find(name)))
                     .toList());
 
     private CommandTable() {}
 
-    private static Group group(String heading, Commands.Entry... entries) {
-        return new Group(heading, List.of(entries));
+    /** Returns the keys for all commands that a top-level command and its actions use. */
+    static ProfileUse profileUse(String name) {
+        Row row = find(name);
+        return row == null ? NONE : row.profileUse();
+    }
+
+    private static @Nullable Row find(String name) {
+        for (Group group : GROUPS) {
+            for (Row row : group.rows()) {
+                if (row.entry().name().equals(name)) {
+                    return row;
+                }
+            }
+        }
+        return null;
+    }
+
+    private static Row command(
+            String name, ProfileUse profileUse, Function<Shell, CliCommand> make, String... aliases) {
+        return new Row(new Commands.Entry(name, make, List.of(aliases)), profileUse);
+    }
+
+    private static Group group(String heading, Row... rows) {
+        return new Group(heading, List.of(rows));
     }
 
     private static Commands all() {

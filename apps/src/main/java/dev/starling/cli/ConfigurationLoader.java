@@ -1,11 +1,15 @@
 package dev.starling.cli;
 
+import static dev.starling.cli.profile.OptionTrait.GRANTS_ACCESS;
+import static dev.starling.cli.profile.OptionTrait.RESTRICTS_ACCESS;
+
 import dev.starling.cli.address.NamedBootstrapPeers;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.profile.Configuration;
 import dev.starling.cli.profile.FleetBootstrap;
+import dev.starling.cli.profile.ProfileUse;
 import dev.starling.cli.profile.SharedKey;
 import dev.starling.cli.profile.Strictness;
 import dev.starling.net.disk.HomeFolder;
@@ -55,17 +59,6 @@ final class ConfigurationLoader {
             "--stdio",
             "--stdio",
             "--local");
-
-    /** Options whose default admits more peers than any value does. */
-    private static final Set<String> RESTRICTING = Set.of(
-            "--relay-allow",
-            "--mailbox-allow",
-            "--transit-allow",
-            "--turn-allow",
-            "--turn-user",
-            "--turn-secret-file",
-            "--secret",
-            "--secret-file");
 
     /** Without one of these, a command would run as another peer. */
     private static final Set<String> IDENTITY_KEYS = Set.of("key", "state");
@@ -198,8 +191,9 @@ final class ConfigurationLoader {
         // One secret closes a room, and a private chat has no room.
         boolean closed = Stream.of("--secret", "--secret-file", "--with").anyMatch(isSet);
         return line.getCommandSpec().options().stream()
+                .filter(RESTRICTS_ACCESS::isDeclaredBy)
                 .map(OptionSpec::longestName)
-                .filter(option -> !closed && RESTRICTING.contains(option) && !isSet.test(option))
+                .filter(option -> !closed && !isSet.test(option))
                 .map(option -> option.substring("--".length()))
                 .toList();
     }
@@ -220,8 +214,7 @@ final class ConfigurationLoader {
     /** Returns whether the wrong file could make this command admit more peers. */
     private boolean controlsAccess() {
         return line.getCommandSpec().options().stream()
-                .map(OptionSpec::longestName)
-                .anyMatch(name -> RESTRICTING.contains(name) || name.equals("--allow"));
+                .anyMatch(option -> RESTRICTS_ACCESS.isDeclaredBy(option) || GRANTS_ACCESS.isDeclaredBy(option));
     }
 
     /** Returns the setting that applies to each option, by the option's longest name. */
@@ -248,7 +241,7 @@ final class ConfigurationLoader {
     /** An empty variable usually counts as not set, but it is also the result of a failed {@code $(cat FILE)}. */
     private Optional<Setting> emptyRestriction(OptionSpec option) {
         List<String> path = path(command, option);
-        return RESTRICTING.contains(option.longestName()) && shell.environment().containsKey(Setting.variable(path))
+        return RESTRICTS_ACCESS.isDeclaredBy(option) && shell.environment().containsKey(Setting.variable(path))
                 ? Optional.of(new Setting(
                         path, List.of(), Setting.Source.ENVIRONMENT, "the variable " + Setting.variable(path)))
                 : Optional.empty();
@@ -266,10 +259,11 @@ final class ConfigurationLoader {
     private Optional<Setting> strongest(OptionSpec option, List<Setting> inFile) {
         List<String> path = path(command, option);
         String key = path.getLast();
-        Optional<SharedKey> shared = SharedKey.named(key).filter(one -> one.appliesTo(command.getFirst()));
+        ProfileUse use = CommandTable.profileUse(command.getFirst());
+        Optional<SharedKey> shared = SharedKey.named(key).filter(use::includes);
         return SharedKey.fromVariable(shell.environment(), Setting.variable(path), path, option.isMultiValue())
-                .or(() -> shared.flatMap(one ->
-                        one.fromEnvironment(shell.environment()).map(found -> one.usableBy(command.getFirst(), found))))
+                .or(() -> shared.flatMap(
+                        one -> one.fromEnvironment(shell.environment()).map(found -> use.usable(one, found))))
                 .or(() -> inFile.stream()
                         .filter(setting -> setting.table().equals(command)
                                 && List.of(option.names()).contains("--" + setting.key()))
@@ -277,7 +271,7 @@ final class ConfigurationLoader {
                 .or(() -> shared.flatMap(one -> inFile.stream()
                         .filter(setting -> setting.path().equals(List.of(key)))
                         .findFirst()
-                        .map(found -> one.usableBy(command.getFirst(), found))));
+                        .map(found -> use.usable(one, found))));
     }
 
     /** Parses the arguments together with the settings. */
@@ -299,7 +293,7 @@ final class ConfigurationLoader {
     /** Returns the arguments that give an option a setting's value. */
     static List<String> asArguments(OptionSpec option, Setting setting) {
         String name = option.longestName();
-        if (RESTRICTING.contains(name)
+        if (RESTRICTS_ACCESS.isDeclaredBy(option)
                 && setting.source() == Setting.Source.ENVIRONMENT
                 && setting.values().isEmpty()) {
             throw new CommandFailed(

@@ -39,7 +39,7 @@ final class MistakeScope {
     }
 
     private boolean uses(SharedKey key) {
-        return key.appliesTo(command.getFirst()) && !overridden.test(key.key());
+        return CommandTable.profileUse(command.getFirst()).includes(key) && !overridden.test(key.key());
     }
 
     private boolean isUsed(Mistake mistake) {

@@ -2,6 +2,8 @@ package dev.starling.cli.group;
 
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.SecretFile;
+import dev.starling.cli.profile.OptionTrait;
+import dev.starling.cli.profile.OptionTraits;
 import dev.starling.srp.ClusterKeys;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -33,6 +35,7 @@ final class GroupOptions {
 
     /** The mutually exclusive sources of the secret. */
     static final class Secret {
+        @OptionTraits(OptionTrait.RESTRICTS_ACCESS)
         @Option(
                 names = "--secret",
                 paramLabel = "S",
@@ -44,6 +47,7 @@ final class GroupOptions {
         @Nullable
         String text;
 
+        @OptionTraits(OptionTrait.RESTRICTS_ACCESS)
         @Option(
                 names = "--secret-file",
                 paramLabel = "FILE",

@@ -6,31 +6,22 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The keys at the top of the configuration file. Each sets the option of the same name in those commands where it has
- * this meaning.
+ * The keys at the top of the configuration file. Each sets the option of the same name in those commands whose
+ * {@link ProfileUse} includes it.
  */
 public enum SharedKey {
-    BOOTSTRAP("bootstrap", true, "none", Groups.LIBP2P + " " + Groups.SEED_ONLY + " id pair fleet"),
-    DELEGATED_ROUTER("delegated-router", true, "none", "ipfs"),
-    KEY("key", false, "the identity of 'starling init'", Groups.LIBP2P + " send get subscribe publish id pair"),
-    RELAY_URL("relay-url", false, "magic-wormhole's public mailbox server", "send get pair fleet"),
-    TRANSIT_HELPER("transit-helper", false, "magic-wormhole's public transit relay", "send get"),
-    ICE("ice", true, "none", "cursors"),
-    TURN("turn", false, "none", "netcheck"),
-    MDNS("mdns", false, "false", Groups.LIBP2P),
-    PRIVATE("private", false, "false", Groups.LIBP2P);
-
-    private static final class Groups {
-        static final String LIBP2P =
-                "chat cursors topic ping identify call perf host find provide name ipfs compute volunteer expose forward up";
-
-        /** These commands need a Starling seed, or must not work with untrusted peers in the IPFS network. */
-        static final String SEED_ONLY = "send get subscribe publish netcheck compute volunteer";
-    }
+    BOOTSTRAP("bootstrap", true, "none"),
+    DELEGATED_ROUTER("delegated-router", true, "none"),
+    KEY("key", false, "the identity of 'starling init'"),
+    RELAY_URL("relay-url", false, "magic-wormhole's public mailbox server"),
+    TRANSIT_HELPER("transit-helper", false, "magic-wormhole's public transit relay"),
+    ICE("ice", true, "none"),
+    TURN("turn", false, "none"),
+    MDNS("mdns", false, "false"),
+    PRIVATE("private", false, "false");
 
     /** Variables of magic-wormhole, which take precedence over the file like Starling's own. */
     private static final Map<String, String> OTHER_VARIABLES =
@@ -39,13 +30,11 @@ public enum SharedKey {
     private final String key;
     private final boolean list;
     private final String defaultText;
-    private final String commands;
 
-    SharedKey(String key, boolean list, String defaultText, String commands) {
+    SharedKey(String key, boolean list, String defaultText) {
         this.key = key;
         this.list = list;
         this.defaultText = defaultText;
-        this.commands = commands;
     }
 
     public static Optional<SharedKey> named(String key) {
@@ -65,10 +54,6 @@ public enum SharedKey {
         return defaultText;
     }
 
-    public boolean appliesTo(String command) {
-        return List.of(commands.split(" ")).contains(command);
-    }
-
     /** Returns the value from the environment, if a variable is set. */
     public Optional<Setting> fromEnvironment(Map<String, String> environment) {
         return Stream.concat(Stream.of(Setting.variable(List.of(key))), Stream.ofNullable(OTHER_VARIABLES.get(key)))
@@ -84,24 +69,5 @@ public enum SharedKey {
         return text.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Setting(path, values, Source.ENVIRONMENT, "the variable " + variable));
-    }
-
-    /** Removes the bootstrap peers that a command cannot use. */
-    public Setting usableBy(String command, Setting setting) {
-        if (this != BOOTSTRAP || !List.of(Groups.SEED_ONLY.split(" ")).contains(command)) {
-            return setting;
-        }
-        boolean udp = Set.of("subscribe", "publish").contains(command);
-        return setting.withValues(setting.values().stream()
-                .filter(address -> !address.startsWith("/dnsaddr/"))
-                .map(address -> udp ? asHostAndPort(address) : address)
-                .filter(address -> !udp || !address.startsWith("/"))
-                .toList());
-    }
-
-    /** A seed has the same port number for TCP and UDP. */
-    private static String asHostAndPort(String address) {
-        return address.replaceFirst("^/(?:ip4|dns[46]?)/([^/]+)/tcp/([0-9]+)(/p2p/[^/]+)?$", "$1:$2")
-                .replaceFirst("^/ip6/([^/]+)/tcp/([0-9]+)(/p2p/[^/]+)?$", "[$1]:$2");
     }
 }

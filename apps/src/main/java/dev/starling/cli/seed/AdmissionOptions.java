@@ -4,6 +4,8 @@ import dev.starling.admission.AllowList;
 import dev.starling.admission.ServicePolicy;
 import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.profile.OptionTrait;
+import dev.starling.cli.profile.OptionTraits;
 import dev.starling.display.SizeText;
 import dev.starling.node.profile.Contacts;
 import dev.starling.peer.PeerException;
@@ -16,33 +18,15 @@ import dev.starling.wormhole.mailbox.MailboxLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 
 /** The allow-lists and total limits of a seed's services. A reload can change all of them. */
+@OptionTraits(OptionTrait.RELOADABLE)
 final class AdmissionOptions {
-    static final Set<String> NAMES = Set.of(
-            "--relay-allow",
-            "--relay-max-reservations",
-            "--relay-max-reservations-per-ip",
-            "--relay-max-circuits",
-            "--relay-max-circuits-per-peer",
-            "--relay-total-rate",
-            "--mailbox-allow",
-            "--mailbox-max-connections",
-            "--mailbox-max-mailboxes",
-            "--mailbox-max-storage",
-            "--mailbox-total-rate",
-            "--transit-allow",
-            "--transit-max-connections",
-            "--transit-total-rate",
-            "--turn-allow",
-            "--turn-max-allocations",
-            "--turn-max-allocations-per-user",
-            "--turn-total-rate");
-
     private static final int RESERVATIONS_MAX = 65_536;
     /** Each circuit has two of the host's 32,768 streams. */
     private static final int CIRCUITS_MAX = 16_384;
@@ -55,6 +39,7 @@ final class AdmissionOptions {
     private static final int MAILBOXES_MAX = 20_000;
     private static final long BYTES_MIN = 1024;
 
+    @OptionTraits(OptionTrait.RESTRICTS_ACCESS)
     @Option(
             names = "--relay-allow",
             paramLabel = "CLIENT",
@@ -105,6 +90,7 @@ final class AdmissionOptions {
                     "Bandwidth limit for all relayed connections together, in bytes per second. Default: no limit.")
     private @Nullable Long relayRate;
 
+    @OptionTraits(OptionTrait.RESTRICTS_ACCESS)
     @Option(
             names = "--mailbox-allow",
             paramLabel = "NETWORK",
@@ -147,6 +133,7 @@ final class AdmissionOptions {
                     "Bandwidth limit for the messages of all mailbox clients together, in bytes per second. Default: no limit.")
     private @Nullable Long mailboxRate;
 
+    @OptionTraits(OptionTrait.RESTRICTS_ACCESS)
     @Option(
             names = "--transit-allow",
             paramLabel = "NETWORK",
@@ -173,6 +160,7 @@ final class AdmissionOptions {
                     "Bandwidth limit for all transit connections together, in bytes per second. Default: no limit.")
     private @Nullable Long transitRate;
 
+    @OptionTraits(OptionTrait.RESTRICTS_ACCESS)
     @Option(
             names = "--turn-allow",
             paramLabel = "NETWORK",
@@ -327,11 +315,24 @@ final class AdmissionOptions {
         return Optional.of(new ServiceSettings.Turn(limits, check.policy(check.networks(turnAllow), turnRate)));
     }
 
+    /** Returns the configuration key of each service's allow-list. */
+    static List<String> allowListKeys() {
+        return options()
+                .filter(OptionTrait.RESTRICTS_ACCESS::isDeclaredBy)
+                .map(option -> option.longestName().substring("--".length()))
+                .toList();
+    }
+
+    private static Stream<OptionSpec> options() {
+        return CommandSpec.forAnnotatedObject(new AdmissionOptions()).options().stream();
+    }
+
     /** Validates the options whose names begin with that of one service. */
     private record Checker(CliCommand command, String service) {
         boolean isEnabled(boolean enabled, boolean hasOption) {
             if (hasOption && !enabled) {
-                List<String> names = NAMES.stream()
+                List<String> names = options()
+                        .map(OptionSpec::longestName)
                         .filter(name -> name.startsWith(service + "-"))
                         .sorted()
                         .toList();

@@ -18,7 +18,7 @@ import java.util.Optional;
 /** Reads the clients that the allow-lists of an invalid {@code [seed]} table still name. */
 final class NamedClients {
     /** The key of each service's allow-list. */
-    static final List<String> KEYS = List.of("relay-allow", "mailbox-allow", "transit-allow", "turn-allow");
+    static final List<String> KEYS = AdmissionOptions.allowListKeys();
 
     private NamedClients() {}
 

@@ -4,6 +4,8 @@ import dev.starling.cli.address.UdpAddress;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.operations.LogFormat;
 import dev.starling.cli.operations.LogLevel;
+import dev.starling.cli.profile.OptionTrait;
+import dev.starling.cli.profile.OptionTraits;
 import dev.starling.core.Endpoint;
 import dev.starling.peer.PeerException;
 import java.util.Optional;
@@ -21,6 +23,7 @@ final class OperationsOptions {
                             + " authentication.")
     private @Nullable String metrics;
 
+    @OptionTraits(OptionTrait.RELOADABLE)
     @Option(
             names = "--log-level",
             paramLabel = "LEVEL",
@@ -29,6 +32,7 @@ final class OperationsOptions {
                     "Log to stderr at this level: error, warn, info or debug. By default only warnings are printed, but the level is info if you use a configuration file, --log-format, --metrics, or an option that restricts clients or sets a total limit.")
     private @Nullable LogLevel level;
 
+    @OptionTraits(OptionTrait.RELOADABLE)
     @Option(
             names = "--log-format",
             paramLabel = "FORMAT",

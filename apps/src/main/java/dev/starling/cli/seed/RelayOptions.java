@@ -3,6 +3,8 @@ package dev.starling.cli.seed;
 import dev.starling.cli.address.PortConverter;
 import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.profile.OptionTrait;
+import dev.starling.cli.profile.OptionTraits;
 import dev.starling.seed.SeedOptions;
 import dev.starling.seed.SeedService;
 import dev.starling.swarm.SwarmConfig;
@@ -25,6 +27,7 @@ final class RelayOptions {
                     "Also run a libp2p circuit relay (v2), which forwards connections to peers behind NATs and helps a topic's subscribers to find each other. It listens on TCP at the port of --listen, and on QUIC (see --relay-quic).")
     private boolean relay;
 
+    @OptionTraits(OptionTrait.RELOADABLE)
     @Option(
             names = "--relay-rate",
             paramLabel = "BYTES",

@@ -12,6 +12,7 @@ import dev.starling.cli.frame.OpenDefault;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.operations.LogLevel;
 import dev.starling.cli.operations.NodeLog;
+import dev.starling.cli.profile.OptionTrait;
 import dev.starling.cli.session.DrainOptions;
 import dev.starling.cli.session.PeerSession;
 import dev.starling.cli.session.PeerStatusLine;
@@ -27,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -63,8 +63,6 @@ import picocli.CommandLine.Spec;
         })
 public final class SeedCommand extends CliCommand {
     private static final String LISTEN = "127.0.0.1:" + SeedAddressConverter.DEFAULT_PORT;
-    /** The options that a reload applies, beside the allow-lists and total limits. */
-    private static final Set<String> RELOADABLE = Set.of("--log-level", "--log-format", "--relay-rate");
 
     /**
      * The resolved options.
@@ -213,7 +211,7 @@ public final class SeedCommand extends CliCommand {
         Map<String, Optional<Object>> values = new TreeMap<>();
         for (OptionSpec option : Objects.requireNonNull(model).options()) {
             String name = option.longestName();
-            if (!RELOADABLE.contains(name) && !AdmissionOptions.NAMES.contains(name)) {
+            if (!OptionTrait.RELOADABLE.isDeclaredBy(option)) {
                 values.put(name.substring("--".length()), Optional.ofNullable(option.getValue()));
             }
         }

@@ -4,6 +4,8 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.SecretFile;
+import dev.starling.cli.profile.OptionTrait;
+import dev.starling.cli.profile.OptionTraits;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.net.FileProblems;
@@ -31,6 +33,7 @@ final class TurnOptions {
                     "Also run a TURN server on the STUN port. Without --turn-user or --turn-secret-file, a user name and password are generated and printed; --state keeps them across restarts.")
     private boolean wanted;
 
+    @OptionTraits(OptionTrait.RESTRICTS_ACCESS)
     @Option(
             names = "--turn-user",
             paramLabel = "NAME:PASSWORD",
@@ -39,6 +42,7 @@ final class TurnOptions {
                     "Credentials of a TURN user; may be repeated. Other users of this machine can see them in the process list.")
     private List<String> users = new ArrayList<>();
 
+    @OptionTraits(OptionTrait.RESTRICTS_ACCESS)
     @Option(
             names = "--turn-secret-file",
             paramLabel = "FILE",

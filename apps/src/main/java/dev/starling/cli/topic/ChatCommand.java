@@ -13,6 +13,8 @@ import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.SecretFile;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
+import dev.starling.cli.profile.OptionTrait;
+import dev.starling.cli.profile.OptionTraits;
 import dev.starling.cli.session.DiscoveryOptions;
 import dev.starling.cli.session.DrainOptions;
 import dev.starling.cli.session.HostSession;
@@ -87,6 +89,7 @@ public final class ChatCommand extends CliCommand {
             description = "Your display name in the room. Default: your user name.")
     private @Nullable String name;
 
+    @OptionTraits(OptionTrait.RESTRICTS_ACCESS)
     @Option(
             names = "--secret-file",
             paramLabel = "FILE",

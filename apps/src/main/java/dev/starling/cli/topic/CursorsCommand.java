@@ -10,6 +10,8 @@ import dev.starling.cli.frame.PageHost;
 import dev.starling.cli.frame.SecretFile;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.WebServer;
+import dev.starling.cli.profile.OptionTrait;
+import dev.starling.cli.profile.OptionTraits;
 import dev.starling.cli.session.DiscoveryOptions;
 import dev.starling.cli.session.DrainOptions;
 import dev.starling.cli.session.HostSession;
@@ -93,6 +95,7 @@ public final class CursorsCommand extends CliCommand {
                     "Local IP address to serve the page on; 127.0.0.1 restricts it to this machine. Default: all addresses.")
     private String host = PageHost.EVERYWHERE;
 
+    @OptionTraits(OptionTrait.RESTRICTS_ACCESS)
     @Option(
             names = "--secret-file",
             paramLabel = "FILE",

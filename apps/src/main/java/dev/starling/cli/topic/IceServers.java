@@ -4,6 +4,8 @@ import dev.starling.cli.address.TurnServerAddress;
 import dev.starling.cli.address.UdpAddress;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.SecretFile;
+import dev.starling.cli.profile.OptionTrait;
+import dev.starling.cli.profile.OptionTraits;
 import dev.starling.turn.TurnUsers;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,6 +32,7 @@ public final class IceServers {
                             + " stun:HOST:PORT or turn:NAME:PASSWORD@HOST:PORT; may be repeated.")
     private List<String> servers = new ArrayList<>();
 
+    @OptionTraits(OptionTrait.RESTRICTS_ACCESS)
     @Option(
             names = "--turn-secret-file",
             paramLabel = "FILE",

@@ -4,6 +4,8 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.Shell;
+import dev.starling.cli.profile.OptionTrait;
+import dev.starling.cli.profile.OptionTraits;
 import dev.starling.cli.session.DrainOptions;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.cli.session.ProfileSession;
@@ -62,6 +64,7 @@ public final class ExposeCommand extends CliCommand {
                     "Name of the service, such as ssh, which peers pass to 'starling forward'. Its libp2p protocol id is /x/NAME.")
     private @Nullable String name;
 
+    @OptionTraits(OptionTrait.GRANTS_ACCESS)
     @Option(
             names = "--allow",
             paramLabel = "PEER",

@@ -1,6 +1,7 @@
 package dev.starling.cli.up;
 
 import dev.starling.cli.frame.Shell;
+import dev.starling.cli.profile.ProfileUse;
 import dev.starling.cli.profile.SharedKey;
 import dev.starling.node.profile.Setting;
 import dev.starling.node.profile.UserFolders;
@@ -61,7 +62,7 @@ record ServiceEnvironment(Map<String, String> variables, List<String> omitted) {
     private static boolean concernsUp(String name) {
         return INHERITED.matcher(name).matches()
                 || Arrays.stream(SharedKey.values())
-                        .anyMatch(key -> key.appliesTo("up")
+                        .anyMatch(key -> ProfileUse.HOST.includes(key)
                                 && Setting.variable(List.of(key.key())).equals(name));
     }
 
