@@ -54,6 +54,8 @@ final class Census {
     /** Sends the probes that are due, and returns the time of the next round. */
     long advance(Env<? super LivenessOutput> env) {
         awaited.removeIf(state -> !paths.contains(state));
+        asked.retainAll(paths);
+        missing.retainAll(paths);
         if (!requested && paths.stream().noneMatch(state -> state.verdict.isSilent())) {
             if (awaited.isEmpty()) {
                 asked.clear();

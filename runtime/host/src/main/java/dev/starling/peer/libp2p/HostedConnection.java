@@ -80,7 +80,7 @@ final class HostedConnection implements LinkedConnection, LinkHandler, RequestSe
     private volatile @Nullable Secured secured;
     private volatile String muxer = "";
 
-    private volatile boolean open = true;
+    volatile boolean open = true;
     private volatile boolean over;
     private boolean sentAll;
     private boolean handling;

@@ -401,6 +401,8 @@ final class SwarmDriver implements ConnectionLifecycleListener {
             return;
         }
         host.count("dropped-" + code);
+        // The protocols hear of the loss before the connection's own loop aborts it.
+        connection.open = false;
         Optional<ConnectionEvent> end = Optional.empty();
         if (established.remove(link)) {
             end = Optional.of(new ConnectionEvent.Closed(connection, code, reason));
