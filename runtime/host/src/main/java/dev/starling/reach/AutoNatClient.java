@@ -14,6 +14,7 @@ import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.listen.PartialDisconnectListener;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * back, from several networks if possible. Reachable addresses are advertised, and unreachable ones are not relied on.
  * Runs on the host's event loop unless a method states otherwise.
  */
-final class AutoNatClient implements HostProtocol {
+final class AutoNatClient implements HostProtocol, PartialDisconnectListener {
     /** The delay before the first request, because a newly connected peer has other work to do. */
     private static final long INITIAL_DELAY_NS = SECOND;
 
@@ -188,7 +189,7 @@ final class AutoNatClient implements HostProtocol {
 
     @Override
     public void identified(HostConnection connection, Identified identified) {
-        if (isServer(connection) && servers.size() < SERVERS_MAX) {
+        if (connection.isOpen() && isServer(connection) && servers.size() < SERVERS_MAX) {
             servers.put(connection.remote(), connection);
         }
         soon(INITIAL_DELAY_NS);
@@ -197,6 +198,19 @@ final class AutoNatClient implements HostProtocol {
     @Override
     public void disconnected(PeerId peer) {
         servers.remove(peer);
+    }
+
+    /** A server with a closed connection would count towards the quorum, but could never be asked. */
+    @Override
+    public void onPartialDisconnect(HostConnection closed) {
+        if (closed.equals(servers.get(closed.remote()))) {
+            servers.compute(
+                    closed.remote(),
+                    (server, before) -> host().connections().stream()
+                            .filter(one -> one.remote().equals(server) && one.isOpen() && isServer(one))
+                            .reduce((older, newer) -> newer)
+                            .orElse(null));
+        }
     }
 
     @Override
