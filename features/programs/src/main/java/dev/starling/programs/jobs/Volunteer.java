@@ -154,6 +154,13 @@ public final class Volunteer implements AutoCloseable {
         }
     }
 
+    /** The caller holds the lock of the jobs. The executor still knows each job whose submitter has vanished without ending it. */
+    private void forgetAbsentJobs() {
+        List<RemoteJob> absent = jobs.values().stream().filter(job -> !job.here).toList();
+        jobs.values().removeAll(absent);
+        absent.forEach(job -> executor.leave(job.number));
+    }
+
     private static Duration longer(Duration pause) {
         Duration twice = pause.multipliedBy(2);
         return twice.compareTo(BACKOFF_MAX) > 0 ? BACKOFF_MAX : twice;
@@ -188,7 +195,7 @@ public final class Volunteer implements AutoCloseable {
             known = job != null;
             if (job == null) {
                 if (jobs.size() >= JOBS_MAX) {
-                    jobs.values().removeIf(other -> !other.here);
+                    forgetAbsentJobs();
                 }
                 job = new RemoteJob(submitter, begin);
             }
