@@ -25,7 +25,7 @@ class BackgroundStreamsTest {
 
     @AfterEach
     void closeWorld() {
-        world.close();
+        Baseline.close(world);
     }
 
     private Peer newPeer() {

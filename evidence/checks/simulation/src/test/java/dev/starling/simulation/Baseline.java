@@ -5,13 +5,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
 import dev.starling.peer.PeerStatus;
+import dev.starling.sim.SimulatedWorld;
+import dev.starling.simulation.accounts.Accounts;
+import dev.starling.simulation.accounts.Accounts.Stage;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /** Checks that peers release their resources. Call it last, because it disconnects all nodes for good. */
 final class Baseline {
+    /** The accounts of a tunnel connection that stays open, as that of a chat does. */
+    static final List<String> OPEN_TUNNEL = List.of(
+            "net.tunnel.Exposure",
+            "net.tunnel.Splices",
+            "peer.flow.OutgoingMessage",
+            "peer.serving.InFlight",
+            "resumable.");
+
     private static final Duration RELEASE = Duration.ofMinutes(3);
     private static final Duration STEP = Duration.ofSeconds(5);
     private static final Pattern GAUGE = Pattern.compile(
@@ -19,7 +31,7 @@ final class Baseline {
 
     private Baseline() {}
 
-    /** Requires that no connection, stream or reserved memory is left once the nodes have noticed that they are alone. */
+    /** Checks the {@link Accounts} while the connections are open and idle, and again when the nodes have noticed that they are alone. */
     static void check(Simulation simulation) {
         check(simulation, () -> {});
     }
@@ -37,6 +49,12 @@ final class Baseline {
 
     /** Also requires that assertions about a feature's own slots and counters pass. */
     static void check(Simulation simulation, Runnable assertions) {
+        check(simulation, assertions, List.of());
+    }
+
+    /** Also exempts the accounts whose names have these prefixes, because the test's programs never stop using them. */
+    static void check(Simulation simulation, Runnable assertions, List<String> inUse) {
+        Accounts.check(simulation.world(), Stage.IDLE, inUse);
         simulation.log("all nodes go offline, to check their resources");
         simulation.nodes().forEach(node -> node.host().disconnect(RELEASE.multipliedBy(2)));
         simulation.eventually("all resources are released", RELEASE, () -> {
@@ -55,5 +73,14 @@ final class Baseline {
                 });
             }
         });
+        Accounts.check(simulation.world(), Stage.DISCONNECTED, inUse);
+    }
+
+    /** Ends a scripted test, whose operations may still be running: recounts the accounts, closes the world and checks them again. */
+    static void close(SimulatedWorld world) {
+        try (world) {
+            Accounts.check(world, Stage.BUSY, List.of());
+            Accounts.close(world);
+        }
     }
 }

@@ -36,7 +36,7 @@ class BitswapFailoverTest {
 
     @AfterEach
     void closeWorld() {
-        world.close();
+        Baseline.close(world);
     }
 
     private Peer newPeer() {

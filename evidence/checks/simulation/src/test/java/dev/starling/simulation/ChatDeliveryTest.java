@@ -57,7 +57,7 @@ class ChatDeliveryTest {
 
     @AfterEach
     void closeWorld() {
-        world.close();
+        Baseline.close(world);
     }
 
     /** A profile, and what its chats and its service have reported. */

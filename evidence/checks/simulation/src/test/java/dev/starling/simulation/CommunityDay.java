@@ -30,7 +30,7 @@ class CommunityDay {
 
     @AfterEach
     void close() {
-        world.close();
+        Baseline.close(world);
     }
 
     @Test

@@ -45,7 +45,7 @@ class ConnectionChoiceTest {
 
     @AfterEach
     void closeWorld() {
-        world.close();
+        Baseline.close(world);
     }
 
     private HostConnection dial() {

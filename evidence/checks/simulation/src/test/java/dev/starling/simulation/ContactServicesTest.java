@@ -57,7 +57,7 @@ class ContactServicesTest {
 
     @AfterEach
     void closeWorld() {
-        world.close();
+        Baseline.close(world);
     }
 
     private Peer newPeer() {

@@ -39,7 +39,7 @@ class DocumentCostTest {
 
     @AfterEach
     void close() {
-        world.close();
+        Baseline.close(world);
     }
 
     private Peer peer(NatKind nat, Consumer<PeerOptions> more) {

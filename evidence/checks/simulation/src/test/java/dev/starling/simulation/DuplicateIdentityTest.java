@@ -28,7 +28,7 @@ class DuplicateIdentityTest {
 
     @AfterEach
     void close() {
-        world.close();
+        Baseline.close(world);
     }
 
     private Consumer<PeerOptions> logAs(String name) {

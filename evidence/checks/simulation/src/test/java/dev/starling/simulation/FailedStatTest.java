@@ -27,7 +27,7 @@ class FailedStatTest {
 
     @AfterEach
     void close() {
-        world.close();
+        Baseline.close(world);
     }
 
     @Test

@@ -125,7 +125,7 @@ final class FleetHostTest {
 
     @AfterEach
     void close() {
-        world.close();
+        Baseline.close(world);
     }
 
     private void add(String name, Machine machine) {

@@ -19,7 +19,7 @@ class ForeignTunnelTest {
 
     @AfterEach
     void close() {
-        world.close();
+        Baseline.close(world);
     }
 
     private RemoteService connectWhileTcpIsRefused() {

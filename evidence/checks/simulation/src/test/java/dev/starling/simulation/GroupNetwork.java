@@ -97,6 +97,6 @@ final class GroupNetwork implements AutoCloseable {
 
     @Override
     public void close() {
-        world.close();
+        Baseline.close(world);
     }
 }

@@ -43,7 +43,7 @@ class HalfWorkingPathsTest {
     void closeWorld() {
         world.crash(client);
         world.crash(server);
-        world.close();
+        Baseline.close(world);
     }
 
     private void connect(long bytesPerSecond) {

@@ -70,7 +70,7 @@ class InboxDeliveryTest implements Delivery.Listener {
 
     @AfterEach
     void closeWorld() {
-        world.close();
+        Baseline.close(world);
     }
 
     @Override

@@ -62,7 +62,7 @@ class InboxTest {
 
     @AfterEach
     void closeWorld() {
-        world.close();
+        Baseline.close(world);
     }
 
     static final class Arrivals implements Inbox.Listener {

@@ -109,7 +109,7 @@ final class LargeFleetTest {
 
     @AfterEach
     void close() {
-        world.close();
+        Baseline.close(world);
     }
 
     private void assertThatAll(String what, Duration within, Predicate<Machine> condition) {

@@ -31,7 +31,7 @@ class LingerTest {
 
     @AfterEach
     void close() {
-        world.close();
+        Baseline.close(world);
     }
 
     private Peer peer(NatKind nat) {

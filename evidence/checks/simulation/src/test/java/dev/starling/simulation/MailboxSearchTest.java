@@ -35,7 +35,7 @@ class MailboxSearchTest {
 
     @AfterEach
     void close() {
-        world.close();
+        Baseline.close(world);
     }
 
     @Test

@@ -38,7 +38,7 @@ class ManyClientsTest {
 
     @AfterEach
     void close() {
-        world.close();
+        Baseline.close(world);
     }
 
     private void log(PeerOptions options) {

@@ -42,7 +42,7 @@ class NameSequenceTest {
 
     @AfterEach
     void close() {
-        world.close();
+        Baseline.close(world);
     }
 
     private int publish(Peer peer, String path) {

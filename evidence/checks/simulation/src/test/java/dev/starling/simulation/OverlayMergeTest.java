@@ -42,7 +42,7 @@ class OverlayMergeTest {
 
     @AfterEach
     void close() {
-        world.close();
+        Baseline.close(world);
     }
 
     private void join(int count, Supplier<Peer> open) {

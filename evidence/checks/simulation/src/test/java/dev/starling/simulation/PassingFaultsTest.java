@@ -31,7 +31,7 @@ class PassingFaultsTest {
 
     @AfterEach
     void close() {
-        world.close();
+        Baseline.close(world);
     }
 
     private <T> T onHost(Supplier<T> program) {

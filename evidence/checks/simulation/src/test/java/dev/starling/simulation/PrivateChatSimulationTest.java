@@ -115,7 +115,7 @@ class PrivateChatSimulationTest {
                         .allMatch(user ->
                                 user.written.size() >= MESSAGES && user.hasEverything() && user.undelivered == 0));
         stopped = true;
-        Baseline.check(simulation);
+        Baseline.check(simulation, () -> {}, Baseline.OPEN_TUNNEL);
     }
 
     /** Opens and closes the chat during the faults, beside the background service in some seeds. */
@@ -200,7 +200,7 @@ class PrivateChatSimulationTest {
                 "the reader has all messages",
                 ofMinutes(3),
                 () -> users.get(reader.contact).written.size() == MESSAGES && reader.hasEverything());
-        Baseline.check(simulation);
+        Baseline.check(simulation, () -> {}, Baseline.OPEN_TUNNEL);
     }
 
     private static void writeAndQuit(Simulation simulation, User user, boolean waits) {
@@ -248,6 +248,6 @@ class PrivateChatSimulationTest {
         assertThat(chats.get(ben).undelivered()).isOne();
         assertThat(users.get(ann).shown).isEmpty();
         assertThat(users.get(ben).shown).isEmpty();
-        Baseline.check(simulation);
+        Baseline.check(simulation, () -> {}, Baseline.OPEN_TUNNEL);
     }
 }

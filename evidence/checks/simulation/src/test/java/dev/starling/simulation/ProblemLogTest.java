@@ -34,7 +34,7 @@ class ProblemLogTest {
 
     @AfterEach
     void close() {
-        world.close();
+        Baseline.close(world);
     }
 
     private Peer observed(Consumer<PeerOptions> options) {

@@ -44,7 +44,7 @@ class PublicNetworkCheckTest {
 
     @AfterEach
     void close() {
-        world.close();
+        Baseline.close(world);
     }
 
     private SimulatedHost machine(NatKind nat) {

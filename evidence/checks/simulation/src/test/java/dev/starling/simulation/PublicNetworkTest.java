@@ -64,7 +64,7 @@ class PublicNetworkTest {
     @AfterEach
     void close() {
         if (world != null) {
-            world.close();
+            Baseline.close(world);
         }
     }
 

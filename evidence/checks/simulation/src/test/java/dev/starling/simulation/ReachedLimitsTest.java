@@ -49,7 +49,7 @@ class ReachedLimitsTest {
 
     @AfterEach
     void close() {
-        world.close();
+        Baseline.close(world);
     }
 
     private void log(PeerOptions options) {

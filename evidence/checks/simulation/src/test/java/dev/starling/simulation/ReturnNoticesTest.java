@@ -36,7 +36,7 @@ class ReturnNoticesTest {
 
     @AfterEach
     void closeWorld() {
-        world.close();
+        Baseline.close(world);
     }
 
     private Peer newPeer() {

@@ -38,7 +38,7 @@ class RoundTripsTest {
 
     @AfterEach
     void close() {
-        world.close();
+        Baseline.close(world);
     }
 
     /** Lets earlier traffic end, and returns the duration of an operation to the nearest half of a round trip. */

@@ -43,7 +43,7 @@ class TopicLimitsTest {
 
     @AfterEach
     void close() {
-        world.close();
+        Baseline.close(world);
     }
 
     private void configure(PeerOptions options) {

@@ -53,7 +53,7 @@ class TorrentDownloadTest {
 
     @AfterEach
     void close() {
-        world.close();
+        Baseline.close(world);
     }
 
     @Test
