@@ -528,6 +528,8 @@
           <compilerArgs>
             <!-- Named elements let a profile or a module replace or add single arguments. -->
             <lint>-Xlint:none</lint>
+            <!-- Otherwise each new JVM generates classes for the string concatenations that it executes. -->
+            <concatenation>-XDstringConcat=inline</concatenation>
             <!-- These apply when javac is forked: its JVM ends before the optimizing compiler pays off. -->
             <jit>-J-XX:TieredStopAtLevel=1</jit>
             <collector>-J-XX:+UseSerialGC</collector>
