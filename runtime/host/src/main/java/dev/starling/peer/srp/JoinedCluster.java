@@ -192,7 +192,7 @@ final class JoinedCluster implements Cluster {
         peer.withMachine(machine -> machine.read(packetId)
                 .filter(event -> event.clusterId().equals(keys.clusterId())
                         && event.subclusterId().equals(keys.subclusterId()))
-                .ifPresent(event -> fetched(SrpHost.messageOf(event))));
+                .ifPresent(event -> fetched(messageOf(event))));
         return wanted;
     }
 
@@ -381,5 +381,18 @@ final class JoinedCluster implements Cluster {
         }
         open.forEach(wanted -> wanted.fail(new PeerException(
                 PeerException.Code.CLOSED, "the group has been left; join it again with cluster(keys)")));
+    }
+
+    static Message messageOf(SrpEvent.Delivered event) {
+        return new Message(
+                event.clusterId(),
+                event.subclusterId(),
+                event.packetId(),
+                SrpPacket.isSet(event.previousId()) ? Optional.of(event.previousId()) : Optional.empty(),
+                SrpPacket.isSet(event.eventHash()) ? event.eventHash() : Bytes.EMPTY,
+                SrpPacket.isSet(event.signer()) ? event.signer() : Bytes.EMPTY,
+                event.verified(),
+                event.hops(),
+                event.message());
     }
 }

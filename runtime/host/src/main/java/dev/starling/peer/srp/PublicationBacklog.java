@@ -10,14 +10,14 @@ import java.util.function.Supplier;
 
 /** The group messages of one peer that no other peer is known to hold. Thread-safe. */
 final class PublicationBacklog implements Linger.Backlog {
-    private final SrpMachine srp;
+    private final Supplier<SrpMachine> srp;
     private final Supplier<DatagramRun<SrpCommand>> run;
     /** The publications in the command queue. */
     private final AtomicInteger queued = new AtomicInteger();
     /** A copy of the machine's count, so that a close with nothing pending does not wait for the event loop. */
     private volatile int unconfirmed;
 
-    PublicationBacklog(SrpMachine srp, Supplier<DatagramRun<SrpCommand>> run) {
+    PublicationBacklog(Supplier<SrpMachine> srp, Supplier<DatagramRun<SrpCommand>> run) {
         this.srp = srp;
         this.run = run;
     }
@@ -30,7 +30,7 @@ final class PublicationBacklog implements Linger.Backlog {
 
     /** Runs on the event loop after the machine has handled an input. */
     void onHandled(DatagramInput<SrpCommand> input) {
-        unconfirmed = srp.unconfirmedPublications();
+        unconfirmed = srp.get().unconfirmedPublications();
         if (input instanceof DatagramInput.Command<SrpCommand>(SrpCommand command)
                 && command instanceof SrpCommand.Publish) {
             queued.decrementAndGet();
@@ -51,8 +51,8 @@ final class PublicationBacklog implements Linger.Backlog {
     @Override
     public boolean flush() {
         run.get().onLoop(() -> {
-            srp.nextToConfirm().forEach(token -> run.get().command(new SrpCommand.Confirm(token)));
-            unconfirmed = srp.unconfirmedPublications();
+            srp.get().nextToConfirm().forEach(token -> run.get().command(new SrpCommand.Confirm(token)));
+            unconfirmed = srp.get().unconfirmedPublications();
         });
         return true;
     }

@@ -66,7 +66,6 @@ public final class SrpHost {
     private final ObservedDriver driver;
     private final ProblemLog problems;
     private final BooleanSupplier usesLibp2p;
-    private final SrpMachine machine;
     private final Linger linger;
     private final PublicationBacklog backlog;
     private final @Nullable PeerStore store;
@@ -85,6 +84,9 @@ public final class SrpHost {
 
     private final List<Mailbox<Message>> packetHandlers = new CopyOnWriteArrayList<>();
     private final PendingCommands requests = new PendingCommands();
+    /** Created before the host has opened, by the thread that creates the peer or by one that holds {@link #openLock}. */
+    private @Nullable SrpMachine machine;
+
     /** Null until the host is opened. */
     private volatile @Nullable DatagramRun<SrpCommand> running;
 
@@ -118,16 +120,10 @@ public final class SrpHost {
         this.options = options;
         this.driver = driver;
         store = options.store();
-        machine = new SrpMachine(
-                new SrpMachine.Setup(
-                        identity,
-                        options.clusterId().isEmpty() ? SrpPacket.UNSET : options.clusterId(),
-                        options.isSrpBootstrapNode()),
-                options.srp());
         this.linger = linger;
-        backlog = new PublicationBacklog(machine, this::run);
+        backlog = new PublicationBacklog(this::srp, this::run);
         linger.add(backlog, "group message", "", backlog);
-        persister = new SrpStatePersister(machine, store);
+        persister = new SrpStatePersister(this::srp, store);
         spans = options.tracing().on() ? new PacketTracer(options.tracing(), label, identity.srpId()) : null;
         ready = new Pending<>(driver.waitPoint());
         linksChanged = driver.waitPoint();
@@ -146,6 +142,19 @@ public final class SrpHost {
         if (!deferred) {
             open();
         }
+    }
+
+    /** Returns the machine. A peer that never uses groups does not load its classes. */
+    private SrpMachine srp() {
+        if (machine == null) {
+            machine = new SrpMachine(
+                    new SrpMachine.Setup(
+                            identity,
+                            options.clusterId().isEmpty() ? SrpPacket.UNSET : options.clusterId(),
+                            options.isSrpBootstrapNode()),
+                    options.srp());
+        }
+        return machine;
     }
 
     private boolean optionsNeedSockets() {
@@ -237,10 +246,10 @@ public final class SrpHost {
         DatagramTap tap = options.tap();
         PathDelay delay = options.pathDelay();
         Machine<DatagramInput<SrpCommand>, DatagramOutput<SrpEvent>> seen =
-                tap == null ? machine : new TappedMachine<>(machine, tap);
+                tap == null ? srp() : new TappedMachine<>(srp(), tap);
         return new SrpProblems(
                 delay == null ? seen : new DelayedMachine<>(seen, delay),
-                machine,
+                srp(),
                 problems,
                 usesLibp2p,
                 backlog::onHandled,
@@ -314,7 +323,7 @@ public final class SrpHost {
 
     /** Runs a task that accesses the machine on the machine's event loop. */
     void withMachine(Consumer<SrpMachine> task) {
-        onLoop(() -> task.accept(machine));
+        onLoop(() -> task.accept(srp()));
     }
 
     /** Queues a command, or throws if the peer is closed or the queue is full. */
@@ -444,14 +453,14 @@ public final class SrpHost {
             openLock.lock();
             try {
                 if (deferred) {
-                    return Optional.of(reader.apply(machine));
+                    return Optional.of(reader.apply(srp()));
                 }
             } finally {
                 openLock.unlock();
             }
         }
         Pending<T> answer = new Pending<>(driver.waitPoint());
-        run().onLoop(() -> answer.complete(reader.apply(machine)));
+        run().onLoop(() -> answer.complete(reader.apply(srp())));
         return answer.await(STATUS_WAIT);
     }
 
@@ -513,36 +522,22 @@ public final class SrpHost {
     private void traced(SrpEvent.Stored stored) {
         Endpoint from = stored.from();
         if (from != null && !driver.observers().isEmpty()) {
-            machine.idAt(from)
+            srp().idAt(from)
                     .ifPresent(id ->
                             driver.observers().srpPacketStored(stored.packet().packetId(), id));
         }
         if (spans != null) {
-            spans.stored(
-                    stored.packet(), from == null ? null : machine.idAt(from).orElse(null));
+            spans.stored(stored.packet(), from == null ? null : srp().idAt(from).orElse(null));
         }
     }
 
     private void countLinks() {
-        links = machine.linkCount();
+        links = srp().linkCount();
         linksChanged.signal();
     }
 
-    static Message messageOf(SrpEvent.Delivered event) {
-        return new Message(
-                event.clusterId(),
-                event.subclusterId(),
-                event.packetId(),
-                SrpPacket.isSet(event.previousId()) ? Optional.of(event.previousId()) : Optional.empty(),
-                SrpPacket.isSet(event.eventHash()) ? event.eventHash() : Bytes.EMPTY,
-                SrpPacket.isSet(event.signer()) ? event.signer() : Bytes.EMPTY,
-                event.verified(),
-                event.hops(),
-                event.message());
-    }
-
     private void delivered(SrpEvent.Delivered event) {
-        Message message = messageOf(event);
+        Message message = JoinedCluster.messageOf(event);
         JoinedCluster cluster = joined(event.clusterId(), event.subclusterId());
         if (cluster != null) {
             cluster.delivered(message);

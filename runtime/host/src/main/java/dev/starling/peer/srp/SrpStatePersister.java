@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the state changes that the SRP machine reports to the peer's store. Runs on the machine's event loop. */
@@ -22,11 +23,11 @@ final class SrpStatePersister {
     /** The period, in new connections, at which the list of known peers is persisted. */
     private static final int PEERS_EVERY = 64;
 
-    private final SrpMachine machine;
+    private final Supplier<SrpMachine> machine;
     private final @Nullable PeerStore store;
     private int connections;
 
-    SrpStatePersister(SrpMachine machine, @Nullable PeerStore store) {
+    SrpStatePersister(Supplier<SrpMachine> machine, @Nullable PeerStore store) {
         this.machine = machine;
         this.store = store;
     }
@@ -36,11 +37,11 @@ final class SrpStatePersister {
             return;
         }
         if (event instanceof SrpEvent.Stored(SrpPacket packet, var from)) {
-            store.put(machine.forStore(packet));
+            store.put(machine.get().forStore(packet));
         } else if (event instanceof SrpEvent.Removed removed) {
             store.remove(removed.packetIds());
         } else if (event instanceof SrpEvent.Connected && connections++ % PEERS_EVERY < 8) {
-            store.peers(machine.state().peers(), machine.state().clock());
+            store.peers(machine.get().state().peers(), machine.get().state().clock());
         }
     }
 
@@ -58,7 +59,7 @@ final class SrpStatePersister {
     }
 
     private void storeWith(SrpState earlier) {
-        SrpState current = machine.state();
+        SrpState current = machine.get().state();
         List<SrpState.KnownPeer> peers = new ArrayList<>(current.peers());
         Set<Bytes> ids = new HashSet<>();
         peers.forEach(peer -> ids.add(peer.peerId()));
