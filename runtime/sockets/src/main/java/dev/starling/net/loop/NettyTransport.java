@@ -4,17 +4,14 @@ import dev.starling.net.socket.NativeAccess;
 import io.netty.channel.Channel;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollDatagramChannel;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.DatagramChannel;
 import io.netty.channel.socket.ServerSocketChannel;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.SocketProtocolFamily;
 import io.netty.channel.socket.nio.NioChannelOption;
-import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.channel.unix.IntegerUnixChannelOption;
@@ -25,11 +22,6 @@ import java.nio.channels.spi.SelectorProvider;
 /** The socket implementations of Netty that Starling uses. */
 public enum NettyTransport {
     NIO {
-        @Override
-        public DatagramChannel datagrams(SocketProtocolFamily family) {
-            return new NioDatagramChannel(SelectorProvider.provider(), family);
-        }
-
         @Override
         public IoHandlerFactory handlers() {
             return NioIoHandler.newFactory();
@@ -51,11 +43,6 @@ public enum NettyTransport {
         }
     },
     EPOLL {
-        @Override
-        public DatagramChannel datagrams(SocketProtocolFamily family) {
-            return restrictTo(family, new EpollDatagramChannel(family));
-        }
-
         @Override
         public IoHandlerFactory handlers() {
             return EpollIoHandler.newFactory();
@@ -93,8 +80,6 @@ public enum NettyTransport {
     public abstract SocketChannel channel(SocketProtocolFamily family);
 
     public abstract ServerSocketChannel server(SocketProtocolFamily family);
-
-    public abstract DatagramChannel datagrams(SocketProtocolFamily family);
 
     /** Sets IPV6_V6ONLY, so that a peer can listen on both families at one port. The JDK's sockets lack this option. */
     public <C extends Channel> C restrictTo(SocketProtocolFamily family, C socket) {

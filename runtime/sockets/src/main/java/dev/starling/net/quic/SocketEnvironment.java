@@ -18,10 +18,10 @@ import dev.starling.peer.quic.QuicTransport;
 import dev.starling.peer.quic.UdpPort;
 import dev.starling.quic.Qlog;
 import io.netty.channel.ChannelException;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.socket.DatagramChannel;
-import io.netty.channel.socket.SocketProtocolFamily;
+import io.netty.channel.IoEventLoop;
+import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.Promise;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -130,43 +130,25 @@ public final class SocketEnvironment implements QuicEnvironment {
 
     /** Binds a socket of its own. */
     UdpPort open(QuicAddress local, UdpPort.Receiver receiver) {
-        DatagramChannel channel = bindChannel(local, false);
         return local.ip().isWildcard() && receiver.isListening()
-                ? new WildcardListener(channel, !local.ip().v4() && links.hasDualStackSockets(), receiver, this)
-                : new ChannelPort(channel, receiver, this);
+                ? new WildcardListener(local, !local.ip().v4() && links.hasDualStackSockets(), receiver, this)
+                : bindPort(local, false, receiver);
     }
 
-    /** Binds a channel. If it is {@code shared}, its port may be that of another one for which {@link ChannelPort#sharePort} holds. */
-    DatagramChannel bindChannel(QuicAddress local, boolean shared) {
+    /** Binds one socket. If it is {@code shared}, its port may be that of another one for which {@link ChannelPort#sharePort} holds. */
+    ChannelPort bindPort(QuicAddress local, boolean shared, UdpPort.Receiver receiver) {
         InetSocketAddress address = ZonedAddresses.resolve(local);
-        DatagramChannel channel;
         try {
-            channel = links.datagrams(local.ip().v4() ? SocketProtocolFamily.INET : SocketProtocolFamily.INET6);
-        } catch (RuntimeException e) {
+            return io().isIoType(NioIoHandler.class)
+                    ? NioPort.bind(address, shared, receiver, this)
+                    : EpollPort.bind(address, shared, receiver, this);
+        } catch (IOException | RuntimeException e) {
             throw cannotBind(local, e);
         }
-        // On the loop, both operations complete before they return.
-        ChannelFuture registered = loop.io().register(channel);
-        Throwable problem = registered.isSuccess() ? bind(channel, address, shared) : registered.cause();
-        if (problem != null) {
-            channel.close();
-            throw cannotBind(local, problem);
-        }
-        return channel;
     }
 
-    private static @Nullable Throwable bind(DatagramChannel channel, InetSocketAddress address, boolean shared) {
-        if (!shared) {
-            return channel.bind(address).cause();
-        }
-        try {
-            ChannelPort.sharePort(channel, true);
-            Throwable problem = channel.bind(address).cause();
-            ChannelPort.sharePort(channel, false);
-            return problem;
-        } catch (ChannelException refused) {
-            return refused;
-        }
+    IoEventLoop io() {
+        return (IoEventLoop) loop.io();
     }
 
     private static PeerException cannotBind(QuicAddress local, Throwable cause) {

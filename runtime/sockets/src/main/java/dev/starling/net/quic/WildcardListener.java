@@ -9,7 +9,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.quic.QuicAddress;
 import dev.starling.peer.quic.UdpPort;
 import io.netty.channel.ChannelException;
-import io.netty.channel.socket.DatagramChannel;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +26,6 @@ final class WildcardListener implements UdpPort {
     private static final int ADDRESSES_MAX = 256;
     private static final long SCAN_INTERVAL_NS = SECOND;
 
-    private final DatagramChannel channel;
     private final boolean dualStack;
     private final Receiver receiver;
     private final SocketEnvironment environment;
@@ -36,13 +35,11 @@ final class WildcardListener implements UdpPort {
     private long nextScanNs;
     private boolean closed;
 
-    /** Takes over a bound channel before its first read. */
-    WildcardListener(DatagramChannel channel, boolean dualStack, Receiver receiver, SocketEnvironment environment) {
-        this.channel = channel;
+    WildcardListener(QuicAddress local, boolean dualStack, Receiver receiver, SocketEnvironment environment) {
         this.dualStack = dualStack;
         this.receiver = receiver;
         this.environment = environment;
-        wildcard = new ChannelPort(channel, new Events(null), environment);
+        wildcard = environment.bindPort(local, false, new Events(null));
         scan();
     }
 
@@ -68,15 +65,14 @@ final class WildcardListener implements UdpPort {
     /** The port is shared only for the moment of the bind. */
     private void add(IpAddress ip) {
         try {
-            ChannelPort.sharePort(channel, true);
+            wildcard.sharePort(true);
             try {
-                DatagramChannel bound =
-                        environment.bindChannel(new QuicAddress(new Endpoint(ip, local().port()), ""), true);
-                ports.put(ip, new ChannelPort(bound, new Events(ip), environment));
+                QuicAddress address = new QuicAddress(new Endpoint(ip, local().port()), "");
+                ports.put(ip, environment.bindPort(address, true, new Events(ip)));
             } finally {
-                ChannelPort.sharePort(channel, false);
+                wildcard.sharePort(false);
             }
-        } catch (PeerException | ChannelException unusable) {
+        } catch (PeerException | ChannelException | IOException unusable) {
             // The address is tentative or has gone. The wildcard socket serves it, and the next scan tries again.
         }
     }

@@ -33,9 +33,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.socket.DatagramChannel;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.channel.socket.SocketProtocolFamily;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -137,11 +135,6 @@ public final class SocketLinkDriver
     /** Returns the driver's counters, which other transports share. */
     public LinkCounters counts() {
         return counts;
-    }
-
-    /** Creates a UDP socket that is neither bound nor registered. The caller must close it before this driver. */
-    public DatagramChannel datagrams(SocketProtocolFamily family) {
-        return loops.transport.datagrams(family);
     }
 
     /** Returns whether a socket at {@code ::} takes its port for IPv4 too. */

@@ -15,10 +15,12 @@ import io.netty.channel.epoll.EpollDatagramChannel;
 import io.netty.channel.socket.DatagramChannel;
 import io.netty.channel.socket.DatagramChannelConfig;
 import io.netty.channel.socket.SocketProtocolFamily;
-import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.unix.IntegerUnixChannelOption;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
+import java.net.StandardProtocolFamily;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -43,27 +45,52 @@ final class ChannelPortTest implements UdpPort.Receiver {
     private final IoLoops loops;
     private final SocketLinkDriver links;
     private final SocketEnvironment environment;
-    private final DatagramChannel channel;
+
+    /** Exactly one of these two channels exists. */
+    private DatagramChannel channel;
+
+    private java.nio.channels.DatagramChannel jdkChannel;
     private final BlockingQueue<Object> events = new LinkedBlockingQueue<>();
 
-    ChannelPortTest(boolean epoll) throws InterruptedException {
+    ChannelPortTest(boolean epoll) throws Exception {
         loops = IoLoops.open(LinkOptions.DEFAULT.loops(1).epoll(epoll), WorldClock.system(), (text, cause) -> {});
         links = loops.driver();
         environment = new SocketEnvironment(links);
-        channel = links.datagrams(SocketProtocolFamily.INET);
-        links.next().io().register(channel).sync();
-        channel.bind(new InetSocketAddress("127.0.0.1", 0)).sync();
+        if (links.hasDualStackSockets()) {
+            jdkChannel = java.nio.channels.DatagramChannel.open(StandardProtocolFamily.INET)
+                    .bind(new InetSocketAddress("127.0.0.1", 0));
+        } else {
+            channel = new EpollDatagramChannel(SocketProtocolFamily.INET);
+            links.next().io().register(channel).sync();
+            channel.bind(new InetSocketAddress("127.0.0.1", 0)).sync();
+        }
+    }
+
+    private void closeChannel() throws IOException {
+        if (channel == null) {
+            jdkChannel.close();
+        } else {
+            channel.close().syncUninterruptibly();
+        }
     }
 
     @AfterEach
-    void close() {
-        channel.close().syncUninterruptibly();
+    void close() throws IOException {
+        closeChannel();
         links.close();
         loops.close();
     }
 
     private ChannelPort open() {
-        return environment.call(() -> new ChannelPort(channel, this, environment));
+        return environment.call(() -> {
+            try {
+                return channel == null
+                        ? new NioPort(jdkChannel, this, environment)
+                        : new EpollPort(channel, this, environment);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
     }
 
     private void sendToItself(ChannelPort port, int bytes, int segmentBytes) {
@@ -71,25 +98,29 @@ final class ChannelPortTest implements UdpPort.Receiver {
     }
 
     @Test
-    void the_socket_forbids_fragmentation_unless_icmp_could_then_block_it() {
+    void the_socket_forbids_fragmentation_unless_icmp_could_then_block_it() throws IOException {
         assertThat(open().forbidsFragmentation())
                 .isEqualTo(channel instanceof EpollDatagramChannel || !OS.LINUX.isCurrentOs());
         if (channel instanceof EpollDatagramChannel) {
             assertThat(channel.config().getOption(new IntegerUnixChannelOption("IP_MTU_DISCOVER", 0, 10)))
                     .isEqualTo(IP_PMTUDISC_PROBE);
         } else {
-            assertThat(channel.config().getOption(NioChannelOption.of(ExtendedSocketOptions.IP_DONTFRAGMENT)))
+            assertThat(jdkChannel.getOption(ExtendedSocketOptions.IP_DONTFRAGMENT))
                     .isEqualTo(!OS.LINUX.isCurrentOs());
         }
     }
 
     @Test
     void a_socket_works_although_all_of_its_options_are_refused() throws InterruptedException {
+        if (channel == null) {
+            // A selector accepts only the JDK's own channels, so their options cannot be replaced.
+            return;
+        }
         DatagramChannelConfig config = replacing(DatagramChannelConfig.class, channel.config(), "setOption", () -> {
             throw new ChannelException("refused");
         });
         DatagramChannel refusing = replacing(DatagramChannel.class, channel, "config", () -> config);
-        ChannelPort port = environment.call(() -> new ChannelPort(refusing, this, environment));
+        ChannelPort port = environment.call(() -> new EpollPort(refusing, this, environment));
         assertThat(port.forbidsFragmentation()).isFalse();
         assertThat(port.hasCappedBuffers()).isTrue();
         sendToItself(port, 100, 100);
@@ -132,9 +163,13 @@ final class ChannelPortTest implements UdpPort.Receiver {
     }
 
     @Test
-    void a_socket_that_the_system_closes_is_reported() throws InterruptedException {
-        open();
-        channel.close().sync();
+    void a_socket_that_the_system_closes_is_reported() throws Exception {
+        ChannelPort port = open();
+        closeChannel();
+        if (channel == null) {
+            // A selector does not report a closed channel.
+            sendToItself(port, 100, 100);
+        }
         assertThat(events.take()).isEqualTo("failed");
     }
 
