@@ -22,6 +22,9 @@ up_may_run() {
   return 1
 }
 
+# Only Linux lists the processor's features in a file.
+lacks_sha_instructions() { [[ -r /proc/cpuinfo && ! $(</proc/cpuinfo) =~ \ (sha_ni|sha1) ]]; }
+
 select_profile() { # select_profile ARGUMENT…
   local arguments=" $* "
   # The command is the first argument that is not an option. Of the global options, only --color and --config take a value.
@@ -69,7 +72,12 @@ select_profile() { # select_profile ARGUMENT…
         *) argument_files+=' bulk jdk-sockets transfer late-optimization single-transfer' ;;
       esac
       ;;
-    'torrent '*' get '*) use files host streams ciphers late-optimization torrent dial ;;
+    'torrent '*' get '*)
+      use files host streams ciphers late-optimization torrent dial
+      if lacks_sha_instructions; then
+        jars=standard argument_files+=' native-sha1'
+      fi
+      ;;
     'torrent '*) use files host streams ciphers late-optimization torrent ;;
     'ipfs '*' --only-hash '*) use files host streams ciphers late-optimization ipfs ;;
     'ipfs '*' gateway '*) use files host server streams ciphers ipfs dial bulk ;;

@@ -37,6 +37,11 @@ module dev.starling.core {
             dev.starling.host,
             dev.starling.libp2p,
             dev.starling.simulator;
+    exports dev.starling.identity.startup to
+            dev.starling.apps,
+            dev.starling.host,
+            dev.starling.simulator,
+            dev.starling.sockets;
     exports dev.starling.retry to
             dev.starling.documents,
             dev.starling.host,

@@ -1,12 +1,13 @@
 package dev.starling.cli;
 
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.NativeCurves;
+import dev.starling.cli.frame.NativeCrypto;
 import dev.starling.cli.frame.RealEnvironment;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.stdio.StandardStreams;
 import dev.starling.cli.stdio.TextOnlyOutput;
 import dev.starling.cli.terminal.StandardDescriptor;
+import dev.starling.identity.startup.DeferredBouncyCastle;
 import dev.starling.node.service.ServiceLog;
 import dev.starling.platform.Variables;
 import java.io.IOException;
@@ -37,8 +38,13 @@ public final class Starling {
         System.getProperties().putIfAbsent("io.netty.machineId", "00:00:00:00:00:01");
         // The library's warnings would otherwise have a second line with a date and a method's name.
         System.getProperties().putIfAbsent("java.util.logging.SimpleFormatter.format", "starling: %5$s%6$s%n");
+        // The launcher's copy of BouncyCastle has no signature to verify.
+        DeferredBouncyCastle.end();
         if (Boolean.getBoolean("starling.nativeCurves")) {
-            NativeCurves.loadWhenBusy();
+            NativeCrypto.loadCurvesWhenBusy();
+        }
+        if (Boolean.getBoolean("starling.nativeSha1")) {
+            NativeCrypto.loadSha1WhenBusy();
         }
         if (Boolean.getBoolean("starling.bulk")) {
             CipherWarmUp.begin();

@@ -65,7 +65,8 @@ class EmbeddingTest {
 
         @Override
         protected URL findResource(String name) {
-            return isNativeLibrary(name) ? null : SOURCE.getResource(name);
+            // The name of BouncyCastle's jar would claim a version that its changed classes do not have.
+            return isNativeLibrary(name) || name.startsWith("org/bouncycastle/") ? null : SOURCE.getResource(name);
         }
 
         @Override

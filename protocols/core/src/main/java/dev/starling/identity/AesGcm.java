@@ -1,5 +1,6 @@
 package dev.starling.identity;
 
+import dev.starling.identity.startup.AesWarmUp;
 import java.security.GeneralSecurityException;
 import java.security.InvalidAlgorithmParameterException;
 import java.security.InvalidKeyException;
@@ -58,6 +59,7 @@ public final class AesGcm {
             throw new IndexOutOfBoundsException(
                     length + TAG_BYTES + " bytes do not fit in the output array at offset " + to);
         }
+        AesWarmUp.onRecord(length);
         try {
             Cipher ready = init(Cipher.ENCRYPT_MODE, sequence);
             ready.updateAAD(ad, adFrom, adLength);
@@ -81,6 +83,7 @@ public final class AesGcm {
         if (length < TAG_BYTES) {
             return -1;
         }
+        AesWarmUp.onRecord(length);
         try {
             Cipher ready = init(Cipher.DECRYPT_MODE, sequence);
             ready.updateAAD(ad, adFrom, adLength);

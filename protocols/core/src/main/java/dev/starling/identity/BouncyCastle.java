@@ -1,5 +1,6 @@
 package dev.starling.identity;
 
+import dev.starling.identity.startup.DeferredBouncyCastle;
 import org.bouncycastle.crypto.CryptoServicesRegistrar;
 
 /**
@@ -8,6 +9,7 @@ import org.bouncycastle.crypto.CryptoServicesRegistrar;
  */
 final class BouncyCastle {
     static {
+        DeferredBouncyCastle.end();
         // Without its own copy, a thread gets the same parameters from the global table.
         CryptoServicesRegistrar.clearThreadProperty(CryptoServicesRegistrar.Property.DSA_DEFAULT_PARAMS);
         CryptoServicesRegistrar.clearThreadProperty(CryptoServicesRegistrar.Property.DH_DEFAULT_PARAMS);

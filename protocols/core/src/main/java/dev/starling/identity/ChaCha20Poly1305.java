@@ -1,6 +1,8 @@
 package dev.starling.identity;
 
 import dev.starling.identity.simulation.SimulationScope;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.security.GeneralSecurityException;
 import java.security.InvalidAlgorithmParameterException;
 import java.security.InvalidKeyException;
@@ -8,7 +10,6 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.ChaCha20ParameterSpec;
 import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
-import org.bouncycastle.util.Pack;
 
 /**
  * The ChaCha20-Poly1305 AEAD (RFC 8439) with a fixed key and Noise nonces: four zero bytes followed by a 64-bit
@@ -224,8 +225,10 @@ public final class ChaCha20Poly1305 {
         mac.update(ad, 0, ad.length);
         mac.update(sealed, from, length);
         byte[] lengths = new byte[Poly1305.BLOCK_BYTES];
-        Pack.intToLittleEndian(ad.length, lengths, 0);
-        Pack.intToLittleEndian(length, lengths, Long.BYTES);
+        ByteBuffer.wrap(lengths)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .putLong(ad.length)
+                .putLong(length);
         mac.update(lengths, 0, lengths.length);
     }
 

@@ -1,14 +1,13 @@
 package dev.starling.identity;
 
 import dev.starling.core.Bytes;
+import dev.starling.identity.startup.DeferredBouncyCastle;
+import dev.starling.identity.startup.JdkAlgorithms;
+import dev.starling.identity.startup.PieceDigests;
 import java.security.DigestException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import org.bouncycastle.crypto.digests.Blake2bDigest;
-import org.bouncycastle.crypto.generators.HKDFBytesGenerator;
-import org.bouncycastle.crypto.macs.HMac;
-import org.bouncycastle.crypto.params.HKDFParameters;
-import org.bouncycastle.crypto.params.KeyParameter;
 
 /** Hash functions, HMAC and HKDF. The static methods are thread-safe. */
 public final class Hashes {
@@ -48,18 +47,18 @@ public final class Hashes {
 
         private final MessageDigest digest;
 
-        private Running(String name) {
-            digest = Hashes.digest(name);
+        private Running(MessageDigest digest) {
+            this.digest = digest;
         }
 
         /** Creates a SHA-256 hasher. */
         public Running() {
-            this("SHA-256");
+            this(Hashes.digest("SHA-256"));
         }
 
         /** Returns a SHA-1 hasher, as needed for BitTorrent pieces. */
         public static Running sha1() {
-            return new Running("SHA-1");
+            return new Running(PieceDigests.newSha1());
         }
 
         /** Adds {@code length} bytes of {@code input}, starting at {@code offset}. */
@@ -121,7 +120,11 @@ public final class Hashes {
 
     /** Returns the 32-byte HMAC-SHA-256 (RFC 2104) of the concatenated {@code parts}. */
     public static byte[] hmacSha256(byte[] key, byte[]... parts) {
-        return hmac(newSha256(), key, parts);
+        byte[] fromJdk = DeferredBouncyCastle.isActive() ? JdkAlgorithms.hmacSha256(key, parts) : null;
+        if (fromJdk != null) {
+            return fromJdk;
+        }
+        return JdkDigest.hmac(newSha256(), key, parts);
     }
 
     /**
@@ -135,27 +138,12 @@ public final class Hashes {
         if (length < 0 || length > HKDF_BYTES_MAX) {
             throw new IllegalArgumentException("HKDF derives 0 to " + HKDF_BYTES_MAX + " bytes, not " + length);
         }
-        HKDFBytesGenerator hkdf = new HKDFBytesGenerator(new JdkDigest(newSha256()));
-        hkdf.init(new HKDFParameters(key, /* salt= */ null, info));
-        byte[] out = new byte[length];
-        hkdf.generateBytes(out, 0, length);
-        return out;
+        return JdkDigest.hkdf(newSha256(), key, info, length);
     }
 
     /** Returns the 20-byte HMAC-SHA-1 of the concatenated {@code parts}. Use it only for STUN (RFC 8489 §14.5). */
     public static byte[] hmacSha1(byte[] key, byte[]... parts) {
-        return hmac(digest("SHA-1"), key, parts);
-    }
-
-    private static byte[] hmac(MessageDigest hash, byte[] key, byte[]... parts) {
-        HMac hmac = new HMac(new JdkDigest(hash));
-        hmac.init(new KeyParameter(key));
-        for (byte[] part : parts) {
-            hmac.update(part, 0, part.length);
-        }
-        byte[] out = new byte[hmac.getMacSize()];
-        hmac.doFinal(out, 0);
-        return out;
+        return JdkDigest.hmac(digest("SHA-1"), key, parts);
     }
 
     private static MessageDigest digest(String name) {

@@ -3,6 +3,10 @@ package dev.starling.identity;
 import java.security.DigestException;
 import java.security.MessageDigest;
 import org.bouncycastle.crypto.ExtendedDigest;
+import org.bouncycastle.crypto.generators.HKDFBytesGenerator;
+import org.bouncycastle.crypto.macs.HMac;
+import org.bouncycastle.crypto.params.HKDFParameters;
+import org.bouncycastle.crypto.params.KeyParameter;
 
 /**
  * Lets BouncyCastle's HMAC and HKDF run on the JDK's SHA-1 or SHA-256, which use the processor's SHA instructions. Unlike
@@ -20,6 +24,25 @@ final class JdkDigest implements ExtendedDigest {
 
     JdkDigest(MessageDigest digest) {
         this.digest = digest;
+    }
+
+    static byte[] hmac(MessageDigest hash, byte[] key, byte[]... parts) {
+        HMac hmac = new HMac(new JdkDigest(hash));
+        hmac.init(new KeyParameter(key));
+        for (byte[] part : parts) {
+            hmac.update(part, 0, part.length);
+        }
+        byte[] out = new byte[hmac.getMacSize()];
+        hmac.doFinal(out, 0);
+        return out;
+    }
+
+    static byte[] hkdf(MessageDigest hash, byte[] key, byte[] info, int length) {
+        HKDFBytesGenerator hkdf = new HKDFBytesGenerator(new JdkDigest(hash));
+        hkdf.init(new HKDFParameters(key, /* salt= */ null, info));
+        byte[] out = new byte[length];
+        hkdf.generateBytes(out, 0, length);
+        return out;
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.starling.net;
 import dev.starling.core.Endpoint;
 import dev.starling.identity.ChaCha20Poly1305;
 import dev.starling.identity.Identity;
+import dev.starling.identity.startup.DeferredBouncyCastle;
 import dev.starling.net.discovery.DnsSettings;
 import dev.starling.net.discovery.MdnsOptions;
 import dev.starling.net.errno.Errno;
@@ -62,6 +63,7 @@ public final class RealWorld implements World {
     private static final Duration FOR_EVER = Duration.ofDays(36_500);
 
     static {
+        DeferredBouncyCastle.begin();
         ChaCha20Poly1305.useJdkPoly1305(CpuFeatures.hasVectorPoly1305());
         Errno.load();
     }

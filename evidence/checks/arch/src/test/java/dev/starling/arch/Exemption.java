@@ -38,7 +38,7 @@ record Exemption(String name, Forbidden forbidden, String reason) {
                     Forbidden.EXECUTORS,
                     "has classes initialised on another core before there is a world"),
             new Exemption(
-                    "cli.frame.NativeCurves",
+                    "cli.frame.NativeCrypto",
                     Forbidden.EXECUTORS,
                     "loads a library for all worlds; nobody waits for it"),
             new Exemption(
@@ -100,6 +100,10 @@ record Exemption(String name, Forbidden forbidden, String reason) {
                     "identity.BouncyCastle",
                     Forbidden.OWN_RANDOMNESS,
                     "only clears thread-local parameters in the class that also supplies random numbers"),
+            new Exemption(
+                    "identity.startup.JdkAlgorithms",
+                    Forbidden.OWN_RANDOMNESS,
+                    "passes its caller's seed to the JDK in the form of a SecureRandom"),
             new Exemption("sim.SimulatedHost", Forbidden.FILES, "returns a path on the simulated disk"),
             new Exemption("sim.disk", Forbidden.FILES, "implements a file system in memory"),
             new Exemption(

@@ -1,12 +1,22 @@
 package dev.starling.peer.host;
 
 import dev.starling.identity.Identity;
+import dev.starling.identity.startup.DeferredBouncyCastle;
 import dev.starling.peer.PeerException;
 import java.security.CodeSource;
 
 /** Checks BouncyCastle's version before a peer starts, because an old one would otherwise fail much later and on another thread. */
 final class BouncyCastleCheck {
+    private static final String FIELD_CLASS = "org.bouncycastle.math.ec.rfc7748.X25519Field";
+
     private BouncyCastleCheck() {}
+
+    /** Recognizes Maven's file names from 1.84 on. Unlike loading a class, this does not make the JVM verify the jar's signature. */
+    private static boolean hasRecentJarName() {
+        String file = FIELD_CLASS.replace('.', '/') + ".class";
+        return String.valueOf(Identity.class.getClassLoader().getResource(file))
+                .matches(".*bcprov-jdk18on-1\\.(8[4-9]|9\\d|\\d{3})[.\\d]*\\.jar!.*");
+    }
 
     /**
      * Rejects a BouncyCastle older than 1.84, which another framework may have put on the class path. Its artifact has had several names,
@@ -15,10 +25,13 @@ final class BouncyCastleCheck {
      * @throws PeerException with UNSUPPORTED
      */
     static void run() {
+        if (DeferredBouncyCastle.isActive() && hasRecentJarName()) {
+            return;
+        }
+        DeferredBouncyCastle.end();
         Class<?> field = null;
         try {
-            field = Class.forName(
-                    "org.bouncycastle.math.ec.rfc7748.X25519Field", false, Identity.class.getClassLoader());
+            field = Class.forName(FIELD_CLASS, false, Identity.class.getClassLoader());
             // This is the newest method that Starling calls.
             field.getMethod("decode255", byte[].class, int[].class);
         } catch (ReflectiveOperationException e) {

@@ -1,6 +1,7 @@
 package dev.starling.sim.handler;
 
 import dev.starling.identity.simulation.SimulationScope;
+import dev.starling.identity.startup.DeferredBouncyCastle;
 import dev.starling.peer.host.WaitPoint;
 import dev.starling.sim.step.Step;
 import dev.starling.sim.step.StepListener;
@@ -22,6 +23,11 @@ import org.jspecify.annotations.Nullable;
  * is deterministic. A watchdog detects code that blocks outside the simulator and reports its stack trace.
  */
 public final class HandlerScheduler {
+    static {
+        // A schedule must not depend on how many curve operations the process has performed before.
+        DeferredBouncyCastle.end();
+    }
+
     /** Has the turn between the end of a loop's own thread and the return of its driver. It never starts. */
     private static final Thread NOBODY = Thread.ofVirtual().unstarted(() -> {});
 
