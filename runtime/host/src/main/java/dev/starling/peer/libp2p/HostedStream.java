@@ -180,7 +180,7 @@ final class HostedStream implements ApplicationStream, StreamListener, OutgoingM
     @Override
     public void finished() {
         synchronized (lock) {
-            ended = true;
+            ended |= failure == null; // A failed stream has dropped the data that precedes this FIN.
         }
         readable.signal();
     }
