@@ -13,12 +13,14 @@ import dev.starling.peer.libp2p.cache.PeerRecordCache;
 import dev.starling.peer.libp2p.identify.IdentifyInterner;
 import dev.starling.peer.libp2p.identify.IdentifyPushState;
 import dev.starling.peer.libp2p.identify.LocalIdentifyInfo;
+import dev.starling.peer.libp2p.resources.ConnectionResources;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.protocol.StreamUse;
+import dev.starling.util.CloseCode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,9 +28,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs the identify and identify-push protocols (identify/README.md) on the event loop of each connection. */
 final class IdentifyService implements HostProtocol {
-    private static final int PUSHES_MAX = 4;
-    /** The base of the retry backoff. The first retry waits twice this long. */
-    private static final long PUSH_BACKOFF_NS = 250_000_000L;
+    /** The number of repetitions of a request or a push. */
+    private static final int RETRIES_MAX = 4;
+    /** The delay before the first repetition of a request. It doubles each time, and a push waits twice as long. */
+    private static final long BACKOFF_NS = 250_000_000L;
 
     private final LocalIdentifyInfo self;
     private final PeerRecordCache records;
@@ -46,7 +49,8 @@ final class IdentifyService implements HostProtocol {
                 IdentifyMessage.PROTOCOL,
                 this::respond,
                 IdentifyMessage.PUSH_PROTOCOL,
-                connection -> new StreamUse<>(new IdentifyReceiver(), new IdentifyResult(hosted(connection), true)));
+                connection -> new StreamUse<>(
+                        new IdentifyReceiver(), new IdentifyResult(hosted(connection), /* pushed= */ true, 0)));
     }
 
     /**
@@ -81,14 +85,17 @@ final class IdentifyService implements HostProtocol {
     /** Sends the identify request on a new connection. */
     @Override
     public void opened(HostConnection connection) {
+        request(hosted(connection), 0);
+    }
+
+    private void request(HostedConnection connection, int retries) {
         connection.open(
                 List.of(IdentifyMessage.PROTOCOL),
-                new StreamUse<>(new UntimedReceiver(), new IdentifyResult(hosted(connection), false)));
+                new StreamUse<>(new UntimedReceiver(), new IdentifyResult(connection, /* pushed= */ false, retries)));
     }
 
     /**
-     * Waits for the response as long as the connection lasts. There is only one request on each connection, and relays and
-     * DHT servers cannot be used without its response.
+     * Waits for the response as long as the connection lasts, because relays and DHT servers cannot be used without it.
      */
     private static final class UntimedReceiver implements Machine<LayerInput, LayerOutput<IdentifyMessage>> {
         private final IdentifyReceiver receiver = new IdentifyReceiver();
@@ -159,7 +166,7 @@ final class IdentifyService implements HostProtocol {
             }
             boolean arrived = code.equals(StreamUse.DONE);
             pushState.failed = arrived ? 0 : pushState.failed + 1;
-            if (arrived || pushState.failed > PUSHES_MAX) {
+            if (arrived || pushState.failed > RETRIES_MAX) {
                 // After several failures, stop retrying until the next change.
                 pushState.version = version;
                 pushState.failed = 0;
@@ -168,7 +175,7 @@ final class IdentifyService implements HostProtocol {
             }
             connection.host().count("push-again");
             LinkLoop loop = connection.loop();
-            loop.timer(() -> pushIfChanged(connection)).at(loop.nowNs() + (PUSH_BACKOFF_NS << pushState.failed));
+            loop.timer(() -> pushIfChanged(connection)).at(loop.nowNs() + (BACKOFF_NS << pushState.failed));
         }
     }
 
@@ -176,8 +183,10 @@ final class IdentifyService implements HostProtocol {
     private final class IdentifyResult implements StreamUse.Result<IdentifyMessage> {
         private final HostedConnection connection;
         private final boolean pushed;
+        private final int retries;
 
-        IdentifyResult(HostedConnection connection, boolean pushed) {
+        IdentifyResult(HostedConnection connection, boolean pushed, int retries) {
+            this.retries = retries;
             this.connection = connection;
             this.pushed = pushed;
         }
@@ -208,10 +217,21 @@ final class IdentifyService implements HostProtocol {
 
         @Override
         public void ended(String code, String reason) {
-            if (!pushed) {
+            if (!pushed && isWorthRepeating(code)) {
+                LinkLoop loop = connection.loop();
+                loop.timer(() -> request(connection, retries + 1)).at(loop.nowNs() + (BACKOFF_NS << retries));
+            } else if (!pushed) {
                 connection.onIdentifyFailed(code, reason);
             }
             connection.host().count(code);
+        }
+
+        /** A host at one of its limits resets a stream. Without another request, no protocol would ever use this connection. */
+        private boolean isWorthRepeating(String code) {
+            return retries < RETRIES_MAX
+                    && connection.isOpen()
+                    && !connection.identified().isDone()
+                    && (CloseCode.RESET.isWithAnyDetail(code) || code.equals(ConnectionResources.CODE));
         }
     }
 }
