@@ -111,7 +111,10 @@ public final class ResumableStreams {
      * @throws PeerException with the codes of {@link Connection#open(String...)}
      */
     public Stream open(Connection connection, String protocol, Duration resumeTimeout, Duration openTimeout) {
-        long timeoutNs = toNanos(resumeTimeout);
+        return open(connection, protocol, toNanos(resumeTimeout), openTimeout, /* first= */ true);
+    }
+
+    private Stream open(Connection connection, String protocol, long timeoutNs, Duration openTimeout, boolean first) {
         HostConnection carrying = timeoutNs == 0 ? null : carrying(connection).orElse(null);
         boolean announced = carrying != null && carrying.supportsProtocol(ResumeCodec.openProtocol(protocol));
         if (carrying == null || (!announced && carrying.supportsProtocol(protocol))) {
@@ -129,9 +132,12 @@ public final class ResumableStreams {
         // resumption.
         boolean worthRepeating = carrying(connection)
                 .filter(next -> next.number() != carrying.number()
+                        || (first && (announced || !next.identified().isDone()))
                         || (!announced && next.supportsProtocol(ResumeCodec.openProtocol(protocol))))
                 .isPresent();
-        return worthRepeating ? open(connection, protocol, resumeTimeout, left) : connection.open(left, protocol);
+        return worthRepeating
+                ? open(connection, protocol, timeoutNs, left, /* first= */ false)
+                : connection.open(left, protocol);
     }
 
     /**
