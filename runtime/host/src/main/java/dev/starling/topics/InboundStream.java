@@ -24,6 +24,8 @@ final class InboundStream implements StreamUse.Result<GossipVersion> {
 
         void onRpc(InboundStream inbound, Bytes rpc);
 
+        void onFinished(InboundStream inbound);
+
         void over(InboundStream inbound);
     }
 
@@ -120,6 +122,11 @@ final class InboundStream implements StreamUse.Result<GossipVersion> {
         if (suspended) {
             resumeReading();
         }
+    }
+
+    @Override
+    public void finished() {
+        home.execute(() -> listener.onFinished(this));
     }
 
     @Override

@@ -60,6 +60,9 @@ final class NeighbourStreams implements OutboundStream.Listener, InboundStream.L
     /** The last streams of the neighbours that were lost within {@link #cachedNs}. */
     private final ExpiringMap<PeerId, OutboundStream> lost;
 
+    /** The peers that have recently ended a stream on an open connection. */
+    private final ExpiringMap<PeerId, Boolean> refusing = new ExpiringMap<>(LOST_MAX);
+
     private final long cachedNs;
     private final long replayAgeMaxNs;
     private boolean stopped;
@@ -108,6 +111,7 @@ final class NeighbourStreams implements OutboundStream.Listener, InboundStream.L
     /** Follows the host's choice of connections, and forgets the messages that have probably arrived. */
     void onHeartbeat() {
         lost.expire(loop.nowNs());
+        refusing.expire(loop.nowNs());
         for (OutboundStream stream : List.copyOf(up.values())) {
             stream.expireUnconfirmed(replayAgeMaxNs, loop.nowNs());
             moveIfSuperseded(stream);
@@ -183,11 +187,23 @@ final class NeighbourStreams implements OutboundStream.Listener, InboundStream.L
             if (ended.equals(outbound.get(peer)) && !moveIfSuperseded(ended)) {
                 outbound.remove(peer);
                 down(ended);
-                // The peer may have another connection. If it refused the stream on an open connection, retry after a
-                // delay.
-                loop.timer(() -> reopen(peer)).at(loop.nowNs() + (ended.connection.isOpen() ? REOPEN_DELAY_NS : 0));
+                loop.timer(() -> reopen(peer)).at(loop.nowNs() + reopenDelayNs(ended));
             }
         });
+    }
+
+    /**
+     * After the end of a connection, the peer may have another. A single reset is also repaired at once, while its messages can still be
+     * repeated. A peer that keeps refusing the stream gets a delay.
+     */
+    private long reopenDelayNs(OutboundStream ended) {
+        if (!ended.connection.isOpen()) {
+            return 0;
+        }
+        PeerId peer = ended.connection.remote();
+        boolean isFirst = !refusing.contains(peer, loop.nowNs()) && refusing.size() < LOST_MAX;
+        refusing.put(peer, true, loop.nowNs() + 2 * REOPEN_DELAY_NS);
+        return isFirst && ended.wasCut() ? 0 : REOPEN_DELAY_NS;
     }
 
     private void down(OutboundStream ended) {
@@ -240,6 +256,15 @@ final class NeighbourStreams implements OutboundStream.Listener, InboundStream.L
     @Override
     public void onRpc(InboundStream from, Bytes rpc) {
         listener.onRpc(from.connection.remote(), rpc);
+    }
+
+    @Override
+    public void onFinished(InboundStream finished) {
+        PeerId peer = finished.connection.remote();
+        OutboundStream opposite = outbound.containsKey(peer) ? outbound.get(peer) : lost.get(peer, loop.nowNs());
+        if (opposite != null && opposite.connection.equals(finished.connection)) {
+            opposite.onNeighbourFinished();
+        }
     }
 
     @Override

@@ -60,7 +60,7 @@ final class OutboundStream implements StreamUse.Result<GossipVersion> {
     private volatile Consumer<Boolean> endListener = clean -> {};
     /** Whether the trackers must fail at the end of this stream, because no other stream will send their messages. */
     private volatile boolean abandoned;
-    /** Whether the stream has ended because its connection was reset or has timed out. */
+    /** Whether the stream has ended with a reset or with its connection. */
     private volatile boolean cut;
     /** The stream position up to which the connection has taken data. The connection's event loop writes it. */
     private volatile long taken;
@@ -72,6 +72,7 @@ final class OutboundStream implements StreamUse.Result<GossipVersion> {
 
     private long queued;
     private long receiveCount;
+    private boolean neighbourFinished;
 
     // The following fields are confined to the connection's event loop.
     private final Deque<Mark> marks = new ArrayDeque<>(0);
@@ -134,6 +135,15 @@ final class OutboundStream implements StreamUse.Result<GossipVersion> {
         wake();
     }
 
+    void onNeighbourFinished() {
+        neighbourFinished = true;
+    }
+
+    /** Returns whether the stream has failed although its neighbour has not left. QUIC gives an abort and a close the same code. */
+    boolean wasCut() {
+        return cut && !neighbourFinished;
+    }
+
     boolean hasUnconfirmed() {
         return !unconfirmed.isEmpty();
     }
@@ -160,12 +170,12 @@ final class OutboundStream implements StreamUse.Result<GossipVersion> {
     }
 
     /**
-     * Queues the latest messages on a later stream if this one's connection has failed. Its neighbour may have restarted since, so they
+     * Queues the latest messages on a later stream if this one was cut. Its neighbour may have restarted since, so they
      * must be no older than those that gossip would offer.
      */
     void repeatOn(OutboundStream later, long sinceNs) {
         for (UnconfirmedFrames.Entry entry : unconfirmed.takeAll()) {
-            if (cut && entry.tracker == null && entry.queuedNs >= sinceNs) {
+            if (wasCut() && entry.tracker == null && entry.queuedNs >= sinceNs) {
                 later.enqueue(entry.frame);
                 later.retain(entry.frame, null, entry.queuedNs);
             }
@@ -307,7 +317,7 @@ final class OutboundStream implements StreamUse.Result<GossipVersion> {
     @Override
     public void ended(String code, String reason) {
         over = true;
-        cut = !connection.isOpen() && (CloseCode.RESET.isAtAnyLayer(code) || CloseCode.TIMEOUT.isAtAnyLayer(code));
+        cut = CloseCode.RESET.isAtAnyLayer(code) || (!connection.isOpen() && !code.equals(StreamUse.DONE));
         write();
         endListener.accept(code.equals(StreamUse.DONE));
         listener.over(this);
