@@ -2,6 +2,7 @@ package dev.starling.node.profile;
 
 import dev.starling.core.Bytes;
 import dev.starling.net.FileProblems;
+import dev.starling.net.disk.FileSync;
 import dev.starling.net.disk.StagedFile;
 import dev.starling.node.fleet.FleetState;
 import dev.starling.node.fleet.Membership;
@@ -125,10 +126,22 @@ public record FleetFile(UserFolders folders) implements FleetState.Store {
         try (LockFile _ = folders.lock("fleet")) {
             FleetState before = read();
             FleetState after = change.apply(before);
-            if (!after.equals(before)) {
+            if (after.equals(before)) {
+                syncFolder();
+            } else {
                 write(after);
             }
             return after;
+        }
+    }
+
+    /** An earlier attempt at the same change may have failed between its rename and its sync. */
+    private void syncFolder() {
+        try {
+            FileSync.folder(folders.data());
+        } catch (IOException e) {
+            throw new PeerException(
+                    PeerException.Code.STORAGE, "cannot sync " + folders.data() + ": " + FileProblems.text(e), e);
         }
     }
 

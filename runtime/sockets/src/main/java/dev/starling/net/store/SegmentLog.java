@@ -87,6 +87,10 @@ final class SegmentLog implements Closeable {
     private final Limits limits;
     private final ArrayDeque<Segment> segments = new ArrayDeque<>();
     private final Map<Bytes, Location> index = new HashMap<>();
+
+    /** The tombstones of the previous run's last segment, which are as uncertain as its {@linkplain #confirmed values}. */
+    private final Set<Bytes> unconfirmedRemovals = new HashSet<>();
+
     private final ByteBuffer buffer;
     private Recovery recovery = new Recovery(0, 0, 0, 0, 0);
     private @Nullable IOException readError;
@@ -173,6 +177,7 @@ final class SegmentLog implements Closeable {
                 data = Arrays.copyOf(data, distrusted.forcedBytes());
             }
             segments.addLast(segment);
+            unconfirmedRemovals.clear();
             SegmentScan.Found found = SegmentScan.scan(data, new Replay(segment));
             gaps += found.gaps();
             skipped += found.skippedBytes();
@@ -211,6 +216,7 @@ final class SegmentLog implements Closeable {
 
         @Override
         public void removal(Bytes key) {
+            unconfirmedRemovals.add(key);
             removeFromIndex(key);
         }
     }
@@ -350,12 +356,12 @@ final class SegmentLog implements Closeable {
 
     /** Removes a value. Returns false if it is absent. */
     boolean remove(Bytes key) throws IOException {
-        if (!removeFromIndex(key)) {
-            return false;
+        boolean present = removeFromIndex(key);
+        if (unconfirmedRemovals.remove(key) || present) {
+            makeRoom(LogRecord.HEAD_BYTES);
+            write(key, new byte[0]);
         }
-        makeRoom(LogRecord.HEAD_BYTES);
-        write(key, new byte[0]);
-        return true;
+        return present;
     }
 
     private void write(Bytes key, byte[] value) throws IOException {
