@@ -70,6 +70,9 @@ module dev.starling.host {
             dev.starling.node;
     exports dev.starling.peer.loop to
             dev.starling.webrtc;
+    exports dev.starling.peer.faults to
+            dev.starling.junit,
+            dev.starling.simulator;
     exports dev.starling.peer.mdns to
             dev.starling.node,
             dev.starling.simulator,

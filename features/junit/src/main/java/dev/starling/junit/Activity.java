@@ -1,5 +1,6 @@
 package dev.starling.junit;
 
+import dev.starling.peer.faults.StreamFaults.Outcome;
 import dev.starling.sim.step.Step;
 import dev.starling.sim.step.StepListener;
 import java.util.EnumMap;
@@ -27,10 +28,10 @@ final class Activity implements StepListener {
     }
 
     @Override
-    public void step(Step step, String name) {
+    public Outcome step(Step step, String name) {
         usesDisk |= step == Step.DISK;
         if (!injector.isActive()) {
-            return;
+            return Outcome.PROCEED;
         }
         long nowMs = injector.nowMs();
         if (nowMs != instantMs) {
@@ -41,7 +42,7 @@ final class Activity implements StepListener {
             load = load() + 1;
             loadMs = nowMs;
         }
-        injector.step(node, new Trigger(node.name(), step, stepsInInstant.merge(step, 1, Integer::sum)), name);
+        return injector.step(node, new Trigger(node.name(), step, stepsInInstant.merge(step, 1, Integer::sum)), name);
     }
 
     /** A single read does not count, because it may belong to an initialization that happens only in the JVM's first run. */

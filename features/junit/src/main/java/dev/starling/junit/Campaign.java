@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutionException;
@@ -14,9 +13,10 @@ import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.opentest4j.TestAbortedException;
 
-/** Runs the regressions and the seeds of one test on several threads, and collects the earliest run of each distinct failure. */
+/** Runs the regressions and the seeds or steps of one test on several threads, and collects the earliest run of each distinct failure. */
 final class Campaign {
     /** One seed in this many runs twice, beginning with the first. */
     private static final int REPEAT_EVERY = 25;
@@ -26,6 +26,8 @@ final class Campaign {
     private static final String UNSEEN =
             "\n  Not simulated: real sockets, selectors, native code, and races on plain fields";
 
+    private record Job(long index, Supplier<RunResult> run) {}
+
     private record Found(long index, RunResult result) {}
 
     private final Settings settings;
@@ -33,12 +35,17 @@ final class Campaign {
     private final Consumer<String> output;
     private final long beganNs = System.nanoTime();
     private final Coverage coverage;
+    private final StepRuns steps;
     private final Map<String, Found> failures = new HashMap<>();
     /** The runs to repeat alone. Paused tasks keep their real monitors, so two runs can deadlock on those in static fields. */
-    private final NavigableSet<Long> blocked = new ConcurrentSkipListSet<>();
+    private final NavigableSet<Job> blocked = new ConcurrentSkipListSet<>(Comparator.comparingLong(Job::index));
 
     private volatile boolean parallel;
+
+    /** The index of the next seed, which is negative for a regression. */
     private long next;
+
+    private long jobs;
     private long reportedSeconds;
 
     Campaign(Settings settings, Runner runner, Consumer<String> output) {
@@ -46,6 +53,7 @@ final class Campaign {
         this.runner = runner;
         this.output = output;
         coverage = new Coverage(settings.kinds);
+        steps = new StepRuns(settings);
         parallel = settings.threads > 1;
         next = -settings.regressions.size();
     }
@@ -65,7 +73,7 @@ final class Campaign {
                             + " time; starling.threads=1 saves this delay");
             workers.submit(this::workAlone).get();
         }
-        output.accept(status() + coverage.details() + (settings.simulateThreads ? UNSEEN : ""));
+        output.accept(status() + coverage.details(!settings.everyStep) + (settings.simulateThreads ? UNSEEN : ""));
         if (coverage.runs == coverage.skipped) {
             throw new TestAbortedException(
                     coverage.runs == 0 ? "this shard has no seeds" : "an assumption has skipped every seed");
@@ -77,57 +85,96 @@ final class Campaign {
                 .toList();
     }
 
-    /** Returns an error if all runs have passed without reaching a condition that the test requires. */
-    Optional<AssertionError> missedConditions() {
-        boolean noCall = settings.expectsConditions && !coverage.hasConditions();
-        List<String> unreached = settings.requireSometimes ? coverage.unreachedConditions() : List.of();
-        if (!failures.isEmpty() || (!noCall && unreached.isEmpty())) {
+    /** Returns an error if all runs have passed without reaching a condition or a fault that the test requires. */
+    Optional<AssertionError> missedCoverage() {
+        if (!failures.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(new AssertionError("None of " + coverage.runs + " runs reached "
-                + (noCall ? "a call of Simulation.sometimes" : "the conditions " + unreached)
-                + ". Run more seeds, change the workload, or set starling.require-sometimes to false."));
+        boolean noCall = settings.expectsConditions && !coverage.hasConditions();
+        List<String> unreached = settings.requireSometimes ? coverage.unreachedConditions() : List.of();
+        List<FaultKind> unmet = coverage.withoutEffect(settings.requiredKinds);
+        if (noCall || !unreached.isEmpty()) {
+            return missed(
+                    noCall ? "reached a call of Simulation.sometimes" : "reached the conditions " + unreached,
+                    "sometimes");
+        } else if (!unmet.isEmpty()) {
+            return missed("had an effect of the faults " + unmet + ", which the test names", "faults");
+        }
+        return settings.everyStep ? steps.missedSteps() : Optional.empty();
+    }
+
+    private Optional<AssertionError> missed(String what, String setting) {
+        return Optional.of(new AssertionError("None of " + coverage.runs + " runs " + what
+                + ". Run more seeds, change the workload, or set starling.require-" + setting + " to false."));
     }
 
     private void work() {
-        for (OptionalLong taken = take(); taken.isPresent(); taken = take()) {
-            run(taken.getAsLong());
+        for (Optional<Job> taken = take(); taken.isPresent(); taken = take()) {
+            run(taken.orElseThrow());
         }
     }
 
     private void workAlone() {
         parallel = false;
-        for (Long index = blocked.pollFirst(); index != null; index = blocked.pollFirst()) {
-            run(index);
+        for (Job job = blocked.pollFirst(); job != null; job = blocked.pollFirst()) {
+            run(job);
         }
         work();
     }
 
-    private void run(long index) {
-        RunSpec spec = index < 0
-                ? settings.regressions.get((int) index + settings.regressions.size())
-                : RunSpec.searching(settings.firstSeed + offset(index));
-        RunResult result = index % REPEAT_EVERY == 0 ? runner.runTwice(spec) : runner.run(spec);
+    private void run(Job job) {
+        RunResult result = job.run().get();
         if (parallel
                 && settings.simulateThreads
                 && result.failure().filter(Failure::isBlocked).isPresent()) {
-            blocked.add(index);
+            blocked.add(job);
         } else {
-            finished(index, result);
+            finished(job.index(), result);
         }
     }
 
+    /** Shards divide the steps of each seed among them, and otherwise the seeds. */
     private long offset(long index) {
-        return index * settings.shards + settings.shard - 1;
+        return settings.everyStep ? index : index * settings.shards + settings.shard - 1;
     }
 
-    /** Returns the index of the next run, which is negative for a regression. */
-    private synchronized OptionalLong take() {
-        boolean over = offset(next) >= settings.seeds
+    /** Returns the next run. The other threads have nothing to do until the steps of a seed are listed, so that happens here. */
+    private synchronized Optional<Job> take() {
+        while (!isOver()) {
+            if (!steps.isEmpty()) {
+                RunSpec spec = steps.take();
+                return Optional.of(new Job(jobs++, () -> runner.runToStep(spec)));
+            }
+            long index = next++;
+            long seed = settings.firstSeed + offset(index);
+            if (index < 0 || !settings.everyStep) {
+                RunSpec spec = index < 0
+                        ? settings.regressions.get((int) index + settings.regressions.size())
+                        : RunSpec.searching(seed);
+                return Optional.of(
+                        new Job(jobs++, () -> index % REPEAT_EVERY == 0 ? runner.runTwice(spec) : runner.run(spec)));
+            }
+            run(new Job(jobs++, () -> listSteps(seed)));
+        }
+        return Optional.empty();
+    }
+
+    /** The listing comes last, because the first run in a JVM also has the steps of lazy initializations. */
+    private RunResult listSteps(long seed) {
+        RunResult checked = runner.runTwice(new RunSpec(seed, List.of()));
+        return checked.failure().isPresent() ? checked : runner.listSteps(seed, list -> steps.add(seed, list));
+    }
+
+    private boolean isOver() {
+        long surplus = next < 0 ? -1 : offset(next) - settings.seeds;
+        boolean needsSeed = surplus < 0
+                || (!settings.everyStep
+                        && surplus < settings.extraSeeds
+                        && missedCoverage().isPresent());
+        return (steps.isEmpty() && !needsSeed)
                 || !blocked.isEmpty()
                 || (next > 0 && seconds() >= settings.seconds)
                 || (!failures.isEmpty() && !settings.keepGoing);
-        return over ? OptionalLong.empty() : OptionalLong.of(next++);
     }
 
     private synchronized void finished(long index, RunResult result) {
@@ -139,8 +186,9 @@ final class Campaign {
                         (one, other) -> one.index() < other.index() ? one : other));
         if (settings.keepGoing) {
             result.failure()
-                    .ifPresent(failure -> output.accept("seed " + result.seed() + " failed: "
-                            + failure.text().lines().findFirst().orElse("")));
+                    .ifPresent(failure -> output.accept(
+                            (settings.everyStep ? "the run " + result.spec() : "seed " + result.seed()) + " failed: "
+                                    + failure.text().lines().findFirst().orElse("")));
         }
         if (seconds() - reportedSeconds >= PROGRESS_SECONDS) {
             reportedSeconds = seconds();
@@ -154,7 +202,10 @@ final class Campaign {
                 : "seeds " + (settings.firstSeed + offset(0)) + " to " + (settings.firstSeed + offset(next - 1));
         String shard = settings.shards == 1 ? "" : ", shard " + settings.shard + "/" + settings.shards;
         return coverage.counts() + " in " + seconds() + " s (" + seeds + shard + "; "
-                + Math.ceilDiv(Math.max(next, 0), REPEAT_EVERY) + " checked for determinism)";
+                + (settings.everyStep
+                        ? steps.describe()
+                        : Math.ceilDiv(Math.max(next, 0), REPEAT_EVERY) + " checked for determinism")
+                + ")";
     }
 
     private long seconds() {

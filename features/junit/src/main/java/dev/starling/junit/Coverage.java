@@ -37,6 +37,12 @@ final class Coverage {
         return !conditions.isEmpty();
     }
 
+    List<FaultKind> withoutEffect(Set<FaultKind> kinds) {
+        return kinds.stream()
+                .filter(kind -> effects.getOrDefault(kind.code(), 0L) == 0)
+                .toList();
+    }
+
     List<String> unreachedConditions() {
         return conditions.entrySet().stream()
                 .filter(entry -> entry.getValue() == 0)
@@ -49,11 +55,14 @@ final class Coverage {
                 + (skipped == 0 ? "" : ", " + skipped + " skipped by an assumption");
     }
 
-    String details() {
+    /** Describes what the runs have reached. A single fault makes no combinations. */
+    String details(boolean withCombinations) {
         return line("Runs in which a fault had an effect", effects, true)
                 + line("Faults that never had an effect", effects, false)
-                + line("Runs that reached a combination", combinations, true)
-                + line("Combinations that no run reached", combinations, false)
+                + (withCombinations
+                        ? line("Runs that reached a combination", combinations, true)
+                                + line("Combinations that no run reached", combinations, false)
+                        : "")
                 + line("Runs that reached a condition", conditions, true)
                 + line("Conditions that were NEVER reached", conditions, false);
     }

@@ -1,5 +1,7 @@
 package dev.starling.junit;
 
+import dev.starling.junit.checks.Checks;
+import dev.starling.junit.checks.Violation;
 import dev.starling.sim.Simulator;
 import dev.starling.sim.handler.HandlerBlockedException;
 import java.util.Arrays;
@@ -14,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param signature equal for two runs that fail in the same check or at the same place, so that shrinking stays with one bug
  * @param repeatable false if the run is known not to be deterministic, or has blocked outside the simulator
- * @param places the source locations of the run's task switches
+ * @param places the names of the steps at which the run's faults began
  */
 record Failure(
         String text,

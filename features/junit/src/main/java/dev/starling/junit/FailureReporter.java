@@ -37,7 +37,8 @@ final class FailureReporter {
     AssertionError report(RunResult found) {
         RunResult failed = confirm(found);
         String note = "";
-        if (isRepeatable(failed) && !failed.faults().isEmpty()) {
+        // The step is the explanation of an enumerated fault, so shrinking must not move the fault away from it.
+        if (isRepeatable(failed) && !failed.faults().isEmpty() && !settings.everyStep) {
             output.accept("shrinking the schedule of seed " + failed.seed());
             long beganNs = System.nanoTime();
             Shrinker shrinker = new Shrinker(
@@ -119,6 +120,7 @@ final class FailureReporter {
         }
         lines.add(
                 (failure.repeatable()
+                                || settings.everyStep
                                 || settings.replay.isPresent()
                                 || settings.regressions.stream().anyMatch(code -> code.seed() == result.seed())
                         ? "Replay: " + command("replay=" + replayCode(result))
@@ -165,6 +167,9 @@ final class FailureReporter {
     private String write(Inspector inspector, RunResult result) {
         String name = (testClass.getName() + "." + method).replaceAll("[^\\w.]", "-");
         Path file = settings.reports.resolve(name.substring(0, Math.min(name.length(), 200)) + "-" + result.seed()
+                + (settings.everyStep
+                        ? "-" + Integer.toHexString(result.faults().toString().hashCode())
+                        : "")
                 + (result.failure().isEmpty() && settings.replay.isPresent() ? "-passed" : "") + ".html");
         inspector.title(testClass.getSimpleName() + "." + method + ", seed " + result.seed());
         try {

@@ -2,7 +2,6 @@ package dev.starling.junit;
 
 import dev.starling.sim.step.Step;
 import java.math.BigDecimal;
-import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param nodes the affected nodes, or one side of a partition
  * @param others the other side of a partition
  * @param startMs the time since the faults began
- * @param amount a percentage, a time in milliseconds or a number of disk operations, depending on the kind
+ * @param amount a percentage, a time in milliseconds, a number of disk operations or the number of a cancellation, depending on the kind
  * @param trigger the step for which the fault waits after its start
  */
 record Fault(
@@ -40,13 +39,7 @@ record Fault(
                     "\"" + text
                             + "\" is not a fault; write KIND:NODE@START+DURATION with milliseconds, such as outage:alice@5000+2000");
         }
-        List<String> codes =
-                Arrays.stream(FaultKind.values()).map(FaultKind::code).toList();
-        if (!codes.contains(parts.group(1))) {
-            throw new IllegalArgumentException(
-                    "unknown kind of fault in \"" + text + "\"; use one of: " + String.join(", ", codes));
-        }
-        FaultKind kind = FaultKind.values()[codes.indexOf(parts.group(1))];
+        FaultKind kind = FaultKind.parse(parts.group(1), text);
         if (kind.isPartition() == (parts.group(3) == null)) {
             throw new IllegalArgumentException(
                     "\"" + text
@@ -71,7 +64,7 @@ record Fault(
                     "\"" + text
                             + "\" is not a fault; a task switch needs a step of its node, as in task-switch:alice@5000+20:alice:switch:3");
         }
-        return new Fault(
+        Fault fault = new Fault(
                 kind,
                 names(parts.group(2)),
                 names(parts.group(3)),
@@ -79,6 +72,28 @@ record Fault(
                 FOREVER.equals(parts.group(5)) ? FOREVER_MS : number(parts.group(5)),
                 amount,
                 trigger);
+        fault.requireFittingStep(text);
+        return fault;
+    }
+
+    private void requireFittingStep(String text) {
+        boolean mustFailStep = kind == FaultKind.DIAL_FAILURE
+                || kind == FaultKind.STREAM_RESET
+                || (trigger != null && trigger.step().canOnlyFail());
+        if (mustFailStep && !failsItsStep()) {
+            throw new IllegalArgumentException(
+                    "\"" + text
+                            + "\" is not a fault; a single step fails only on its own node, without a duration or an amount, and with the kind that fits it, as in stream-reset:alice@50:alice:open:1");
+        }
+    }
+
+    /** Returns whether only the step of the trigger fails. */
+    boolean failsItsStep() {
+        return trigger != null
+                && durationMs == 0
+                && amount == 0
+                && nodes.equals(List.of(trigger.node()))
+                && FaultKind.failing(trigger.step()).contains(kind);
     }
 
     private static List<String> names(@Nullable String text) {
@@ -119,7 +134,17 @@ record Fault(
 
     /** Describes the fault, with the name of the step that has triggered it unless that is empty. */
     String describe(String stepName) {
-        return effect() + (trigger == null ? "" : ", " + trigger.describe(stepName));
+        return (failsItsStep() ? effectOnStep() : effect())
+                + (trigger == null ? "" : ", " + trigger.describe(stepName));
+    }
+
+    private String effectOnStep() {
+        return switch (kind) {
+            case PACKET_LOSS -> "one packet is lost";
+            case CONNECTION_RESET -> "one connection is reset";
+            case DISK_ERROR -> "one disk operation fails";
+            default -> effect();
+        };
     }
 
     private String effect() {
@@ -153,6 +178,9 @@ record Fault(
             case UNORDERED_DISK -> "the disk of " + node + " promises only what POSIX does";
             case SLOW_TASKS -> "the tasks of " + node + " are up to " + seconds(amount) + " late for " + lasts;
             case TASK_SWITCH -> "a task of " + node + " is switched out for " + lasts;
+            case DIAL_FAILURE -> "one dial fails";
+            case STREAM_RESET -> "one stream is reset";
+            case CANCELLATION -> node + " runs its cancellation number " + amount;
         };
     }
 

@@ -1,5 +1,8 @@
 package dev.starling.junit;
 
+import dev.starling.sim.step.Step;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 
 /** A kind of fault in a schedule. Later releases may add kinds. The constants are immutable and thread-safe. */
@@ -50,11 +53,42 @@ public enum FaultKind {
      * A task stops for up to 2 s at a lock, an atomic operation or a disk operation, while all others continue. This needs
      * {@link SimulationTest#simulateThreads}.
      */
-    TASK_SWITCH;
+    TASK_SWITCH,
+    /** One dial over TCP or QUIC finds no route. This needs {@link SimulationTest#everyStep}. */
+    DIAL_FAILURE,
+    /** One stream is reset before it opens, reaches its handler or delivers a message. This needs {@link SimulationTest#everyStep}. */
+    STREAM_RESET,
+    /** The node runs an action that it has passed to {@link Node#cancelWith}. This needs {@link SimulationTest#everyStep}. */
+    CANCELLATION;
+
+    boolean needsEveryStep() {
+        return this == DIAL_FAILURE || this == STREAM_RESET || this == CANCELLATION;
+    }
+
+    /** Returns the kinds that can make a step itself fail. */
+    static List<FaultKind> failing(Step step) {
+        return switch (step) {
+            case PACKET -> List.of(PACKET_LOSS);
+            case DIAL -> List.of(DIAL_FAILURE);
+            case OPEN, HANDLER, MESSAGE -> List.of(STREAM_RESET, CONNECTION_RESET);
+            case DISK, READ -> List.of(DISK_ERROR);
+            case SEND, RECEIVE, TASK, POINT, SWITCH -> List.of();
+        };
+    }
 
     /** Returns the name in reports and replay codes. */
     String code() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** Returns the kind with a code, which is a part of the given text. */
+    static FaultKind parse(String code, String text) {
+        List<String> codes = Arrays.stream(values()).map(FaultKind::code).toList();
+        if (!codes.contains(code)) {
+            throw new IllegalArgumentException(
+                    "unknown kind of fault in \"" + text + "\"; use one of: " + String.join(", ", codes));
+        }
+        return values()[codes.indexOf(code)];
     }
 
     boolean hasDuration() {

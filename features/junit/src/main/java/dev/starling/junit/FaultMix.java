@@ -29,7 +29,7 @@ final class FaultMix {
         this.dice = dice;
         this.allowed = allowed;
         temporary = allowed.stream()
-                .filter(kind -> !kind.isPermanent() && kind != FaultKind.TASK_SWITCH)
+                .filter(kind -> !kind.isPermanent() && kind != FaultKind.TASK_SWITCH && !kind.needsEveryStep())
                 .toList();
         double share = dice.oneOf(List.of(0.15, 0.3, 0.5, 1.0));
         for (FaultKind kind : temporary) {

@@ -113,7 +113,7 @@ final class FaultSearch implements FaultSource {
             if (switches != null) {
                 switches.at(node, step, name, nowMs).ifPresent(faults::add);
             }
-        } else if (sites != null) {
+        } else if (sites != null && !step.step().canOnlyFail()) {
             sites.at(node, step.step(), name, nowMs).forEach(fault -> faults.add(fault.withTrigger(step)));
         }
         schedule.addAll(faults);

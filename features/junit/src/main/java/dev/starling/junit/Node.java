@@ -2,6 +2,7 @@ package dev.starling.junit;
 
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
+import dev.starling.junit.checks.Violation;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
 import dev.starling.sim.NatKind;
@@ -10,6 +11,7 @@ import dev.starling.sim.handler.SimHandler;
 import java.io.Serializable;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -18,6 +20,7 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.function.Executable;
 
 /**
  * A machine of a {@link Simulation} with the program that it runs. After a crash, the program starts again with the same identity and
@@ -53,6 +56,7 @@ public final class Node {
     private final Identity identity;
     private final RandomGenerator random;
     private final Set<FaultKind> excluded = EnumSet.noneOf(FaultKind.class);
+    private final List<Runnable> cancellations = new ArrayList<>();
     private @Nullable Peer peer;
     private int starts;
     private Duration started = Duration.ZERO;
@@ -169,7 +173,36 @@ public final class Node {
         simulation.log.line(name(), text);
     }
 
-    /** Keeps random schedules from injecting the given kinds of faults into this node, and returns this node. */
+    /**
+     * Declares that the application may end its work with this action at any moment from now on, such as by cancelling a call, resetting a
+     * stream or draining its peer. A test of {@linkplain SimulationTest#everyStep every step} tries each such action after each step of
+     * this node, in a new task that may block. Call this in the node's program, because a restart forgets the actions.
+     */
+    public void cancelWith(String name, Executable action) {
+        cancellations.add(() -> {
+            log("cancels with \"" + name + '"');
+            try {
+                action.execute();
+            } catch (Throwable e) {
+                throw new Violation("the cancellation \"" + name + "\" of " + this + " failed", e);
+            }
+        });
+    }
+
+    int cancellations() {
+        return cancellations.size();
+    }
+
+    /** Starts the action with the given number, counted from 1. A replay that has diverged may name one that does not exist. */
+    void cancel(long number) {
+        if (number >= 1 && number <= cancellations.size()) {
+            host.spawn("cancellation", cancellations.get((int) number - 1));
+        } else {
+            log("has no cancellation number " + number);
+        }
+    }
+
+    /** Keeps all schedules but those of replay codes from injecting the given kinds of faults into this node, and returns this node. */
     public Node excludeFaults(FaultKind... kinds) {
         excluded.addAll(List.of(kinds));
         return this;
@@ -188,6 +221,7 @@ public final class Node {
     }
 
     void restartAfter(Duration downtime) {
+        cancellations.clear();
         simulation.world().at(simulation.now().plus(downtime), () -> {
             if (--pendingRestarts == 0) {
                 logRestart();

@@ -5,12 +5,14 @@ import dev.starling.junit.report.EventRecording;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.opentest4j.TestAbortedException;
@@ -44,6 +46,31 @@ final class Runner {
         return run(spec, Optional.empty(), Optional.empty());
     }
 
+    /** Runs a seed without faults, and passes on its steps if it passes. */
+    RunResult listSteps(long seed, Consumer<StepList> listener) {
+        List<StepList> lists = new ArrayList<>();
+        RunResult result = run(
+                new RunSpec(seed, List.of()),
+                Optional.empty(),
+                Optional.empty(),
+                simulation -> simulation.listSteps(lists::add));
+        if (result.failure().isEmpty() && !result.skipped()) {
+            lists.forEach(listener);
+        }
+        return result;
+    }
+
+    /** Runs a schedule of {@link StepList}, and fails it if the run never reaches the step of its last fault. */
+    RunResult runToStep(RunSpec spec) {
+        List<Simulation> runs = new ArrayList<>();
+        RunResult result = run(spec, Optional.empty(), Optional.empty(), runs::add);
+        Fault fault = result.faults().getLast();
+        return result.failure().isPresent() || runs.getFirst().injectedFaults().contains(fault.kind())
+                ? result
+                : result.nondeterministic(
+                        "The step of the fault " + fault + " occurred only in the run without faults.");
+    }
+
     /** Runs the test twice, and fails it if the runs differ. */
     RunResult runTwice(RunSpec spec) {
         EventRecording firstEvents = new EventRecording();
@@ -70,6 +97,14 @@ final class Runner {
 
     private RunResult run(
             RunSpec spec, Optional<EventRecording> events, Optional<BiConsumer<RunResult, Inspector>> atEnd) {
+        return run(spec, events, atEnd, simulation -> {});
+    }
+
+    private RunResult run(
+            RunSpec spec,
+            Optional<EventRecording> events,
+            Optional<BiConsumer<RunResult, Inspector>> atEnd,
+            Consumer<Simulation> atStart) {
         SimulatedWorld world = SimulatedWorld.seeded(spec.seed()).strict().fixedHandshakeKeys();
         if (world.simulator().random("event loops", 0).nextBoolean()) {
             world.loopLag(LOOP_LAG);
@@ -81,6 +116,7 @@ final class Runner {
         if (events.isEmpty() && !spec.trace().isEmpty()) {
             simulation.log.awaitTrace(spec.trace());
         }
+        atStart.accept(simulation);
         RunResult result = execute(simulation);
         try {
             inspector.ifPresent(page -> atEnd.orElseThrow().accept(result, page));

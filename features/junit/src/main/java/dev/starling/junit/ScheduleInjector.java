@@ -1,13 +1,16 @@
 package dev.starling.junit;
 
 import dev.starling.junit.threads.ThreadScope;
+import dev.starling.peer.faults.StreamFaults.Outcome;
 import dev.starling.sim.Rule;
 import dev.starling.sim.SimulatedHost;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.sim.handler.SimHandler;
+import dev.starling.sim.step.Step;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -78,8 +81,28 @@ final class ScheduleInjector {
         return (world.simulator().nowNs() - began.toNanos()) / 1_000_000;
     }
 
-    void step(Node node, Trigger step, String name) {
-        injectAll(source.atStep(node, step, name, nowMs()), name);
+    /** Starts the faults of a step, and returns their effect on the step itself. */
+    Outcome step(Node node, Trigger step, String name) {
+        List<Fault> due = source.atStep(node, step, name, nowMs());
+        Outcome outcome = Outcome.PROCEED;
+        for (Fault fault : due) {
+            places.put(fault, name);
+            if (fault.kind() == FaultKind.CRASH && step.step() == Step.DISK) {
+                reached.add(FaultKind.CRASH_DURING_WRITE.code());
+            } else if (fault.failsItsStep()) {
+                outcome = fault.kind() == FaultKind.CONNECTION_RESET ? Outcome.FAIL_WITH_CONNECTION : Outcome.FAIL;
+            }
+        }
+        // The log is compared between runs, and the name of a temporary file can differ.
+        injectAll(due, step.step() == Step.DISK || step.step() == Step.READ ? "" : name);
+        return outcome;
+    }
+
+    /** Returns the kinds of the faults that have begun. */
+    Set<FaultKind> injectedKinds() {
+        Set<FaultKind> kinds = EnumSet.noneOf(FaultKind.class);
+        injected.forEach(fault -> kinds.add(fault.kind()));
+        return kinds;
     }
 
     void logged() {
@@ -133,7 +156,9 @@ final class ScheduleInjector {
             } else if (fault.kind() != FaultKind.CRASH_DURING_WRITE) {
                 record(fault, stepName);
             }
-            fault.nodes().forEach(name -> effects.add(() -> inject(fault, node(name))));
+            if (!fault.failsItsStep()) {
+                fault.nodes().forEach(name -> effects.add(() -> inject(fault, node(name))));
+            }
         }
         runAll(effects.iterator());
     }
@@ -206,13 +231,15 @@ final class ScheduleInjector {
             case UNORDERED_DISK -> host.reorderDisk();
             case SLOW_TASKS -> host.delayTasks(amount, duration);
             case TASK_SWITCH -> threads.orElseThrow().switches().switchOut(duration);
+            case CANCELLATION -> node.cancel(fault.amount());
+            case DIAL_FAILURE, STREAM_RESET -> throw new IllegalStateException(fault + " has no step to fail");
         }
     }
 
     private void record(Fault fault, String stepName) {
         injected.add(fault.withTimes(nowMs(), fault.durationMs()));
         log.fault(fault.describe(stepName), fault.allNodes(), fault.isLasting() ? remaining() : durationOf(fault));
-        if (!fault.kind().isCountedByHost()) {
+        if (!fault.kind().isCountedByHost() || fault.failsItsStep()) {
             reached.add(fault.kind().code());
         }
     }

@@ -36,6 +36,13 @@ final class Settings {
 
     final boolean simulateThreads;
     final boolean failOnEscapes;
+    final boolean everyStep;
+    final long stepRuns;
+    final long extraSeeds;
+
+    /** The kinds that must have an effect in some run. */
+    final Set<FaultKind> requiredKinds = EnumSet.noneOf(FaultKind.class);
+
     final Set<FaultKind> kinds = EnumSet.allOf(FaultKind.class);
     final List<RunSpec> regressions;
     final Optional<RunSpec> replay;
@@ -56,7 +63,13 @@ final class Settings {
         boolean overridden = get("seeds").isPresent() || get("seconds").isPresent();
         seconds = number("seconds", 1, overridden || annotation.seconds() == 0 ? UNLIMITED : annotation.seconds());
         long defaultSeeds = seconds == UNLIMITED ? DEFAULT_SEEDS : UNLIMITED;
-        seeds = number("seeds", 1, overridden || annotation.seeds() == 0 ? defaultSeeds : annotation.seeds());
+        long randomSeeds =
+                number("seeds", 1, overridden || annotation.seeds() == 0 ? defaultSeeds : annotation.seeds());
+        long stepSeeds = number("step-seeds", 1, Math.max(1, annotation.seeds()));
+        everyStep = annotation.everyStep();
+        seeds = everyStep ? stepSeeds : randomSeeds;
+        stepRuns = number("step-runs", 1, UNLIMITED);
+        extraSeeds = number("extra-seeds", 0, 0);
         firstSeed = get("first-seed").equals(Optional.of("random"))
                 ? new SplittableRandom().nextLong(1L << 40)
                 : number("first-seed", 0, 1);
@@ -78,6 +91,16 @@ final class Settings {
             case "warn" -> false;
             default -> throw invalid("escapes", "warn or fail");
         };
+        chooseKinds(annotation);
+        regressions =
+                Arrays.stream(annotation.regressions()).map(RunSpec::parse).toList();
+        replay = get("replay").map(RunSpec::parse);
+        gradle = properties.apply("org.gradle.test.worker").isPresent();
+        reports = Path.of(get("reports").orElse(gradle ? "build/starling" : "target/starling"))
+                .toAbsolutePath();
+    }
+
+    private void chooseKinds(SimulationTest annotation) {
         if (!simulateThreads && List.of(annotation.faults()).contains(FaultKind.TASK_SWITCH)) {
             throw new IllegalArgumentException(
                     "the fault TASK_SWITCH needs simulateThreads; set that in the annotation");
@@ -87,12 +110,23 @@ final class Settings {
         }
         kinds.removeAll(List.of(annotation.excludedFaults()));
         kinds.removeIf(kind -> kind == FaultKind.TASK_SWITCH && !simulateThreads);
-        regressions =
-                Arrays.stream(annotation.regressions()).map(RunSpec::parse).toList();
-        replay = get("replay").map(RunSpec::parse);
-        gradle = properties.apply("org.gradle.test.worker").isPresent();
-        reports = Path.of(get("reports").orElse(gradle ? "build/starling" : "target/starling"))
-                .toAbsolutePath();
+        for (FaultKind kind : annotation.faults()) {
+            if (kind.needsEveryStep() && !everyStep) {
+                throw new IllegalArgumentException(
+                        "the fault " + kind + " needs everyStep; set that in the annotation");
+            } else if (everyStep && !StepList.KINDS.contains(kind)) {
+                throw new IllegalArgumentException(
+                        "no single step has the fault " + kind + "; with everyStep, choose among " + StepList.KINDS);
+            }
+        }
+        kinds.removeIf(kind -> everyStep ? !StepList.KINDS.contains(kind) : kind.needsEveryStep());
+        get("faults")
+                .ifPresent(codes -> kinds.retainAll(Arrays.stream(codes.split(",", -1))
+                        .map(code -> FaultKind.parse(code.strip(), "starling.faults=" + codes))
+                        .toList()));
+        if (flag("require-faults", everyStep) && annotation.faults().length > 0) {
+            requiredKinds.addAll(kinds);
+        }
     }
 
     /** Returns what the user should know before the first run, which may be all that a killed campaign prints. */

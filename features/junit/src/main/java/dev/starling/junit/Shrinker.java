@@ -82,6 +82,8 @@ final class Shrinker {
             return List.of(
                     fault.withTimes(fault.startMs(), 1),
                     fault.withTimes(fault.startMs(), Math.max(1, fault.durationMs() / 2)));
+        } else if (fault.failsItsStep() || fault.kind() == FaultKind.CANCELLATION) {
+            return List.of();
         } else if (fault.isLasting()) {
             // The same fault with an end would fail the run only if it outlasted the period, which a schedule cannot
             // express.

@@ -1,6 +1,8 @@
 package dev.starling.junit;
 
 import dev.starling.core.Endpoint;
+import dev.starling.junit.checks.Checks;
+import dev.starling.junit.checks.Violation;
 import dev.starling.junit.threads.FreshStart;
 import dev.starling.junit.threads.ThreadScope;
 import dev.starling.peer.PeerException;
@@ -62,6 +64,7 @@ public final class Simulation {
     private String bootstrapAddress = "";
     private boolean faultsBegun;
     private boolean healed;
+    private @Nullable Consumer<StepList> stepListener;
 
     Simulation(SimulatedWorld world, RunSpec spec, Set<FaultKind> kinds, RunLog log, boolean simulateThreads) {
         this.world = world;
@@ -265,7 +268,17 @@ public final class Simulation {
         runWithFaults(seed() % LONG_RUN_EVERY == 0 ? occasional : usual);
     }
 
+    /** Makes this run list its steps instead of having faults. The listener gets the list when the period begins. */
+    void listSteps(Consumer<StepList> listener) {
+        stepListener = listener;
+    }
+
     private FaultSource faultSource(long periodMs) {
+        if (stepListener != null) {
+            StepList steps = new StepList(kinds, periodMs, world.simulator()::steps);
+            stepListener.accept(steps);
+            return steps;
+        }
         RandomGenerator random = world.simulator().random("schedule", 0);
         return spec.search()
                 ? new FaultSearch(this, kinds, periodMs)
@@ -277,6 +290,14 @@ public final class Simulation {
     private boolean isAnyTaskFrozen() {
         return nodes.values().stream().anyMatch(node -> node.activity.isFrozen())
                 || threads.filter(scope -> scope.switches().isAnySwitchedOut()).isPresent();
+    }
+
+    /**
+     * Returns the kinds of the schedule's faults that have begun so far. With {@link SimulationTest#everyStep}, a test can use them to
+     * state which faults the application may notice: a lost packet, for example, must not fail a call.
+     */
+    public Set<FaultKind> injectedFaults() {
+        return injector.injectedKinds();
     }
 
     /** Returns whether {@link #runWithFaults} has finished. A workload usually stops then, so that the application can settle. */

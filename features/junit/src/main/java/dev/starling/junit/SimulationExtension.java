@@ -105,7 +105,7 @@ final class SimulationExtension implements InvocationInterceptor, ParameterResol
                 for (RunResult failed : campaign.run(workers)) {
                     errors.add(workers.submit(() -> reporter.report(failed)).get());
                 }
-                campaign.missedConditions().ifPresent(errors::add);
+                campaign.missedCoverage().ifPresent(errors::add);
             }
         } catch (ExecutionException e) {
             throw Objects.requireNonNullElse(e.getCause(), e);

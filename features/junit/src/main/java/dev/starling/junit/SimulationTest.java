@@ -26,6 +26,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
  *   <li>{@code starling.threads} is the number of parallel runs. The default is the number of processors.
  *   <li>{@code starling.keep-going=true} continues after a failure, and reports each distinct one.
  *   <li>{@code starling.require-sometimes} overrides {@link #requireSometimes}.
+ *   <li>{@code starling.faults}, such as {@code crash,stream-reset}, leaves out all other kinds of faults.
+ *   <li>{@code starling.require-faults=true} fails a test if a kind in its {@link #faults} has had no effect in any run. That is the
+ *       default with {@link #everyStep}.
+ *   <li>{@code starling.extra-seeds} is the number of further random seeds that may run while a required condition or fault is missing.
+ *   <li>{@code starling.step-seeds} replaces {@code starling.seeds} for {@link #everyStep}, and {@code starling.step-runs} limits the runs
+ *       of each such seed to a sample.
  *   <li>{@code starling.escapes} is {@code warn} or {@code fail}, for a run in which the Java agent has noticed a real timer,
  *       thread or file. The default is {@code fail} with {@link #simulateThreads}.
  *   <li>{@code starling.capture-logs=false} leaves the lines of loggers on the console, and out of the report and the page.
@@ -59,6 +65,14 @@ public @interface SimulationTest {
      * It is not the default because it changes the runs of existing tests.
      */
     boolean simulateThreads() default false;
+
+    /**
+     * Whether each step fails once, instead of random faults. A seed first runs without faults, which lists the packets, dials, stream
+     * openings, handler calls, messages, task turns and disk operations during {@link Simulation#runWithFaults}. It then runs again for
+     * each step and each fault that the step can have: it is lost, fails, is {@linkplain Node#cancelWith cancelled} or is followed by a
+     * crash. That takes hundreds of runs, so keep the scenario short. The default number of {@link #seeds} is then 1.
+     */
+    boolean everyStep() default false;
 
     /** The replay codes of earlier failures, which run before the seeds. */
     String[] regressions() default {};

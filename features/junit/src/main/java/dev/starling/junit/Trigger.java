@@ -26,14 +26,21 @@ record Trigger(String node, Step step, int number) {
         return step.name().toLowerCase(Locale.ROOT);
     }
 
-    /** Describes the moment, with the name of the task, the fault point or the source location unless that is empty. */
+    /** Describes the moment, with the name of the step unless that is empty. */
     String describe(String name) {
         String quoted = " \"" + name + '"';
+        String protocol = name.isEmpty() ? "" : " of " + name;
         return switch (step) {
             case SEND -> "just after " + node + " has sent a packet";
             case RECEIVE -> "just after " + node + " has received a packet";
             case TASK -> "just after " + node + " has run " + (name.isEmpty() ? "a task" : "the task" + quoted);
-            case DISK -> "just before a disk operation of " + node;
+            case DISK -> "just before a disk operation of " + node + (name.isEmpty() ? "" : " on" + quoted);
+            case READ -> "as " + node + " reads" + (name.isEmpty() ? " from its disk" : quoted);
+            case PACKET -> "as " + node + " sends it" + (name.isEmpty() ? "" : " over " + name);
+            case DIAL -> "as " + node + " dials" + (name.isEmpty() ? "" : " " + name);
+            case OPEN -> "as " + node + " opens a stream" + protocol;
+            case HANDLER -> "just before " + node + " calls the handler of a stream" + protocol;
+            case MESSAGE -> "just before " + node + " receives data or a FIN on a stream" + protocol;
             case SWITCH ->
                 "at " + (name.isEmpty() ? "a lock, an atomic operation or a disk operation of " + node : name);
             case POINT ->

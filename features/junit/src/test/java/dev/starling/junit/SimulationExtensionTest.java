@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.OpenOption;
@@ -16,17 +15,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.platform.engine.discovery.DiscoverySelectors;
-import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
-import org.junit.platform.launcher.core.LauncherFactory;
-import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /** Runs the examples at the end of this class through JUnit, and checks what a user sees. */
 class SimulationExtensionTest {
@@ -47,27 +41,8 @@ class SimulationExtensionTest {
 
     /** Returns the failure's message, or an empty string if the test has passed. */
     private String run(String method, String... settings) {
-        var request = LauncherDiscoveryRequestBuilder.request()
-                .selectors(DiscoverySelectors.selectMethod(Examples.class, method, Simulation.class))
-                .configurationParameter("junit.jupiter.conditions.deactivate", "*DisabledCondition")
-                .configurationParameter("starling.reports", reports.toString())
-                .enableImplicitConfigurationParameters(false);
-        for (int i = 0; i < settings.length; i += 2) {
-            request.configurationParameter("starling." + settings[i], settings[i + 1]);
-        }
-        SummaryGeneratingListener listener = new SummaryGeneratingListener();
-        PrintStream original = System.out;
         SEEDS.clear();
-        try {
-            System.setOut(new PrintStream(printed, true, UTF_8));
-            LauncherFactory.create().execute(request.build(), listener);
-        } finally {
-            System.setOut(original);
-        }
-        assertThat(listener.getSummary().getTestsStartedCount()).isOne();
-        return listener.getSummary().getFailures().stream()
-                .map(failure -> failure.getException().getMessage())
-                .collect(Collectors.joining());
+        return ExampleRuns.run(Examples.class, method, reports, printed, settings);
     }
 
     private static String after(String prefix, String text) {

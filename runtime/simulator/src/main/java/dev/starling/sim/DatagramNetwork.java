@@ -310,6 +310,6 @@ final class DatagramNetwork {
         } else {
             socket.quic.accept(from, data);
         }
-        host.report(Step.RECEIVE);
+        host.report(Step.RECEIVE, Step.UDP);
     }
 }

@@ -76,7 +76,11 @@ final class PacketRouter {
         if (host.offline()) {
             return OFFLINE;
         }
-        host.report(Step.SEND);
+        String transport = type.tcp() ? Step.TCP : Step.UDP;
+        host.report(Step.SEND, transport);
+        if (host.process != null && host.process.fails(Step.PACKET, transport)) {
+            return new Route.Lost(Drop.RULE);
+        }
         Endpoint from = local;
         NetworkSite at = host.site;
         while (true) {

@@ -307,7 +307,7 @@ final class SegmentNetwork implements TcpNetwork {
                         from.ip().low(),
                         from.port());
         host.tcp(this).receive(segment, from, to);
-        host.report(Step.RECEIVE);
+        host.report(Step.RECEIVE, Step.TCP);
     }
 
     private static PacketType packetType(TcpSegment segment) {

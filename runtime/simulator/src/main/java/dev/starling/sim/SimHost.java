@@ -96,9 +96,9 @@ final class SimHost implements AddressOwner, TcpNode {
     }
 
     /** Reports that this host is sending or receiving a packet. */
-    void report(Step step) {
+    void report(Step step, String transport) {
         if (handle != null) {
-            handle.reportPacket(step);
+            handle.reportPacket(step, transport);
         }
     }
 

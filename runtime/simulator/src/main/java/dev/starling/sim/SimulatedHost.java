@@ -104,23 +104,24 @@ public final class SimulatedHost {
                     host.clock,
                     simulator.random("disk of " + name, host.site.number),
                     this::count,
-                    this::reportDiskChange);
+                    this::failsDiskStep);
         }
         return disk;
     }
 
-    private void reportDiskChange() {
+    private boolean failsDiskStep(Step step, Path path) {
         SimProcess process = host.process;
-        if (process != null && process.listener() != null && callingTask() != null) {
-            process.report(Step.DISK, "");
-        }
+        return process != null
+                && process.listener() != null
+                && callingTask() != null
+                && process.fails(step, String.valueOf(path.getFileName()));
     }
 
     /** The report waits for the end of the event, because a crash must not interrupt the network's own code. */
-    void reportPacket(Step step) {
+    void reportPacket(Step step, String transport) {
         SimProcess process = host.process;
         if (process != null && process.listener() != null) {
-            simulator.soon(() -> process.report(step, ""));
+            simulator.soon(() -> process.report(step, transport));
         }
     }
 

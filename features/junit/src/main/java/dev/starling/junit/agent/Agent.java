@@ -4,6 +4,7 @@ import dev.starling.junit.scope.Caller;
 import dev.starling.junit.scope.Escape;
 import dev.starling.junit.scope.Escapes;
 import dev.starling.junit.scope.FreshClassLoader;
+import dev.starling.junit.scope.OwnPackages;
 import dev.starling.junit.scope.RunScope;
 import dev.starling.junit.threads.Monitors;
 import dev.starling.junit.threads.ThreadScope;
@@ -62,6 +63,7 @@ public final class Agent {
                 Monitors.class,
                 SimHandler.class,
                 FreshClassLoader.class,
+                OwnPackages.class,
                 ClassKind.class)) {
             Class.forName(type.getName());
         }

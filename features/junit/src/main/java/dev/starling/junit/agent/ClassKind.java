@@ -2,6 +2,7 @@ package dev.starling.junit.agent;
 
 import dev.starling.junit.scope.Caller;
 import dev.starling.junit.scope.FreshClassLoader;
+import dev.starling.junit.scope.OwnPackages;
 import java.security.ProtectionDomain;
 import java.util.List;
 import java.util.Set;
@@ -59,6 +60,8 @@ enum ClassKind {
     static ClassKind of(Module module, @Nullable ClassLoader loader, String name, @Nullable ProtectionDomain domain) {
         if (Caller.isJdk(module)) {
             return ofJdk(name);
+        } else if (OwnPackages.contain(name)) {
+            return PROJECT;
         } else if (isUntouched(name)) {
             return UNTOUCHED;
         } else if (loader instanceof FreshClassLoader) {

@@ -147,7 +147,8 @@ public final class Caller {
     /** Returns the innermost location of a stack that is in the application or in a library. */
     public static String location(StackTraceElement[] stack) {
         return Arrays.stream(stack)
-                .filter(frame -> NOT_APPLICATION.stream().noneMatch(frame.getClassName()::startsWith))
+                .filter(frame -> OwnPackages.contain(frame.getClassName())
+                        || NOT_APPLICATION.stream().noneMatch(frame.getClassName()::startsWith))
                 .findFirst()
                 .map(frame -> new StackTraceElement(
                                 frame.getClassName(), frame.getMethodName(), frame.getFileName(), frame.getLineNumber())

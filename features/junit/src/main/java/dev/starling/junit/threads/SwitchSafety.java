@@ -1,6 +1,7 @@
 package dev.starling.junit.threads;
 
 import dev.starling.junit.scope.Caller;
+import dev.starling.junit.scope.OwnPackages;
 import java.io.Closeable;
 import java.lang.StackWalker.StackFrame;
 import java.util.Hashtable;
@@ -76,7 +77,7 @@ final class SwitchSafety {
                     return null;
                 }
                 inDiskOperation = true;
-            } else if (name.startsWith("dev.starling.")) {
+            } else if (name.startsWith("dev.starling.") && !OwnPackages.contain(name)) {
                 // Starling calls handlers without a monitor, but not always the callbacks of a call from the
                 // application.
                 calledByStarling |= !name.startsWith("dev.starling.junit.");

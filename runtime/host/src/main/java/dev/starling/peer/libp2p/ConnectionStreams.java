@@ -1,6 +1,8 @@
 package dev.starling.peer.libp2p;
 
 import dev.starling.peer.Pending;
+import dev.starling.peer.faults.StreamFaultFilter;
+import dev.starling.peer.faults.StreamFaults;
 import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.libp2p.PendingStreamOpens.OpenRequest;
 import dev.starling.peer.libp2p.buffer.LazyQueue;
@@ -15,6 +17,7 @@ import dev.starling.resources.Refusal;
 import dev.starling.resources.Reserved;
 import dev.starling.resources.StreamScope;
 import dev.starling.swarm.ConnectionInput;
+import dev.starling.swarm.ConnectionOutput;
 import dev.starling.util.CloseCode;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -36,6 +39,7 @@ final class ConnectionStreams {
 
     private final HostedConnection connection;
     private final Consumer<ConnectionInput> later;
+    private final @Nullable StreamFaultFilter faults;
     private final PendingStreamOpens pendingOpens = new PendingStreamOpens();
     /** The streams with new data whose readers have not been woken yet. */
     private final LazyQueue<HostedStream> unsignalled = new LazyQueue<>();
@@ -60,6 +64,14 @@ final class ConnectionStreams {
                 host::reached);
         usage = new UsageReporter(connection.loop(), useChanged);
         idleSinceNs = connection.loop().nowNs();
+        faults = connection.loop() instanceof StreamFaults simulated && simulated.isActive()
+                ? new StreamFaultFilter(simulated, later, connection::out, connection::abort)
+                : null;
+    }
+
+    /** Returns whether a simulation has failed the step that this output stands for. */
+    boolean isReplacedByFault(ConnectionOutput output) {
+        return faults != null && faults.replaces(output);
     }
 
     /** Returns the number of streams in use. May be called from any thread. */

@@ -279,8 +279,8 @@ final class HostedConnection implements LinkedConnection, LinkHandler, RequestSe
         lifecycle.linkClosed(this);
     }
 
-    private void out(ConnectionOutput output) {
-        if (admission.holds(output)) {
+    void out(ConnectionOutput output) {
+        if (admission.holds(output) || streams.isReplacedByFault(output)) {
             return;
         }
         host.observers().connectionOutput(this, output);

@@ -1,6 +1,7 @@
 package dev.starling.sim.disk;
 
 import dev.starling.peer.World;
+import dev.starling.sim.step.Step;
 import dev.starling.sim.time.HostClock;
 import dev.starling.sim.time.SimProcess;
 import dev.starling.sim.time.VirtualTime;
@@ -14,6 +15,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +38,7 @@ public final class Disk {
     private final RandomGenerator random;
     private final Consumer<String> effects;
     private final DiskFileSystem fileSystem = new DiskFileSystem(this);
-    private final Runnable beforeChange;
+    private final BiPredicate<Step, Path> failsStep;
     private final FolderJournal journal;
     private final List<String> lostChanges = new ArrayList<>();
     private long inodes;
@@ -57,13 +59,13 @@ public final class Disk {
             HostClock clock,
             RandomGenerator random,
             Consumer<String> effects,
-            Runnable beforeChange) {
+            BiPredicate<Step, Path> failsStep) {
         this.world = world;
         this.time = time;
         this.clock = clock;
         this.random = random;
         this.effects = effects;
-        this.beforeChange = beforeChange;
+        this.failsStep = failsStep;
         journal = new FolderJournal(time);
         root = newInode(Inode.Type.FOLDER);
         // The agent tells from a file's name whose disk it is on.
@@ -151,23 +153,28 @@ public final class Disk {
         return FileTime.fromMillis(clock.epochMs(time.epochMs()));
     }
 
-    /** Begins an operation on the medium. Faults affect only processes, so that a test can always inspect and prepare the disk. */
     void beginRead(Path path) throws IOException {
+        begin(Step.READ, path);
+    }
+
+    /** Begins an operation on the medium. Faults affect only processes, so that a test can always inspect and prepare the disk. */
+    private void begin(Step step, Path path) throws IOException {
+        boolean failsOnce = failsStep.test(step, path);
         time.context().checkThread();
         SimProcess caller = caller();
         if (caller != null && caller.crashed()) {
             throw error(path, "The process has crashed");
         }
         failing.headMap(time.nowNs(), true).clear();
-        if (caller != null && !failing.isEmpty() && random.nextDouble() < Collections.max(failing.values())) {
+        if (failsOnce
+                || (caller != null && !failing.isEmpty() && random.nextDouble() < Collections.max(failing.values()))) {
             effects.accept("disk-error");
             throw error(path, "Input/output error");
         }
     }
 
     void beginChange(Path path) throws IOException {
-        beforeChange.run();
-        beginRead(path);
+        begin(Step.DISK, path);
         if (time.nowNs() < interruptUntilNs && operationsUntilInterrupt-- <= 0) {
             interrupt.run();
         }

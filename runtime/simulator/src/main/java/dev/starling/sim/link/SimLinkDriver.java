@@ -26,8 +26,11 @@ import dev.starling.peer.mdns.MdnsDiscovery;
 import dev.starling.peer.names.TxtRecords;
 import dev.starling.peer.names.TxtResolver;
 import dev.starling.peer.quic.QuicAddress;
+import dev.starling.sim.step.Step;
 import dev.starling.sim.tcp.TcpStack;
+import dev.starling.sim.time.SimProcess;
 import dev.starling.sim.time.VirtualTime;
+import dev.starling.util.CloseCode;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -241,22 +244,22 @@ public final class SimLinkDriver implements LinkDriver, TxtResolver, ListenerEnv
 
     @Override
     public Dialing dial(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return quicFor(address)
-                .map(real -> real.dial(address, connected, failure))
+        return failDial(address, connected, failure)
+                .or(() -> quicFor(address).map(real -> real.dial(address, connected, failure)))
                 .orElseGet(() -> dial(address, connected, failure, this::portTowards));
     }
 
     @Override
     public Dialing dialFromOwnPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return quicFor(address)
-                .map(real -> real.dial(address, connected, failure))
+        return failDial(address, connected, failure)
+                .or(() -> quicFor(address).map(real -> real.dial(address, connected, failure)))
                 .orElseGet(() -> dial(address, connected, failure, to -> to.webSocket() ? 0 : ownPort(to)));
     }
 
     @Override
     public Dialing dialFromPort(int port, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return quicFor(address)
-                .map(real -> real.dialFromPort(port, address, connected, failure))
+        return failDial(address, connected, failure)
+                .or(() -> quicFor(address).map(real -> real.dialFromPort(port, address, connected, failure)))
                 .orElseGet(() -> dial(address, connected, failure, to -> port));
     }
 
@@ -272,16 +275,28 @@ public final class SimLinkDriver implements LinkDriver, TxtResolver, ListenerEnv
 
     @Override
     public Dialing dialFromAnyPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return quicFor(address)
-                .map(real -> real.dialFromAnyPort(address, connected, failure))
+        return failDial(address, connected, failure)
+                .or(() -> quicFor(address).map(real -> real.dialFromAnyPort(address, connected, failure)))
                 .orElseGet(() -> dial(address, connected, failure, to -> 0));
     }
 
     @Override
     public Dialing dialUnnamed(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return quicFor(address)
-                .map(real -> real.dialUnnamed(address, connected, failure))
-                .orElseGet(() -> dialFromAnyPort(address, connected, failure));
+        return failDial(address, connected, failure)
+                .or(() -> quicFor(address).map(real -> real.dialUnnamed(address, connected, failure)))
+                .orElseGet(() -> dial(address, connected, failure, to -> 0));
+    }
+
+    /** Reports a dial as a step. If that step fails, it returns a dial that finds no route. */
+    private Optional<Dialing> failDial(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        SimProcess process = environment.process();
+        if (process == null || process.listener() == null || !process.fails(Step.DIAL, address.toString())) {
+            return Optional.empty();
+        }
+        SimDial attempt = new SimDial(this, address, connected, failure, to -> 0);
+        dialing.add(attempt);
+        time.soon(() -> attempt.failed(CloseCode.UNREACHABLE.code));
+        return Optional.of(attempt);
     }
 
     private SimDial dial(

@@ -2,9 +2,11 @@ package dev.starling.sim.link;
 
 import dev.starling.core.Env;
 import dev.starling.identity.simulation.SimulationScope;
+import dev.starling.peer.faults.StreamFaults;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.sim.handler.SimHandler;
+import dev.starling.sim.step.Step;
 import dev.starling.sim.time.HostClock;
 import dev.starling.sim.time.SimEvent;
 import dev.starling.sim.time.SimProcess;
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * One event loop of a simulated peer, which runs on the simulator's queue and has its own random stream. If a peer has
  * several loops, tasks submitted from one to another get a random delay.
  */
-public final class SimLinkLoop implements LinkLoop, SimulationScope.Simulated {
+public final class SimLinkLoop implements LinkLoop, SimulationScope.Simulated, StreamFaults {
     private final VirtualTime time;
     private final @Nullable SimProcess process;
     private final RandomGenerator random;
@@ -117,6 +119,21 @@ public final class SimLinkLoop implements LinkLoop, SimulationScope.Simulated {
         public void closed(String code, String reason) {
             run(() -> user.closed(code, reason));
         }
+    }
+
+    @Override
+    public boolean isActive() {
+        return process != null && process.listener() != null;
+    }
+
+    @Override
+    public Outcome attempt(StreamStep step, String protocol) {
+        Step reported = switch (step) {
+            case OPEN -> Step.OPEN;
+            case HANDLER -> Step.HANDLER;
+            case MESSAGE -> Step.MESSAGE;
+        };
+        return process == null ? Outcome.PROCEED : process.report(reported, protocol);
     }
 
     @Override

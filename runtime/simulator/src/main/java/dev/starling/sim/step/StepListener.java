@@ -1,13 +1,16 @@
 package dev.starling.sim.step;
 
+import dev.starling.peer.faults.StreamFaults.Outcome;
+
 /** Follows one process. It does not change the run unless it causes a fault. */
 public interface StepListener {
     /**
      * Reports a step. The listener may cause any fault. If it ends the process of the calling task, that call does not return.
      *
-     * @param name the name of the task or the fault point, and otherwise empty
+     * @param name the name of the task, the fault point, the protocol, the address or the file, and otherwise empty
+     * @return whether the step itself fails, which only {@link Step#DISK} and those that {@linkplain Step#canOnlyFail can only fail} do
      */
-    void step(Step step, String name);
+    Outcome step(Step step, String name);
 
     /** Reports that the process has read the world's wall clock. */
     void wallClockRead();

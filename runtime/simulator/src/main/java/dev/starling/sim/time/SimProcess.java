@@ -1,5 +1,6 @@
 package dev.starling.sim.time;
 
+import dev.starling.peer.faults.StreamFaults.Outcome;
 import dev.starling.sim.step.Step;
 import dev.starling.sim.step.StepListener;
 import java.util.ArrayList;
@@ -34,11 +35,14 @@ public final class SimProcess {
         return crashed ? null : listener;
     }
 
-    public void report(Step step, String name) {
+    public Outcome report(Step step, String name) {
         StepListener present = listener();
-        if (present != null) {
-            present.step(step, name);
-        }
+        return present == null ? Outcome.PROCEED : present.step(step, name);
+    }
+
+    /** Reports a step, and returns whether it fails. */
+    public boolean fails(Step step, String name) {
+        return report(step, name) != Outcome.PROCEED;
     }
 
     /** Registers the release of a resource, such as a socket, that does not outlive a crash. */

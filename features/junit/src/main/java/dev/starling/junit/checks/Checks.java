@@ -1,4 +1,4 @@
-package dev.starling.junit;
+package dev.starling.junit.checks;
 
 import dev.starling.junit.threads.EventLoopWait;
 import dev.starling.sim.Simulator;
@@ -12,19 +12,19 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.function.ThrowingSupplier;
 
 /** Evaluates the invariants and the coverage conditions of one run at a fixed interval of virtual time. */
-final class Checks {
-    static final Duration INTERVAL = Duration.ofMillis(100);
+public final class Checks {
+    public static final Duration INTERVAL = Duration.ofMillis(100);
 
     private final BooleanSupplier postponed;
     private final List<Runnable> periodic = new ArrayList<>();
     private final SortedMap<String, Boolean> conditions = new TreeMap<>();
     private @Nullable Violation violation;
 
-    Checks(BooleanSupplier postponed) {
+    public Checks(BooleanSupplier postponed) {
         this.postponed = postponed;
     }
 
-    void start(Simulator simulator, Runnable alsoEachTime) {
+    public void start(Simulator simulator, Runnable alsoEachTime) {
         simulator.at(simulator.nowNs() + INTERVAL.toNanos(), () -> {
             start(simulator, alsoEachTime);
             alsoEachTime.run();
@@ -34,17 +34,17 @@ final class Checks {
         });
     }
 
-    void stop() {
+    public void stop() {
         periodic.clear();
         violation = null;
     }
 
-    void invariant(String name, ThrowingSupplier<Boolean> check) {
+    public void invariant(String name, ThrowingSupplier<Boolean> check) {
         String message = "the invariant \"" + name + "\" was violated";
         periodic.add(() -> violation = violation == null ? attempt(message, check) : violation);
     }
 
-    void poll(String name, BooleanSupplier condition) {
+    public void poll(String name, BooleanSupplier condition) {
         mark(name, false);
         periodic.add(() -> conditions.computeIfPresent(name, (key, reached) -> reached || holds(condition)));
     }
@@ -57,16 +57,16 @@ final class Checks {
         }
     }
 
-    void mark(String name, boolean reached) {
+    public void mark(String name, boolean reached) {
         conditions.merge(name, reached, Boolean::logicalOr);
     }
 
-    SortedMap<String, Boolean> conditions() {
+    public SortedMap<String, Boolean> conditions() {
         return new TreeMap<>(conditions);
     }
 
     /** Throws the first violation, also if the test has caught it before. */
-    void evaluate() {
+    public void evaluate() {
         periodic.forEach(Runnable::run);
         if (violation != null) {
             throw violation;
@@ -74,7 +74,7 @@ final class Checks {
     }
 
     /** Returns the violation if a check is false or throws. */
-    static @Nullable Violation attempt(String message, ThrowingSupplier<Boolean> check) {
+    public static @Nullable Violation attempt(String message, ThrowingSupplier<Boolean> check) {
         try {
             return check.get() ? null : new Violation(message, null);
         } catch (EventLoopWait locked) {
