@@ -54,7 +54,8 @@ step contacts 90 900 .ci/german evidence/system/contacts/run
 
 # The day computes for about 50 minutes on one core. Its peers touch much memory, so huge pages and a large young generation save time.
 part community
-step day idle 14400 evidence/test -Xmx4g -Xmn2g -XX:+UseTransparentHugePages -XX:+UseCompactObjectHeaders -XX:MarkSweepDeadRatio=0 CommunityDay
+step day idle 14400 evidence/test -Xmx4g -Xmn2g -XX:+UseTransparentHugePages -XX:+UseCompactObjectHeaders -XX:MarkSweepDeadRatio=0 \
+  -Dstarling.test.deadline-seconds=14400 CommunityDay
 
 part release
 step libraries 150 1200 evidence/checks/package/libraries

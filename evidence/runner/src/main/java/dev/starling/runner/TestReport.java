@@ -8,8 +8,11 @@ import java.lang.management.ManagementFactory;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.platform.engine.TestExecutionResult;
+import org.junit.platform.engine.TestTag;
 import org.junit.platform.engine.support.descriptor.ClassSource;
 import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.TestExecutionListener;
@@ -18,6 +21,7 @@ import org.junit.platform.launcher.TestIdentifier;
 /** Counts tests, and prints a line for each class, and for each test that failed, was skipped or took long. */
 final class TestReport implements TestExecutionListener {
     private static final double LONG_TEST_SECONDS = 1;
+    private static final boolean CHECKS_TAGS = Boolean.getBoolean("starling.test.check-tags");
     private static final Pattern FRAMEWORK_FRAME =
             Pattern.compile("\\s+at (org\\.junit\\.|dev\\.starling\\.runner\\.TestRun\\.).*");
 
@@ -73,6 +77,11 @@ final class TestReport implements TestExecutionListener {
         }
         double seconds = (System.nanoTime() - start.timeNs()) / 1e9;
         Object source = test.getSource().orElse(null);
+        if (CHECKS_TAGS && source instanceof MethodSource && !isInvocation(test)) {
+            Set<String> tags = test.getTags().stream().map(TestTag::getName).collect(Collectors.toSet());
+            TagRule.correction(tags, seconds, (cpuNs() - start.cpuNs()) / 1e9)
+                    .ifPresent(tag -> fail(name(test) + " needs the tag " + tag + " (" + cost(start, seconds) + ")"));
+        }
         if (source instanceof ClassSource) {
             out.printf(
                     Locale.ROOT,
@@ -107,7 +116,7 @@ final class TestReport implements TestExecutionListener {
         return test.getUniqueIdObject().getLastSegment().getValue().startsWith("#");
     }
 
-    private static String name(TestIdentifier test) {
+    static String name(TestIdentifier test) {
         if (test.getSource().orElse(null) instanceof MethodSource method) {
             String type = method.getClassName().substring(method.getClassName().lastIndexOf('.') + 1);
             return type + "#" + method.getMethodName() + (isInvocation(test) ? " " + test.getDisplayName() : "");

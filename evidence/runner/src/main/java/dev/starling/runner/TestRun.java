@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -21,6 +22,8 @@ import org.junit.platform.launcher.core.LauncherFactory;
 
 /** Runs the selected tests of one module in this JVM. */
 public final class TestRun {
+    private static final Duration DEADLINE = Duration.ofSeconds(Long.getLong(TestDeadline.PROPERTY, 600));
+
     private TestRun() {}
 
     /**
@@ -56,7 +59,12 @@ public final class TestRun {
                                 .configurationParameter(
                                         "junit.jupiter.execution.timeout.thread.mode.default", "SEPARATE_THREAD")
                                 .build(),
-                        report);
+                        report,
+                        new TestDeadline(DEADLINE, text -> {
+                            report.fail(text);
+                            // No other means ends a thread that spins.
+                            Runtime.getRuntime().halt(1);
+                        }));
         selection.unmatched(discovered).forEach(pattern -> report.fail("No test matches " + pattern));
         return report;
     }
