@@ -103,3 +103,9 @@ junit() {
     fail "the JVM of $module exited with code $status before its tests had finished"
   fi
 }
+
+# Prints the path of a jar that starts the agent of starling-junit from the class path.
+simulation_agent() {
+  printf 'Premain-Class: dev.starling.junit.agent.Agent\nCan-Retransform-Classes: true\n' >"$WORK/manifest" \
+    && "$JAVA_HOME/bin/jar" --create --file "$WORK/agent.jar" --manifest "$WORK/manifest" && echo "$WORK/agent.jar"
+}

@@ -72,6 +72,19 @@ class GnutellaSimulationTest {
         checkBaseline(simulation);
     }
 
+    @EveryStep
+    void two_peers_join_and_share_whichever_step_fails(Simulation simulation) throws IOException {
+        simulation.seedNode().excludeFaults(FaultKind.values());
+        Node first = add(simulation, NatKind.OPEN, true);
+        Node home = add(simulation, NatKind.PRC, /* canRelay= */ simulation.seed() % 2 == 0);
+        nodes.forEach(node -> node.excludeFaults(FaultKind.DISK_FULL, FaultKind.DISK_ERROR));
+        simulation.runWithFaults(ofSeconds(3));
+        simulation.world().run(ofMinutes(2));
+        assertAllFindAll();
+        user(first).download(home);
+        checkBaseline(simulation);
+    }
+
     private Node add(Simulation simulation, NatKind nat, boolean canRelay) {
         List<Endpoint> first = nodes.stream()
                 .limit(1)

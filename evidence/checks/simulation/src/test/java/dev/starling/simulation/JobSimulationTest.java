@@ -65,6 +65,41 @@ class JobSimulationTest {
         run(simulation, new Variety(simulation));
     }
 
+    @EveryStep
+    void a_job_with_one_volunteer_ends_with_every_result_whichever_step_fails(Simulation simulation)
+            throws IOException {
+        Scenario scenario = new Scenario(simulation);
+        boolean lines = simulation.seed() % 2 == 0;
+        Programs programs = new Doubling(simulation.world());
+        Node owner = scenario.node("owner", node -> {
+            if (!scenario.attempt(
+                    "the job",
+                    () -> compute(
+                            node, programs, JobOptions.of("doubling").cores(0).quorum(1), lines))) {
+                node.kill(ofSeconds(2));
+            }
+        });
+        writeInputs(owner.folder().resolve("in"), lines);
+        scenario.node("volunteer", node -> {
+            Peer peer = scenario.openAlone(
+                    node,
+                    options -> options.bootstrap("/ip4/" + owner.host().ip() + "/tcp/4001/p2p/" + owner.peerId()));
+            Volunteer volunteer =
+                    Volunteer.on(peer, programs, new VolunteerOptions(UNITS, 1 << 30, Duration.ofHours(1)), _ -> {});
+            node.cancelWith("return the units", () -> {
+                volunteer.cores(0);
+                scenario.work();
+                volunteer.cores(UNITS);
+            });
+        });
+        scenario.run(ofSeconds(15), ofMinutes(5), () -> assertThat(finished).isTrue());
+        assertThat(results(owner.folder().resolve("out")))
+                .containsExactlyInAnyOrderElementsOf(IntStream.range(0, UNITS)
+                        .mapToObj(unit -> "" + 2 * unit)
+                        .toList());
+        Baseline.check(simulation);
+    }
+
     private void run(Simulation simulation, Variety variety) throws IOException {
         List<String> names = List.of("ann", "ben", "cat").subList(0, variety.oneOf("volunteers", List.of(2, 1, 3)));
         JobOptions usual = JobOptions.of("doubling").cores(variety.oneOf("cores of the owner", List.of(0, 0, 1)));

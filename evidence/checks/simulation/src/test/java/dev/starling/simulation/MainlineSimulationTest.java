@@ -1,6 +1,7 @@
 package dev.starling.simulation;
 
 import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.bittorrent.dht.DhtCommand;
@@ -59,6 +60,26 @@ class MainlineSimulationTest {
                         .command(new DhtCommand.Seek(INFO_HASH, 0)));
         simulation.runWithFaults(ofMinutes(2), ofMinutes(45));
         simulation.eventually("a new lookup finds the peer", ofMinutes(30), () -> found);
+    }
+
+    @EveryStep
+    void an_announcement_at_the_only_router_is_found_whichever_step_fails(Simulation simulation) {
+        Scenario scenario = new Scenario(simulation);
+        routers.add(new Endpoint(
+                scenario.node("router", node -> start(simulation, node, _ -> {}))
+                        .host()
+                        .ip(),
+                DHT_PORT));
+        scenario.node(
+                "announcer",
+                node -> start(simulation, node, _ -> {}).command(new DhtCommand.Seek(INFO_HASH, PEER_PORT)));
+        scenario.node("seeker", node -> {
+            simulation.world().sleep(ofSeconds(2));
+            start(simulation, node, event -> found |= event instanceof DhtEvent.Found)
+                    .command(new DhtCommand.Seek(INFO_HASH, 0));
+        });
+        scenario.run(ofSeconds(5), ofMinutes(30), () -> assertThat(found).isTrue());
+        Baseline.check(simulation);
     }
 
     private DatagramRun<DhtCommand> start(Simulation simulation, Node node, Consumer<DhtEvent> events) {

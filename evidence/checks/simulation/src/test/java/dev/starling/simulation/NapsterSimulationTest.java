@@ -78,6 +78,30 @@ class NapsterSimulationTest {
                         node -> assertThat(user(node).session.isLoggedIn()).isFalse()));
     }
 
+    @EveryStep
+    void two_users_log_in_and_share_whichever_step_fails(Simulation simulation) throws IOException {
+        Node server = new Scenario(simulation)
+                .node(
+                        "server",
+                        node -> node.log("listening at "
+                                + new NapsterServerRunner(
+                                                simulation.world(),
+                                                Multiaddr.parse("/ip4/0.0.0.0/tcp/" + PORT),
+                                                new SplittableRandom(1),
+                                                new TrafficCounter())
+                                        .address()));
+        Node.Program program =
+                node -> run(simulation, node, new Endpoint(server.host().ip(), PORT));
+        List<Node> nodes =
+                List.of(simulation.node("ann", NatKind.OPEN, program), simulation.node("ben", NatKind.PRC, program));
+        nodes.forEach(node -> node.excludeFaults(FaultKind.DISK_FULL, FaultKind.DISK_ERROR));
+        simulation.runWithFaults(ofSeconds(3));
+        simulation.world().run(ofMinutes(2));
+        nodes.forEach(node -> user(node).assertFinds(nodes));
+        user(nodes.getFirst()).download(nodes.getLast());
+        Baseline.check(simulation);
+    }
+
     /** Starts the client again if the server still has the nick from before a crash. */
     private void run(Simulation simulation, Node node, Endpoint server) throws IOException {
         while (true) {

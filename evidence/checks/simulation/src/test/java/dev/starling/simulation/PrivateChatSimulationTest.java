@@ -118,6 +118,40 @@ class PrivateChatSimulationTest {
         Baseline.check(simulation, () -> {}, Baseline.OPEN_TUNNEL);
     }
 
+    @EveryStep
+    void the_last_messages_of_both_sides_arrive_once_whichever_step_fails(Simulation simulation) {
+        Scenario scenario = new Scenario(simulation);
+        Node.Program program = node -> {
+            ProfileHost host = contacts.open(node, scenario.openPeer(node));
+            if (simulation.seed() % 2 == 0) {
+                startService(simulation, node, host);
+            }
+            scenario.awaitFaults();
+            User user = users.get(node);
+            user.shown.clear();
+            PrivateChat chat = scenario.get(
+                    "open",
+                    () -> PrivateChat.open(
+                            simulation.world(),
+                            ContactBook.profileData(node),
+                            contacts.link(node, user.contact),
+                            user));
+            while (user.written.size() < 2) {
+                user.write(chat);
+                scenario.work();
+            }
+            scenario.twiceAtMost("wait", () -> user.undelivered = chat.awaitDelivery(ofMinutes(2)));
+        };
+        pair(scenario.node("ann", program), scenario.node("ben", program).excludeFaults(FaultKind.values()));
+        scenario.warmUp()
+                .run(
+                        ofSeconds(4),
+                        ofMinutes(1),
+                        () -> assertThat(users.values())
+                                .allMatch(user -> user.undelivered == 0 && user.hasEverything()));
+        Baseline.check(simulation);
+    }
+
     /** Opens and closes the chat during the faults, beside the background service in some seeds. */
     private void chatNowAndThen(Simulation simulation, Node node) {
         Variety variety = new Variety(simulation);

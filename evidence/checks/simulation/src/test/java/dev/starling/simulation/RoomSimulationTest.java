@@ -14,6 +14,7 @@ import dev.starling.document.wire.ByteWriter;
 import dev.starling.documents.Browser;
 import dev.starling.documents.BrowserRooms;
 import dev.starling.documents.Visit;
+import dev.starling.junit.FaultKind;
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
 import dev.starling.junit.SimulationTest;
@@ -68,6 +69,35 @@ class RoomSimulationTest {
                 () -> servers.forEach((node, rooms) -> assertThat(rooms.browserCount())
                         .as("the browsers at %s", node)
                         .isZero()));
+    }
+
+    @EveryStep
+    void two_pages_get_the_only_edit_and_the_presence_of_each_other_whichever_step_fails(Simulation simulation) {
+        Scenario scenario = new Scenario(simulation);
+        Node.Program program = node -> {
+            BrowserRooms rooms = BrowserRooms.on(scenario.openPeer(node));
+            Page page = pages.computeIfAbsent(node, _ -> new Page(++clients, simulation));
+            scenario.awaitFaults();
+            Session session = new Session(rooms, page);
+            scenario.complete(node.name(), () -> page.type(node + "\n"));
+            while (!stopped) {
+                session.exchange();
+                scenario.work();
+            }
+            session.visit.onClose();
+        };
+        scenario.node("ann", program);
+        scenario.node("ben", program).excludeFaults(FaultKind.values());
+        scenario.warmUp()
+                .run(
+                        ofSeconds(5),
+                        ofMinutes(2),
+                        () -> pages.values().forEach(page -> {
+                            assertThat(page.text().lines()).containsExactlyInAnyOrder("ann", "ben");
+                            assertThat(page.awareness.states()).hasSize(2);
+                        }));
+        stopped = true;
+        Baseline.check(simulation);
     }
 
     private void serve(Simulation simulation, Node node, BrowserRooms rooms) {

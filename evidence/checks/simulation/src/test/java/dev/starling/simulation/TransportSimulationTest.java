@@ -1,6 +1,9 @@
 package dev.starling.simulation;
 
 import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.encoding.Multiaddr;
 import dev.starling.junit.Node;
@@ -93,21 +96,41 @@ class TransportSimulationTest {
         Variety variety = new Variety(simulation);
         boolean relayOnly = variety.chooses("only TURN");
         Echoes echoes = new Echoes(simulation);
-        simulation.node("answerer", node -> {
-            WebRtc rtc = openWebRtc(simulation, node, relayOnly);
-            while (true) {
-                for (String offer = offers.poll(); offer != null; offer = offers.poll()) {
-                    String sdp = offer;
-                    simulation.world().spawn("answer", () -> answer(node, rtc, sdp));
-                }
-                simulation.world().sleep(ofMillis(200));
-            }
-        });
+        simulation.node("answerer", node -> answerAll(simulation, node, openWebRtc(simulation, node, relayOnly)));
         Node offerer = simulation.node("offerer", node -> {
             WebRtc rtc = openWebRtc(simulation, node, relayOnly);
             echoes.repeat(node, data -> call(simulation, node, rtc, data));
         });
         echoes.runWithFaults(List.of(offerer));
+    }
+
+    @EveryStep
+    void a_direct_or_relayed_data_channel_delivers_in_order_whichever_step_fails(Simulation simulation) {
+        Scenario scenario = Scenario.withFaultsAtSeed(simulation);
+        boolean relayOnly = simulation.seed() % 2 == 0;
+        byte[] data = Scenario.bytes(MESSAGE_BYTES + 1, "data");
+        simulation.node(
+                "answerer", NatKind.PRC, node -> answerAll(simulation, node, openWebRtc(simulation, node, relayOnly)));
+        simulation.node("offerer", NatKind.PRC, node -> {
+            WebRtc rtc = openWebRtc(simulation, node, relayOnly);
+            scenario.complete(
+                    "call", () -> assertThat(call(simulation, node, rtc, data)).isEqualTo(data));
+        });
+        scenario.run(
+                ofSeconds(14),
+                ofMinutes(1),
+                () -> assertThat(scenario.completed()).isNotEmpty());
+        Baseline.check(simulation);
+    }
+
+    private void answerAll(Simulation simulation, Node node, WebRtc rtc) {
+        while (true) {
+            for (String offer = offers.poll(); offer != null; offer = offers.poll()) {
+                String sdp = offer;
+                simulation.world().spawn("answer", () -> answer(node, rtc, sdp));
+            }
+            simulation.world().sleep(ofMillis(200));
+        }
     }
 
     private static WebRtc openWebRtc(Simulation simulation, Node node, boolean relayOnly) {

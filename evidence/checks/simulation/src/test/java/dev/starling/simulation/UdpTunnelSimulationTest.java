@@ -98,6 +98,34 @@ class UdpTunnelSimulationTest {
                 .isZero());
     }
 
+    @EveryStep
+    void a_session_begins_and_ends_whichever_step_fails(Simulation simulation) {
+        Scenario scenario = new Scenario(simulation);
+        Duration timeout = ofSeconds(3);
+        Node desktop = scenario.node("desktop", node -> expose(simulation, node, scenario.openPeer(node), timeout));
+        scenario.node("laptop", node -> {
+            Tunnels tunnels = Tunnels.on(scenario.openPeer(node));
+            sockets.put(
+                    node,
+                    MemoryUdpSockets.install(
+                            simulation.world(),
+                            tunnels,
+                            timeout,
+                            (to, payload) -> checkResponse(new Client(node, to.getPort()), payload)));
+            scenario.awaitFaults();
+            forward(simulation, node, tunnels, desktop, 2);
+        });
+        scenario.warmUp()
+                .run(ofSeconds(3), Duration.ZERO, () -> assertThat(requests).isNotEmpty());
+        simulation.eventually("each client gets a new response", ofMinutes(1), () -> recovered.size() == 2);
+        stopped = true;
+        simulation.eventually(
+                "all sessions have ended",
+                timeout.plusSeconds(10),
+                () -> exposure.connections() == 0 && sockets.get(desktop).held() == 1);
+        Baseline.check(simulation);
+    }
+
     /** Exposes an echo server that sometimes stops during the faults. */
     private void expose(Simulation simulation, Node node, Peer peer, Duration timeout) {
         Tunnels tunnels = Tunnels.on(peer);

@@ -1,0 +1,198 @@
+package dev.starling.simulation;
+
+import static java.time.Duration.ofHours;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.encoding.Multiaddr;
+import dev.starling.junit.Node;
+import dev.starling.junit.Simulation;
+import dev.starling.peer.DrainReport;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Pending;
+import dev.starling.peer.Subscription;
+import dev.starling.rpc.RpcCodec;
+import dev.starling.rpc.RpcException;
+import dev.starling.rpc.RpcMethod;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/** The guarantees of docs/protocol/rpc.md, and those of cancelling and draining calls. */
+final class RpcStepsTest {
+    /** The limit equals the number of calls that can overlap, so a slot that is not returned refuses the final calls. */
+    private static final int CALLS_MAX = 4;
+
+    private static final RpcMethod<String, String> STORE =
+            RpcMethod.of("/store/1.0.0", RpcCodec.text(), RpcCodec.text()).callsMax(CALLS_MAX);
+
+    private final Set<String> begun = new TreeSet<>();
+    private final Set<String> running = new TreeSet<>();
+    private final Set<String> stored = new TreeSet<>();
+    private final Set<String> refused = new TreeSet<>();
+    private final Set<String> failed = new TreeSet<>();
+    private final Set<String> drained = new TreeSet<>();
+    private int requests;
+
+    @EveryStep
+    void overlapping_calls_run_at_most_once_and_a_drain_finishes_or_reports_them(Simulation simulation) {
+        Scenario scenario = new Scenario(simulation);
+        Node server = scenario.node("server", node -> serve(scenario, node));
+        Node.Program client = node -> {
+            Peer peer = scenario.openAlone(node);
+            scenario.complete(node.name(), () -> call(node, peer, scenario.address(server)));
+        };
+        Node ann = scenario.warmUp().node("ann", client);
+        scenario.node("ben", client);
+        simulation.invariant("a refused call has not run", () -> Collections.disjoint(refused, begun));
+        simulation.invariant("a call that a drain has finished succeeds", () -> Collections.disjoint(drained, failed));
+        scenario.run(ofSeconds(2), Scenario.TIMEOUT.plusSeconds(5), () -> {
+            assertThat(scenario.completed()).containsExactly("ann", "ben");
+            assertThat(running).isEmpty();
+        });
+        simulation.world().run(ofMinutes(1));
+        IntStream.range(0, CALLS_MAX)
+                .mapToObj(number -> STORE.callAsync(
+                        ann.peer().orElseThrow(), scenario.address(server), "last " + number, Scenario.TIMEOUT))
+                .toList()
+                .forEach(call -> assertThat(call.await(Scenario.TIMEOUT)).isPresent());
+        Baseline.check(simulation);
+    }
+
+    private void serve(Scenario scenario, Node node) {
+        Peer peer = scenario.openAlone(node);
+        Subscription method = register(scenario, peer);
+        node.cancelWith("close the method", () -> {
+            method.close();
+            register(scenario, peer);
+        });
+        for (Duration timeout : List.of(Duration.ZERO, ofSeconds(1))) {
+            node.cancelWith("drain the method for " + timeout, () -> {
+                drain(timeout, method::drain);
+                register(scenario, peer);
+            });
+            node.cancelWith("drain the peer for " + timeout, () -> {
+                drain(timeout, peer::drain);
+                serve(scenario, node);
+            });
+        }
+    }
+
+    private void drain(Duration timeout, Function<Duration, DrainReport> drain) {
+        Set<String> before = Set.copyOf(running);
+        DrainReport report = drain.apply(timeout);
+        if (timeout.isZero()) {
+            assertThat(report.cutOff()).hasSizeGreaterThanOrEqualTo((int)
+                    before.stream().filter(request -> !stored.contains(request)).count());
+        } else {
+            assertThat(report).isEqualTo(DrainReport.CLEAN);
+            assertThat(running).isEmpty();
+            drained.addAll(before);
+        }
+    }
+
+    private Subscription register(Scenario scenario, Peer peer) {
+        return STORE.serve(peer, _ -> true, (request, call) -> {
+            assertThat(begun.add(request)).as("%s runs once", request).isTrue();
+            running.add(request);
+            try {
+                call.interruptOnCancel();
+                scenario.work();
+                stored.add(request);
+                return request;
+            } finally {
+                running.remove(request);
+            }
+        });
+    }
+
+    private void call(Node node, Peer peer, Multiaddr server) throws IOException {
+        String request = "request " + requests++;
+        Pending<String> call = STORE.callAsync(peer, server, request, Scenario.TIMEOUT);
+        node.cancelWith("cancel", call::cancel);
+        try {
+            assertThat(call.await(Scenario.TIMEOUT.plusSeconds(2))).contains(request);
+            assertThat(stored).contains(request);
+        } catch (RpcException e) {
+            assertThat(e.code()).isEqualTo(RpcException.UNAVAILABLE);
+            refused.add(request);
+            throw new IOException(e);
+        } catch (PeerException e) {
+            failed.add(request);
+            throw e;
+        }
+    }
+
+    @EveryStep
+    void a_handler_learns_that_its_call_is_cancelled(Simulation simulation) {
+        Scenario scenario = new Scenario(simulation);
+        Node server = scenario.node(
+                "server",
+                node -> STORE.serve(scenario.openAlone(node), _ -> true, (request, call) -> {
+                    running.add(request);
+                    try {
+                        // A listener that is added after the cancellation must run too.
+                        scenario.work();
+                        Pending<Boolean> cancelled = simulation.world().pending();
+                        call.onCancel(() -> assertThat(cancelled.complete(true)).isTrue());
+                        cancelled.await(ofHours(1));
+                        assertThat(call.isCancelled()).isTrue();
+                        return request;
+                    } finally {
+                        running.remove(request);
+                    }
+                }));
+        scenario.warmUp().node("client", node -> {
+            Pending<String> call = STORE.callAsync(
+                    scenario.openAlone(node), scenario.address(server), "request " + requests++, ofHours(1));
+            node.cancelWith("cancel", call::cancel);
+            simulation.world().sleep(ofSeconds(1));
+            call.cancel();
+        });
+        simulation.runWithFaults(ofSeconds(2));
+        simulation.eventually(
+                "the handler has ended", scenario.hadRestart() ? ofMinutes(1) : ofSeconds(3), running::isEmpty);
+        Baseline.check(simulation);
+    }
+
+    @EveryStep
+    void a_drain_that_reports_no_loss_has_delivered_the_response(Simulation simulation) {
+        Scenario scenario = new Scenario(simulation);
+        List<DrainReport> reports = new ArrayList<>();
+        Node server = scenario.node("server", node -> {
+            Peer peer = scenario.openAlone(node);
+            register(scenario, peer);
+            scenario.awaitFaults();
+            scenario.work();
+            reports.add(peer.drain(ofSeconds(10)));
+            assertThat(running).isEmpty();
+        });
+        Node client = scenario.node("client", node -> {
+            Peer peer = scenario.openAlone(node);
+            scenario.attempt("connect", () -> peer.connect(scenario.address(server)));
+            scenario.awaitFaults();
+            try {
+                call(node, peer, scenario.address(server));
+            } catch (IOException | PeerException e) {
+                assertThat(simulation.injectedFaults())
+                        .as("the faults before %s", e)
+                        .isNotEmpty();
+            }
+        });
+        scenario.warmUp()
+                .run(ofSeconds(2), ofSeconds(12), () -> assertThat(reports).isNotEmpty());
+        Baseline.check(simulation);
+        if (!scenario.mayFail()) {
+            assertThat(reports).containsExactly(DrainReport.CLEAN);
+            assertThat(failed).as("the failed calls of %s", client).noneMatch(begun::contains);
+        }
+    }
+}

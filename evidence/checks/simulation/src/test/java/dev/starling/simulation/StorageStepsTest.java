@@ -1,0 +1,230 @@
+package dev.starling.simulation;
+
+import static java.time.Duration.ofDays;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.core.Bytes;
+import dev.starling.encoding.Cid;
+import dev.starling.encoding.PeerId;
+import dev.starling.identity.Identity;
+import dev.starling.ipfs.BlockStore;
+import dev.starling.ipfs.ImportProfile;
+import dev.starling.ipfs.Ipfs;
+import dev.starling.ipfs.IpfsOptions;
+import dev.starling.ipfs.IpfsPath;
+import dev.starling.junit.FaultKind;
+import dev.starling.junit.Node;
+import dev.starling.junit.Simulation;
+import dev.starling.junit.SimulationTest;
+import dev.starling.net.StateFolder;
+import dev.starling.net.disk.StagedFile;
+import dev.starling.net.files.DownloadFolder;
+import dev.starling.net.files.IpfsFiles;
+import dev.starling.node.fleet.FleetState;
+import dev.starling.node.profile.FleetFile;
+import dev.starling.node.profile.TomlFile;
+import dev.starling.node.profile.UserFolders;
+import dev.starling.peer.PeerStore;
+import dev.starling.peer.Pending;
+import dev.starling.peer.ProtocolStore;
+import dev.starling.reach.Ticket;
+import dev.starling.transfer.Listing;
+import dev.starling.transfer.Store;
+import java.io.ByteArrayInputStream;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
+
+/** What a store has acknowledged is there after a later power cut, and no interrupted or failed change blocks the next one. */
+final class StorageStepsTest {
+    /** Each seed keeps and loses other unsynced writes. */
+    @Retention(RetentionPolicy.RUNTIME)
+    @Target(ElementType.METHOD)
+    @SimulationTest(
+            everyStep = true,
+            seeds = 4,
+            faults = {
+                FaultKind.CRASH,
+                FaultKind.CRASH_DURING_WRITE,
+                FaultKind.KILL,
+                FaultKind.DISK_ERROR,
+                FaultKind.DISK_FULL,
+                FaultKind.UNORDERED_DISK
+            })
+    @Tag("large")
+    @Tag("steps")
+    @interface EveryDiskStep {}
+
+    private static final byte[] CONTENT = Scenario.bytes(5_000, "content");
+
+    private int ends;
+
+    /** Runs a program to its end, cuts the power at once, and runs it again. */
+    private void runTwice(Simulation simulation, Scenario scenario, Node.Program program) {
+        scenario.node("owner", node -> {
+                    program.run(node);
+                    if (++ends == 1) {
+                        node.crash(ofMillis(100));
+                    }
+                })
+                .host()
+                .reorderDisk();
+        scenario.run(ofSeconds(2), ofMinutes(2), () -> assertThat(ends).isGreaterThan(1));
+    }
+
+    @EveryDiskStep
+    void a_stored_key_never_changes(Simulation simulation) {
+        Scenario scenario = new Scenario(simulation);
+        Set<PeerId> identities = new HashSet<>();
+        runTwice(
+                simulation,
+                scenario,
+                node -> scenario.twiceAtMost("load", () -> {
+                    try (StateFolder folder = StateFolder.open(node.folder().resolve("state/peer"), _ -> {})) {
+                        identities.add(folder.storedIdentity().peerId());
+                    }
+                }));
+        assertThat(identities).hasSize(1);
+    }
+
+    @EveryDiskStep
+    void records_their_removal_and_a_blob_are_kept_once_they_are_durable(Simulation simulation) {
+        Scenario scenario = new Scenario(simulation);
+        Bytes kept = Bytes.utf8("kept");
+        Bytes removed = Bytes.wrap(Scenario.bytes(1_500, "record"));
+        runTwice(simulation, scenario, node -> {
+            StateFolder folder = scenario.get("open", () -> StateFolder.open(node.folder(), _ -> {}));
+            PeerStore store = scenario.get("store", folder::store);
+            ProtocolStore notes = store.protocolStore("notes");
+            scenario.complete("add", () -> {
+                notes.add(kept);
+                notes.add(removed);
+                notes.writeBlob(removed);
+                awaitDurable(simulation, store);
+            });
+            scenario.complete("remove", () -> {
+                notes.remove(removed);
+                notes.writeBlob(kept);
+                awaitDurable(simulation, store);
+            });
+        });
+        Node owner = simulation.nodes().getLast();
+        owner.crash(ofDays(1));
+        try (StateFolder folder = StateFolder.open(owner.folder(), _ -> {})) {
+            ProtocolStore notes = folder.store().protocolStore("notes");
+            assertThat(notes.records()).containsExactly(kept);
+            assertThat(notes.readBlob()).isEqualTo(kept);
+        }
+    }
+
+    /** The store must repeat a failed write by itself. */
+    private static void awaitDurable(Simulation simulation, PeerStore store) {
+        Pending<Boolean> durable = simulation.world().pending();
+        store.whenDurable(durable::complete);
+        if (!durable.await(ofMinutes(1)).orElseThrow()) {
+            simulation.world().sleep(ofSeconds(1));
+            awaitDurable(simulation, store);
+        }
+    }
+
+    @EveryDiskStep
+    void a_download_that_is_discarded_or_completed_does_not_block_the_next_attempt(Simulation simulation) {
+        Scenario scenario = new Scenario(simulation);
+        runTwice(simulation, scenario, node -> {
+            Path target = node.folder().resolve("album");
+            DownloadFolder store = DownloadFolder.at(target);
+            scenario.complete("discard", () -> store.zipped("album", 100, 100).close());
+            scenario.twiceAtMost("download", () -> {
+                if (!store.exists()) {
+                    assertThat(scenario.completed()).doesNotContain("finish");
+                    try (Store.Part part = store.part(Listing.file("album", CONTENT.length, 0, 0))) {
+                        part.write(0, CONTENT, 0, CONTENT.length);
+                        part.has(0);
+                        part.finish();
+                        scenario.complete("finish", () -> {});
+                    }
+                }
+                assertThat(Files.readAllBytes(target)).isEqualTo(CONTENT);
+            });
+        });
+    }
+
+    @EveryDiskStep
+    void a_pin_and_the_removal_of_another_are_kept(Simulation simulation) {
+        Scenario scenario = new Scenario(simulation);
+        List<Cid> roots = new ArrayList<>();
+        runTwice(simulation, scenario, node -> {
+            BlockStore store =
+                    scenario.get("open", () -> IpfsFiles.store(node.folder().resolve("ipfs"), 1 << 20));
+            Ipfs ipfs = Ipfs.on(
+                    scenario.openAlone(node),
+                    IpfsOptions.defaults().store(store).withoutDht());
+            for (byte[] content : List.of(CONTENT, new byte[100])) {
+                scenario.complete(
+                        "add " + content.length,
+                        () -> roots.add(ipfs.add(new ByteArrayInputStream(content), ImportProfile.UNIXFS_V1_2025)));
+            }
+            scenario.complete("remove", () -> ipfs.remove(roots.getLast()));
+            assertThat(store.pins()).containsExactly(roots.getFirst());
+            assertThat(store.pinnedBytes()).isBetween((long) CONTENT.length, store.bytes());
+            scenario.twiceAtMost(
+                    "read",
+                    () -> assertThat(ipfs.block(IpfsPath.of(roots.getFirst())).toArray())
+                            .isEqualTo(CONTENT));
+        });
+    }
+
+    @EveryDiskStep
+    void a_fleet_keeps_a_removal_although_its_list_is_damaged_afterwards(Simulation simulation) {
+        Scenario scenario = new Scenario(simulation);
+        Identity key = Identity.generate(new SplittableRandom(1_000));
+        PeerId stolen = simulation.seedNode().peerId();
+        runTwice(simulation, scenario, node -> {
+            FleetFile file = new FleetFile(new UserFolders(
+                    node.folder().resolve("config"), node.folder().resolve("data")));
+            FleetState both = FleetState.NONE
+                    .create(key, "desktop", Ticket.parse(node.peerId().toString()))
+                    .add(key, "laptop", Ticket.parse(stolen.toString()));
+            scenario.complete("create", () -> file.update(_ -> both));
+            scenario.complete(
+                    "remove",
+                    () -> file.update(
+                            state -> state.merge(both.membership().orElseThrow().remove(key, node.peerId(), stolen))));
+            if (ends > 0) {
+                assertThat(scenario.get("read", file::read).revoked()).containsExactly(stolen);
+                scenario.complete("damage", () -> Files.writeString(file.path(), "damaged"));
+                scenario.twiceAtMost("repair", () -> file.repair(FleetState.NONE));
+            }
+            assertThat(scenario.get("read", file::read).revoked()).containsExactly(stolen);
+        });
+    }
+
+    @EveryDiskStep
+    void a_changed_setting_is_kept_with_the_others(Simulation simulation) {
+        Scenario scenario = new Scenario(simulation);
+        runTwice(simulation, scenario, node -> {
+            Path path = node.folder().resolve("config.toml");
+            for (String key : List.of("first", "second")) {
+                scenario.complete(key, () -> {
+                    TomlFile file = TomlFile.readOr(path, "");
+                    file.set(key, "value");
+                    file.write(StagedFile.Access.OWNER_ONLY);
+                });
+            }
+            assertThat(scenario.get("read", () -> TomlFile.read(path)).settings())
+                    .hasSize(2);
+        });
+    }
+}

@@ -1,0 +1,287 @@
+package dev.starling.simulation;
+
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.encoding.Multiaddr;
+import dev.starling.http.PeerHttpClient;
+import dev.starling.http.PeerHttpRequest;
+import dev.starling.http.PeerHttpResponse;
+import dev.starling.http.PeerHttpServer;
+import dev.starling.junit.FaultKind;
+import dev.starling.junit.Node;
+import dev.starling.junit.Simulation;
+import dev.starling.net.tunnel.Exposure;
+import dev.starling.net.tunnel.RemoteService;
+import dev.starling.net.tunnel.Tunnels;
+import dev.starling.peer.Peer;
+import dev.starling.peer.Pending;
+import dev.starling.peer.Stream;
+import dev.starling.peer.StreamHandler;
+import dev.starling.peer.Subscription;
+import dev.starling.resumable.ResumableStream;
+import dev.starling.resumable.ResumableStreams;
+import dev.starling.sockets.PeerServerSocketFactory;
+import dev.starling.sockets.PeerSocketFactory;
+import dev.starling.webrtc.WebRtc;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/** Everything that carries bytes delivers all of them in order, or fails. Truncated data never ends like complete data. */
+final class StreamStepsTest {
+    private static final String ECHO = "/echo/1.0.0";
+    private static final byte[] DATA = Scenario.bytes(3_000, "data");
+    private static final int HALF = DATA.length / 2;
+    private static final Duration DEADLINE = ofMinutes(1);
+
+    private int handlers;
+    private int served;
+    private int opened;
+
+    @EveryStep
+    void a_stream_delivers_everything_or_fails_however_it_ends(Simulation simulation) {
+        Scenario scenario = new Scenario(simulation);
+        Node server = scenario.node("server", node -> {
+            Peer peer = scenario.openAlone(node);
+            StreamHandler handler = stream -> {
+                node.cancelWith("reset", stream::reset);
+                node.cancelWith("close the connection", stream.connection()::close);
+                echo(scenario, stream);
+            };
+            Subscription subscription = peer.handle(ECHO, handler);
+            node.cancelWith("drain the protocol", () -> {
+                subscription.drain(Scenario.WORK);
+                peer.handle(ECHO, handler);
+            });
+            node.cancelWith("drain the peer", () -> {
+                peer.drain(Scenario.WORK);
+                scenario.openAlone(node).handle(ECHO, handler);
+            });
+        });
+        runClients(simulation, scenario, node -> {
+            Peer peer = scenario.openAlone(node);
+            scenario.complete(node.name(), () -> {
+                Pending<Stream> opening =
+                        peer.openAsync(scenario.address(server), Scenario.TIMEOUT, "/unknown/1.0.0", ECHO);
+                node.cancelWith("cancel", opening::cancel);
+                exchange(scenario, node, opening.await(DEADLINE).orElseThrow());
+            });
+        });
+    }
+
+    @EveryStep
+    void a_stream_over_websocket_or_webrtc_delivers_everything_or_fails(Simulation simulation) {
+        Scenario scenario = new Scenario(simulation);
+        String listen = simulation.seed() % 2 == 0 ? "/ip4/0.0.0.0/tcp/4002/ws" : "/ip4/0.0.0.0/udp/4002/webrtc-direct";
+        Function<Node, Peer> open = node -> node.register(simulation
+                .world()
+                .peer(
+                        node.identity(),
+                        options -> options.srp(false)
+                                .protocol(WebRtc.transports(_ -> {}))
+                                .listen(listen)));
+        List<Multiaddr> addresses = new ArrayList<>();
+        scenario.node("server", node -> {
+            Peer peer = open.apply(node);
+            peer.handle(ECHO, stream -> echo(scenario, stream));
+            addresses.add(peer.addresses().getFirst());
+        });
+        runClients(simulation, scenario, node -> {
+            Peer peer = open.apply(node);
+            scenario.complete(
+                    node.name(),
+                    () -> exchange(scenario, node, peer.open(addresses.getLast(), Scenario.TIMEOUT, ECHO)));
+        });
+    }
+
+    @EveryStep
+    void an_http_body_arrives_whole_or_fails(Simulation simulation) {
+        Scenario scenario = new Scenario(simulation);
+        Node server = scenario.node("server", node -> serveHttp(scenario, node, scenario.openAlone(node)));
+        runClients(simulation, scenario, node -> {
+            PeerHttpClient client = PeerHttpClient.on(scenario.openAlone(node));
+            long length = node.name().equals("ann") ? DATA.length : -1;
+            scenario.complete(node.name(), () -> {
+                Pending<PeerHttpResponse> sent =
+                        client.sendAsync(PeerHttpRequest.to(scenario.address(server), "/echo?" + length)
+                                .method("POST")
+                                .body(length, out -> writeInHalves(scenario, out))
+                                .timeout(Scenario.TIMEOUT));
+                node.cancelWith("cancel", sent::cancel);
+                try (PeerHttpResponse response = sent.await(DEADLINE).orElseThrow()) {
+                    if (response.status() == 503) {
+                        throw new IOException("the server is draining");
+                    }
+                    assertThat(response.status()).isEqualTo(200);
+                    assertThat(response.bytes()).isEqualTo(DATA);
+                }
+            });
+        });
+    }
+
+    private void serveHttp(Scenario scenario, Node node, Peer peer) {
+        PeerHttpServer server = PeerHttpServer.start(peer, _ -> true)
+                .route(
+                        "/echo",
+                        exchange -> counted(() -> {
+                            assertThat(exchange.body().readAllBytes()).isEqualTo(DATA);
+                            writeInHalves(
+                                    scenario,
+                                    exchange.respondStreaming(
+                                            200, Long.parseLong(exchange.query().orElseThrow())));
+                        }));
+        node.cancelWith("drain", () -> {
+            if (server.drain(Scenario.WORK).isClean()) {
+                assertThat(handlers).as("the handlers after a clean drain").isZero();
+            }
+            serveHttp(scenario, node, peer);
+        });
+    }
+
+    @EveryStep
+    void a_socket_delivers_everything_or_throws(Simulation simulation) {
+        Scenario scenario = new Scenario(simulation);
+        Node server = scenario.node("server", node -> {
+            ServerSocket listener = PeerServerSocketFactory.of(scenario.openAlone(node), ECHO, _ -> true)
+                    .createServerSocket(0);
+            while (true) {
+                Socket socket = listener.accept();
+                simulation
+                        .world()
+                        .spawn(
+                                "echo",
+                                () -> scenario.attempt(
+                                        "the echo",
+                                        () -> counted(() -> {
+                                            try (socket) {
+                                                assertThat(socket.getInputStream()
+                                                                .readAllBytes())
+                                                        .isEqualTo(DATA);
+                                                writeInHalves(scenario, socket.getOutputStream());
+                                            }
+                                        })));
+            }
+        });
+        runClients(simulation, scenario, node -> {
+            PeerSocketFactory sockets = PeerSocketFactory.of(scenario.openAlone(node), scenario.address(server), ECHO);
+            scenario.complete(node.name(), () -> {
+                try (Socket socket = sockets.createSocket("server", 1)) {
+                    writeInHalves(scenario, socket.getOutputStream());
+                    socket.shutdownOutput();
+                    node.cancelWith("close", socket::close);
+                    assertThat(socket.getInputStream().readAllBytes()).isEqualTo(DATA);
+                }
+            });
+        });
+    }
+
+    @EveryStep
+    void a_resumable_stream_that_is_open_fails_only_after_a_restart_or_a_reset_by_the_application(
+            Simulation simulation) {
+        Scenario scenario = new Scenario(simulation);
+        Node server = scenario.node(
+                "server",
+                node -> ResumableStreams.on(scenario.openAlone(node)).handle(ECHO, ofSeconds(30), stream -> {
+                    node.cancelWith("reset", stream::reset);
+                    echo(scenario, stream);
+                }));
+        runClients(simulation, scenario, node -> {
+            Peer peer = scenario.openAlone(node);
+            ResumableStreams streams = ResumableStreams.on(peer);
+            scenario.complete(node.name(), () -> {
+                Stream stream = streams.open(
+                        peer.connect(scenario.address(server), Scenario.TIMEOUT),
+                        ECHO,
+                        ofSeconds(30),
+                        Scenario.TIMEOUT);
+                assertThat(stream).isInstanceOf(ResumableStream.class);
+                opened++;
+                exchange(scenario, node, stream);
+            });
+        });
+        if (!scenario.hadRestart() && !scenario.had(FaultKind.CANCELLATION)) {
+            assertThat(opened).as("the streams that the clients have needed").isEqualTo(2);
+        }
+    }
+
+    @EveryStep
+    void a_tunnel_delivers_everything_or_fails_and_a_revocation_ends_its_connections(Simulation simulation) {
+        Scenario scenario = new Scenario(simulation);
+        List<Exposure> exposures = new ArrayList<>();
+        Node server = scenario.node("server", node -> {
+            Tunnels tunnels = Tunnels.on(scenario.openAlone(node)).resumeTimeout(Scenario.TIMEOUT);
+            Runnable expose = () -> exposures.add(tunnels.serve("echo", stream -> echo(scenario, stream), _ -> true));
+            expose.run();
+            node.cancelWith("drain", () -> {
+                exposures.getLast().drain(Scenario.WORK);
+                expose.run();
+            });
+            node.cancelWith("revoke", () -> {
+                exposures.getLast().allow(_ -> false);
+                int before = served;
+                simulation.world().sleep(ofSeconds(1));
+                assertThat(served)
+                        .as("the connections that have reached the service")
+                        .isEqualTo(before);
+                assertThat(handlers).isZero();
+                exposures.getLast().allow(_ -> true);
+            });
+        });
+        runClients(simulation, scenario, node -> {
+            RemoteService service = Tunnels.on(scenario.openAlone(node)).service(scenario.address(server), "echo");
+            scenario.complete(node.name(), () -> exchange(scenario, node, service.open()));
+        });
+        assertThat(exposures.getLast().connections()).isZero();
+    }
+
+    private void runClients(Simulation simulation, Scenario scenario, Node.Program client) {
+        scenario.warmUp().node("ann", client);
+        scenario.node("ben", client).excludeFaults(FaultKind.values());
+        scenario.run(ofSeconds(3), DEADLINE, () -> {
+            assertThat(scenario.completed()).containsExactly("ann", "ben");
+            assertThat(handlers).as("the running handlers").isZero();
+        });
+        Baseline.check(simulation);
+    }
+
+    private void echo(Scenario scenario, Stream stream) throws IOException {
+        counted(() -> {
+            assertThat(stream.readAll(DATA.length)).isEqualTo(DATA);
+            writeInHalves(scenario, stream.output());
+        });
+    }
+
+    private void counted(Scenario.Operation handler) throws IOException {
+        handlers++;
+        served++;
+        try {
+            handler.run();
+        } finally {
+            handlers--;
+        }
+    }
+
+    private static void exchange(Scenario scenario, Node node, Stream stream) throws IOException {
+        node.cancelWith("reset", stream::reset);
+        try (stream) {
+            writeInHalves(scenario, stream.output());
+            stream.closeWrite();
+            node.cancelWith("close", stream::close);
+            assertThat(stream.readAll(DATA.length)).isEqualTo(DATA);
+        }
+    }
+
+    private static void writeInHalves(Scenario scenario, OutputStream out) throws IOException {
+        out.write(DATA, 0, HALF);
+        out.flush();
+        scenario.work();
+        out.write(DATA, HALF, DATA.length - HALF);
+    }
+}
