@@ -43,6 +43,15 @@ step fresh-seeds 190 1200 "${seeds[@]}" "*Test,!${machines//,/,!},!${middle//,/,
 step known-faults 180 900 evidence/checks/simulation/run 1000 ReintroducedFaults
 step snapshots 150 600 evidence/system/snapshots/run 1000
 
+part steps
+step connecting 190 2400 evidence/checks/simulation/steps faults 'Connect*Test,Message*Test,Stream*Test'
+
+part other-steps
+step faults 190 2400 evidence/checks/simulation/steps faults '*Test,!Connect*Test,!Message*Test,!Stream*Test'
+
+part switches
+step all 190 2400 evidence/checks/simulation/steps switches
+
 part features
 step middle 190 1200 "${seeds[@]}" "$middle,!${machines//,/,!}"
 step last 190 1200 "${seeds[@]}" "$last,!${machines//,/,!}"

@@ -10,7 +10,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [load, library, programs, java21, simulation, features, machines, community, release, packages, compat, manual, system, interop, chromium, firefox, rooms]
+        part: [load, library, programs, java21, simulation, steps, other-steps, switches, features, machines, community, release, packages, compat, manual, system, interop, chromium, firefox, rooms]
     uses: ./.github/workflows/tier.yml
     with:
       part: ${{ matrix.part }}

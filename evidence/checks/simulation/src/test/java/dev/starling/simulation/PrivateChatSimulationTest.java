@@ -149,7 +149,7 @@ class PrivateChatSimulationTest {
                         ofMinutes(1),
                         () -> assertThat(users.values())
                                 .allMatch(user -> user.undelivered == 0 && user.hasEverything()));
-        Baseline.check(simulation);
+        Baseline.check(simulation, () -> {}, Baseline.OPEN_TUNNEL);
     }
 
     /** Opens and closes the chat during the faults, beside the background service in some seeds. */

@@ -24,16 +24,20 @@ import dev.starling.net.disk.StagedFile;
 import dev.starling.net.files.DownloadFolder;
 import dev.starling.net.files.IpfsFiles;
 import dev.starling.node.fleet.FleetState;
+import dev.starling.node.inbox.Inbox;
 import dev.starling.node.profile.FleetFile;
 import dev.starling.node.profile.TomlFile;
 import dev.starling.node.profile.UserFolders;
+import dev.starling.peer.Peer;
 import dev.starling.peer.PeerStore;
 import dev.starling.peer.Pending;
 import dev.starling.peer.ProtocolStore;
 import dev.starling.reach.Ticket;
 import dev.starling.transfer.Listing;
 import dev.starling.transfer.Store;
+import dev.starling.transfer.StreamTransfer;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -159,6 +163,44 @@ final class StorageStepsTest {
                 assertThat(Files.readAllBytes(target)).isEqualTo(CONTENT);
             });
         });
+    }
+
+    @EveryDiskStep
+    void an_inbox_saves_a_file_exactly_once(Simulation simulation) throws IOException {
+        Scenario scenario = new Scenario(simulation);
+        Listing listing = Listing.file("a", simulation.seed() % 4 < 2 ? 0 : 5_000, 0644, 1);
+        Node desktop = scenario.node("desktop", node -> {
+                    Inbox inbox = new Inbox(
+                            simulation.world(),
+                            node.folder().resolve("profile"),
+                            node.folder(),
+                            Inbox.UNLIMITED,
+                            new InboxTest.Arrivals());
+                    scenario.openAlone(node)
+                            .handle(
+                                    "/inbox/1",
+                                    stream -> inbox.serve(stream.connection().remote(), stream));
+                })
+                .excludeFaults(FaultKind.CRASH);
+        scenario.warmUp()
+                .node("laptop", node -> {
+                    Peer peer = scenario.openAlone(node);
+                    scenario.complete("send", () -> {
+                        try (StreamTransfer transfer = StreamTransfer.on(
+                                simulation.world(), peer.open(scenario.address(desktop), "/inbox/1"))) {
+                            transfer.send(new InboxTest.Listed(listing, _ -> {}), Bytes.utf8("0123456789abcdef"));
+                        }
+                    });
+                })
+                .excludeFaults(FaultKind.values());
+        desktop.host().reorderDisk();
+        scenario.run(
+                ofSeconds(2),
+                ofMinutes(1),
+                () -> assertThat(scenario.completed()).isNotEmpty());
+        desktop.crash(ofSeconds(1));
+        assertThat(desktop.folder().resolve("a (2)")).doesNotExist();
+        assertThat(Files.readString(desktop.folder().resolve("a"))).isEqualTo("x".repeat((int) listing.bytes()));
     }
 
     @EveryDiskStep
