@@ -3,7 +3,7 @@ package dev.starling.peer;
 import dev.starling.core.Bytes;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.SequencedSet;
 
 /** @deprecated Use {@link ProtocolStore}. */
 @Deprecated
@@ -33,7 +33,11 @@ public interface Shelf extends ProtocolStore {
     /** Returns a new in-memory implementation, for peers without a persistent store. */
     static Shelf inMemory() {
         return new Shelf() {
-            private final Set<Bytes> records = new LinkedHashSet<>();
+            /** The capacity in a state folder. A DHT server never removes a record, and relies on this limit. */
+            private static final int RECORDS_BYTES_MAX = 8 << 20;
+
+            private final SequencedSet<Bytes> records = new LinkedHashSet<>();
+            private int bytes;
             private Bytes whole = Bytes.EMPTY;
 
             @Override
@@ -43,12 +47,15 @@ public interface Shelf extends ProtocolStore {
 
             @Override
             public synchronized void add(Bytes record) {
-                records.add(checked(record));
+                bytes += records.add(checked(record)) ? record.length() : 0;
+                while (bytes > RECORDS_BYTES_MAX) {
+                    bytes -= records.removeFirst().length();
+                }
             }
 
             @Override
             public synchronized void remove(Bytes record) {
-                records.remove(record);
+                bytes -= records.remove(record) ? record.length() : 0;
             }
 
             @Override
