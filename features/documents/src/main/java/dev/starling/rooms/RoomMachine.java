@@ -177,7 +177,8 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
             case RoomInput.Glimpsed(PeerId from, Bytes glimpses) -> onPeerEphemeral(from, glimpses, env);
             case RoomInput.Rested rested -> batching = false;
             case RoomInput.Published published -> {
-                publishing--;
+                // Each report resets the count, possibly while a message is still being sent.
+                publishing = Math.max(0, publishing - 1);
                 publishChanges(List.of(), env);
             }
             case RoomInput.Tick tick -> tick(env);
@@ -564,7 +565,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
      * then carries only the latest ones.
      */
     private void publishChanges(List<Long> changedClients, Env<? super RoomOutput> env) {
-        if (!changedClients.isEmpty() || (!unpublished.isEmpty() && publishing <= 0)) {
+        if (!changedClients.isEmpty() || (!unpublished.isEmpty() && publishing == 0)) {
             Map<Long, Bytes> latest = presences.ephemeralOf(unpublished);
             unpublished.clear();
             publish(presences.states(changedClients), latest, env);
