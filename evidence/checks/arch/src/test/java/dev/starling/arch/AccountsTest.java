@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaFieldAccess.AccessType;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -74,6 +75,7 @@ final class AccountsTest {
 
     private static boolean isCounter(JavaField field, Map<String, Set<String>> loweredByFile) {
         return NUMBERS.contains(field.getRawType().getSimpleName())
+                && !field.getModifiers().contains(JavaModifier.STATIC)
                 && field.getAccessesToSelf().stream()
                         .filter(access -> !field.getRawType().isPrimitive()
                                 || (access.getAccessType() == AccessType.SET

@@ -36,6 +36,11 @@ final class Baseline {
         check(simulation, () -> {});
     }
 
+    /** Checks the accounts without disconnecting the nodes. */
+    static void checkIdle(Simulation simulation) {
+        Accounts.check(simulation.world(), Stage.IDLE, List.of());
+    }
+
     /** Also requires that no SRP link to another member is left. */
     static void checkGroups(Simulation simulation) {
         check(simulation, () -> {

@@ -16,6 +16,7 @@ class CommunityTest {
             CommunityRounds rounds = new CommunityRounds(world, 15, 3);
             rounds.run(0, ofMinutes(2));
             rounds.run(1, ofSeconds(30));
+            Baseline.close(world);
         }
     }
 }

@@ -38,6 +38,7 @@ class CrossedTraversalTest {
                         .as("complete attempts")
                         .isBetween(1L, 12L);
             }
+            Baseline.close(world);
         }
     }
 

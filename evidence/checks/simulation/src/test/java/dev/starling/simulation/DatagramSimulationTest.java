@@ -124,6 +124,8 @@ class DatagramSimulationTest {
     void no_datagram_is_delivered_late(Simulation simulation) {
         run(simulation, Variety.none(simulation));
         assertThat(longestDelay).as("the maximum delay and a relayed path").isLessThan(ofSeconds(1));
+        stopped = true;
+        Baseline.check(simulation);
     }
 
     private void run(Simulation simulation, Variety variety) {

@@ -104,6 +104,7 @@ class DocumentSimulationTest {
         ann.crash(ofSeconds(1));
         simulation.world().run(ofSeconds(2));
         assertThat(words("ann")).doesNotHaveDuplicates().containsAll(stored);
+        Baseline.check(simulation);
     }
 
     private List<String> words(String name) {

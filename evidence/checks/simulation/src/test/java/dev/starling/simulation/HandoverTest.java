@@ -68,6 +68,7 @@ class HandoverTest {
                         .peer(options -> options.srp(false).bootstrap(seed.address()));
 
                 assertAllArrive(world, Gossip.on(writer).topic("news"), to, 50, () -> {});
+                Baseline.close(world);
             }
         }
     }
@@ -86,6 +87,7 @@ class HandoverTest {
                     Gossip.on(reader).topic("news"),
                     100,
                     () -> world.host(writer).changePublicAddress());
+            Baseline.close(world);
         }
     }
 
@@ -126,6 +128,7 @@ class HandoverTest {
             from.publish("0".repeat(50_000));
             world.run(ofSeconds(2));
             assertThat(relayedBytes[0]).isLessThan(25_000);
+            Baseline.close(world);
         }
     }
 
@@ -159,6 +162,7 @@ class HandoverTest {
                 kept.forEach(HandoverTest::assertOpensStreams);
                 kept.forEach(connection -> connection.ping(ofSeconds(5)));
                 replaced += kept.stream().allMatch(Connection::isOpen) ? 0 : 1;
+                Baseline.close(world);
             }
         }
         assertThat(replaced).isPositive();
@@ -183,6 +187,7 @@ class HandoverTest {
             assertThat(ends).filteredOn(end -> !end.isOpen()).hasSize(2);
             ends.forEach(HandoverTest::assertOpensStreams);
             ends.forEach(end -> end.ping(ofSeconds(5)));
+            Baseline.close(world);
         }
     }
 
@@ -198,6 +203,7 @@ class HandoverTest {
             assertThatThrownBy(() -> closed.open("/hi"))
                     .isInstanceOfSatisfying(
                             PeerException.class, e -> assertThat(e.code()).isEqualTo(PeerException.Code.CLOSED));
+            Baseline.close(world);
         }
     }
 
@@ -237,6 +243,7 @@ class HandoverTest {
 
             assertThat(handled).hasSize(300);
             assertThat(answered).isNotEmpty();
+            Baseline.close(world);
         }
     }
 }

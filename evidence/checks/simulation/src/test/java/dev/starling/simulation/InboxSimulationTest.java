@@ -74,6 +74,7 @@ class InboxSimulationTest {
         };
         deliverOnce(simulation, desktop, laptop);
         SampleFolder.cutPower(simulation);
+        Baseline.check(simulation);
     }
 
     @SimulationTest(seeds = 2, faults = FaultKind.PACKET_LOSS)
@@ -94,6 +95,7 @@ class InboxSimulationTest {
             });
         };
         deliverOnce(simulation, desktop, laptop);
+        Baseline.check(simulation);
     }
 
     private void deliverOnce(Simulation simulation, Node desktop, Node laptop) {
@@ -119,6 +121,7 @@ class InboxSimulationTest {
             return SampleFolder.isOn(desktop) && !refused.isEmpty();
         });
         assertThat(delivered).hasSizeLessThan(2);
+        Baseline.check(simulation);
     }
 
     @SimulationTest(seeds = 1, faults = FaultKind.PACKET_LOSS)

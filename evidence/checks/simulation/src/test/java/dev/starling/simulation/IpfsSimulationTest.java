@@ -76,6 +76,7 @@ class IpfsSimulationTest {
         simulation.seedNode().excludeFaults(FaultKind.values());
         download(simulation, new Variety(simulation));
         SampleFolder.cutPower(simulation);
+        Baseline.check(simulation);
     }
 
     @SimulationTest(seeds = 2)
@@ -159,6 +160,7 @@ class IpfsSimulationTest {
         });
         simulation.runWithFaults(ofSeconds(30));
         simulation.eventually("the archives arrive", ofMinutes(3), () -> verified);
+        Baseline.check(simulation);
     }
 
     private Bytes archives(Ipfs ipfs) {
@@ -223,6 +225,7 @@ class IpfsSimulationTest {
         simulation.runWithFaults(ofSeconds(30));
         owner.crash(ofSeconds(1));
         simulation.eventually("the pinned content can be read", ofMinutes(2), () -> verified);
+        Baseline.check(simulation);
     }
 
     /** Adds or removes one of a few contents, so that a block which a crash has damaged is added again. */

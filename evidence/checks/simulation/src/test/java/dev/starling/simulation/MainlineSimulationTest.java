@@ -60,6 +60,7 @@ class MainlineSimulationTest {
                         .command(new DhtCommand.Seek(INFO_HASH, 0)));
         simulation.runWithFaults(ofMinutes(2), ofMinutes(45));
         simulation.eventually("a new lookup finds the peer", ofMinutes(30), () -> found);
+        Baseline.check(simulation);
     }
 
     @EveryStep

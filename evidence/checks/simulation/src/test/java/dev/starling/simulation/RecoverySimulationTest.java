@@ -83,6 +83,7 @@ class RecoverySimulationTest {
             assertThat(connection.relayed()).as("relayed").isFalse();
             connection.ping(TIMEOUT);
         });
+        Baseline.check(simulation);
     }
 
     /** The host has no relay, and a symmetric NAT admits no other inbound connection. */
@@ -110,6 +111,7 @@ class RecoverySimulationTest {
             simulation.world().run(ofSeconds(5));
             dial(caller, addresses(home, /* relayed= */ false));
         });
+        Baseline.check(simulation);
     }
 
     /** A peer starts libp2p when the application first uses it. */
@@ -155,6 +157,7 @@ class RecoverySimulationTest {
                         .forEach(to -> peer.connect(to.peerId(), TIMEOUT).ping(TIMEOUT));
             }
         });
+        Baseline.check(simulation);
     }
 
     /** No node has a bootstrap peer or a store, so a restarted one could not join again. */
@@ -192,6 +195,7 @@ class RecoverySimulationTest {
         // The queries that were running end, and the status catches up.
         simulation.world().run(ofMinutes(1));
         simulation.eventually("the tables are full again", ofMinutes(4), full::run);
+        Baseline.check(simulation);
     }
 
     /** No other peer has the messages, so only the store can bring them back. */
@@ -233,5 +237,6 @@ class RecoverySimulationTest {
         simulation.sometimes("a message is stored", !stored.isEmpty());
         stored.forEach((id, text) ->
                 assertThat(group.fetch(id).await(TIMEOUT).map(Message::text)).contains(text));
+        Baseline.check(simulation);
     }
 }

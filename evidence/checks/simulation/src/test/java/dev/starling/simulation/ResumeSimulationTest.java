@@ -67,6 +67,11 @@ class ResumeSimulationTest {
                 () -> sides.stream()
                         .noneMatch(side ->
                                 side.node.name().equals("client") && side.isAlive() && !side.finished && !side.failed));
+        // The server waits an hour for the streams of a crashed client.
+        Baseline.check(
+                simulation,
+                () -> {},
+                List.of("resumable.", "peer.flow.", "peer.serving.InFlight", "peer.libp2p.StreamHandlerRunner"));
     }
 
     @SimulationTest(seeds = 4, faults = FaultKind.CLOCK_JUMP, regressions = "20270101057,none")
@@ -142,6 +147,8 @@ class ResumeSimulationTest {
                 "data passes again", ofMinutes(1), () -> sides.get(1).read > first && sides.get(0).read > second);
         simulation.log("data passed after " + took + " on " + sides.getFirst().stream);
         assertThat(took).isLessThanOrEqualTo(limit);
+        finishing = true;
+        Baseline.check(simulation);
     }
 
     private List<Node> start(Simulation simulation, Variety variety, boolean bulk, boolean mayFail) {

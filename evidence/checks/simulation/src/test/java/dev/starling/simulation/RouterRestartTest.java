@@ -58,6 +58,7 @@ class RouterRestartTest {
             exchange(client.open(server.peerId(), ECHO));
 
             assertThat(world.elapsed().minus(restarted)).isLessThan(ofSeconds(3));
+            Baseline.close(world);
         }
     }
 

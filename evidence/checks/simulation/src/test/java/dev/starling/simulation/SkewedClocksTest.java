@@ -26,6 +26,7 @@ class SkewedClocksTest {
             world.run(ofMinutes(2));
             assertThat(ann.publish("again").members()).isOne();
             assertThat(ben.fetch(id).await(ofSeconds(10)).map(Message::text)).contains("hello");
+            Baseline.close(world);
         }
     }
 

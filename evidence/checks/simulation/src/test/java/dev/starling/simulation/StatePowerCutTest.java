@@ -49,6 +49,7 @@ class StatePowerCutTest {
                 assertThat(ended)
                         .as("the programs that ended with seed %d", seed)
                         .containsExactly(programs);
+                Baseline.close(world);
             }
         }
     }
@@ -114,6 +115,7 @@ class StatePowerCutTest {
             host.spawn("program", () -> failures.add(catchThrowable(() -> FileSync.folder(host.folder()))));
             world.run(ofSeconds(1));
             assertThat(failures).singleElement().isInstanceOf(IOException.class);
+            Baseline.close(world);
         }
     }
 }

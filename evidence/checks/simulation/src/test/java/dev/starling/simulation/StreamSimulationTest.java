@@ -90,6 +90,7 @@ class StreamSimulationTest {
         });
         simulation.runWithFaults(ofSeconds(30));
         simulation.sometimes("the client was served before the ban", !served.isEmpty());
+        Baseline.check(simulation);
     }
 
     private Node startServer(Simulation simulation) {

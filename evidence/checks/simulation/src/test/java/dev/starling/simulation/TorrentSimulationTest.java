@@ -65,6 +65,7 @@ class TorrentSimulationTest {
             simulation.eventually(
                     "a renewed announce leads a new peer to a seeder", REDISCOVERY, () -> SampleFolder.isOn(late));
         }
+        Baseline.checkIdle(simulation);
         // A silent BitTorrent connection is closed after three minutes, which is all the time that the baseline allows.
         simulation.nodes().forEach(node -> node.host().disconnect(ofMinutes(1)));
         simulation.world().run(ofSeconds(30));
@@ -94,6 +95,7 @@ class TorrentSimulationTest {
     void downloads_survive_crashes_and_disk_faults(Simulation simulation) throws IOException {
         download(simulation, Variety.none(simulation), FAULTS);
         SampleFolder.cutPower(simulation);
+        Baseline.check(simulation);
     }
 
     private void download(Simulation simulation, Variety variety, Duration occasional) throws IOException {

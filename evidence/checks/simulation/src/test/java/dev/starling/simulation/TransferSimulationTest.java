@@ -48,6 +48,7 @@ class TransferSimulationTest {
         killsHalfway = simulation.seed() % 2 == 1;
         download(simulation);
         SampleFolder.cutPower(simulation);
+        Baseline.check(simulation);
     }
 
     private void download(Simulation simulation) throws IOException {

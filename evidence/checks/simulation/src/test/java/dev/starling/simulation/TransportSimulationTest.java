@@ -102,6 +102,7 @@ class TransportSimulationTest {
             echoes.repeat(node, data -> call(simulation, node, rtc, data));
         });
         echoes.runWithFaults(List.of(offerer));
+        Baseline.check(simulation);
     }
 
     @EveryStep

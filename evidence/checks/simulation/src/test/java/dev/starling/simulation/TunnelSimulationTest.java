@@ -63,6 +63,7 @@ class TunnelSimulationTest {
                 "no connection is left",
                 ofSeconds(5),
                 () -> removalNoticed && exposure != null && exposure.connections() == 0);
+        Baseline.check(simulation);
     }
 
     private Node start(Simulation simulation, Variety variety, int users) {

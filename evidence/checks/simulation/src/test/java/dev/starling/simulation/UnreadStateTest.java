@@ -60,6 +60,7 @@ class UnreadStateTest {
             run(world, host, true, peer -> request(peer, "{\"type\":\"claim\",\"nameplate\":\"72\"}", responses));
             run(world, host, false, peer -> request(peer, "{\"type\":\"list\"}", responses));
             assertThat(responses.getLast()).contains("\"71\"", "\"72\"");
+            Baseline.close(world);
         }
     }
 
@@ -76,6 +77,7 @@ class UnreadStateTest {
                 assertThat(store.loadPeerBook().hex())
                         .contains(other.peerId().bytes().hex());
             });
+            Baseline.close(world);
         }
     }
 
@@ -102,6 +104,7 @@ class UnreadStateTest {
                 records.add(dht.status().kept());
             });
             assertThat(records).containsExactly(1);
+            Baseline.close(world);
         }
     }
 

@@ -4,12 +4,10 @@ import dev.starling.sim.SimulatedWorld;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 
 /**
  * Lists and checks the slots, credit, queued bytes, claims and pending entries of all programs that run in a simulated world.
@@ -51,7 +49,7 @@ public final class Accounts {
     private static final boolean PRINTS = Boolean.getBoolean("starling.accounts.print");
 
     /** The seconds between the samples. They outlast the product's timeouts, and share no period with its timers. */
-    private static final List<Double> PAUSES = List.of(1.3, 4.9, 11.3, 19.7, 31.1, 61.3, 127.9);
+    private static final List<Double> PAUSES = List.of(0.7, 1.9, 4.9, 11.3, 19.7, 31.1, 61.3, 127.9);
 
     private Accounts() {}
 
@@ -62,34 +60,35 @@ public final class Accounts {
      * @throws AssertionError with the accounts that stay wrong
      */
     public static void check(SimulatedWorld world, Stage stage, List<String> inUse) {
-        Supplier<List<Imbalance>> sample = () -> imbalances(heapOf(world), stage);
-        List<Imbalance> wrong = sample.get();
-        for (String prefix : inUse) {
-            wrong.removeIf(one -> one.rule.recount() == null && one.rule.name().startsWith(prefix));
-        }
+        Heap heap = heapOf(world);
+        List<Imbalance> wrong = imbalances(heap, stage);
+        wrong.removeIf(one -> one.rule.recount() == null && inUse.stream().anyMatch(one.rule.name()::startsWith));
         for (int i = 0; i < PAUSES.size() && !wrong.isEmpty(); i++) {
             world.run(Duration.ofMillis(Math.round(PAUSES.get(i) * 1000)));
-            wrong.retainAll(new HashSet<>(sample.get()));
+            // Most accounts settle by themselves. Only a new walk shows that an owner has been discarded.
+            wrong.removeIf(one -> !one.rule.searchesHeap() && one.isSettled(heap));
+            if (!wrong.isEmpty() && i % 2 == 1) {
+                Heap later = heapOf(world);
+                wrong.removeIf(one -> !later.contains(one.owner) || one.isSettled(later));
+            }
         }
-        report(stage, wrong);
+        report(stage, heap, wrong);
     }
 
     /** Closes the world, and requires that its peers have returned what they share with the other peers of a real process. */
     public static void close(SimulatedWorld world) {
         Heap heap = heapOf(world);
         world.close();
-        report(Stage.CLOSED, imbalances(heap, Stage.CLOSED));
+        report(Stage.CLOSED, heap, imbalances(heap, Stage.CLOSED));
     }
 
     /** Returns the total of each account that is in use, including those that are retained. */
     public static SortedMap<String, Long> list(SimulatedWorld world) {
         Heap heap = heapOf(world);
         SortedMap<String, Long> totals = new TreeMap<>();
-        heap.forEachRule((owner, rule) -> {
-            if (rule.recount() == null) {
-                totals.merge(rule.name(), rule.account().sum(owner, heap), Long::sum);
-            }
-        });
+        heap.forEachRule(
+                rule -> rule.recount() == null,
+                (owner, rule) -> totals.merge(rule.name(), rule.account().sum(owner, heap), Long::sum));
         totals.values().removeIf(total -> total == 0);
         return totals;
     }
@@ -100,24 +99,21 @@ public final class Accounts {
 
     private static List<Imbalance> imbalances(Heap heap, Stage stage) {
         List<Imbalance> wrong = new ArrayList<>();
-        heap.forEachRule((owner, rule) -> {
-            if (rule.stages().contains(stage)) {
-                Expression recount = rule.recount();
-                long actual = rule.account().sum(owner, heap);
-                long expected = recount == null ? 0 : recount.sum(owner, heap);
-                if (actual != expected) {
-                    for (int entry : recount == null ? rule.account().entries(owner, heap) : Set.of(0)) {
-                        wrong.add(new Imbalance(heap, owner, rule, entry, actual, expected));
-                    }
-                }
+        heap.forEachRule(rule -> rule.stages().contains(stage), (owner, rule) -> {
+            long excess = rule.excess(owner, heap);
+            if (excess != 0) {
+                wrong.add(new Imbalance(owner, rule, excess, rule.account().entries(owner, heap)));
             }
         });
         return wrong;
     }
 
-    private static void report(Stage stage, List<Imbalance> wrong) {
-        List<String> lines =
-                wrong.stream().map(one -> stage + " " + one).distinct().sorted().toList();
+    private static void report(Stage stage, Heap heap, List<Imbalance> wrong) {
+        List<String> lines = wrong.stream()
+                .map(one -> stage + " " + one.describe(heap))
+                .distinct()
+                .sorted()
+                .toList();
         if (PRINTS) {
             lines.forEach(System.out::println);
         } else if (!lines.isEmpty()) {
@@ -127,27 +123,16 @@ public final class Accounts {
         }
     }
 
-    /** A rule that an object breaks. Two imbalances are equal whatever their amounts. */
-    private record Imbalance(Heap heap, Object owner, Ledger.Rule rule, int entry, long actual, long expected) {
-        @Override
-        @SuppressWarnings("ReferenceEquality") // Equal owners still have separate accounts.
-        public boolean equals(Object other) {
-            return other instanceof Imbalance that
-                    && owner == that.owner
-                    && entry == that.entry
-                    && rule.equals(that.rule);
+    /** A rule that an object broke in the first sample, and the entries that its account has had in every sample since. */
+    private record Imbalance(Object owner, Ledger.Rule rule, long excess, Set<Integer> entries) {
+        boolean isSettled(Heap heap) {
+            entries.retainAll(rule.account().entries(owner, heap));
+            return rule.excess(owner, heap) == 0 || (rule.recount() == null && entries.isEmpty());
         }
 
-        @Override
-        public int hashCode() {
-            return System.identityHashCode(owner) + entry;
-        }
-
-        @Override
-        public String toString() {
-            return rule.name() + " is " + actual
-                    + (rule.recount() == null ? "" : ", but " + rule.recount() + " is " + expected) + "; held by "
-                    + heap.holdersOf(owner);
+        String describe(Heap heap) {
+            return rule.name() + " is " + excess + (rule.recount() == null ? "" : " above " + rule.recount())
+                    + "; held by " + heap.holdersOf(owner);
         }
     }
 }

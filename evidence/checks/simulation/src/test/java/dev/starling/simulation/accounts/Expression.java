@@ -1,8 +1,6 @@
 package dev.starling.simulation.accounts;
 
-import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Field;
-import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -12,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -61,9 +60,10 @@ final class Expression {
     /** Counts the entries of a field, unless it holds an immutable value. A sparse table replaces one immutable map with another. */
     static Expression mutableEntries(Field field) {
         boolean sparse = field.getType() == Map.class && !Modifier.isFinal(field.getModifiers());
+        Getter getter = Getter.of(field);
         Expression entries = new Expression("");
         entries.paths.getLast().add((owner, heap, results) -> {
-            Object value = read(field, owner);
+            Object value = getter.get(owner);
             if (value != null && amountOf(value) > 0 && (sparse || !isImmutable(value))) {
                 results.add(value);
             }
@@ -106,9 +106,10 @@ final class Expression {
     }
 
     private static Step member(String name) {
-        Map<Class<?>, AccessibleObject> members = new ConcurrentHashMap<>();
+        Function<Class<?>, Getter> lookup = type -> Getter.find(type, name);
+        Map<Class<?>, Getter> members = new ConcurrentHashMap<>();
         return (value, heap, results) -> {
-            Object result = read(members.computeIfAbsent(value.getClass(), type -> find(type, name)), value);
+            Object result = members.computeIfAbsent(value.getClass(), lookup).get(value);
             if (result != null) {
                 results.add(result);
             }
@@ -124,32 +125,6 @@ final class Expression {
             Heap.elementsOf(value).forEach(element -> applyToElements(step, element, heap, results));
         } else if (value != null) {
             step.apply(value, heap, results);
-        }
-    }
-
-    private static AccessibleObject find(Class<?> type, String name) {
-        for (Class<?> level = type; level != null; level = level.getSuperclass()) {
-            for (Field field : level.getDeclaredFields()) {
-                if (name.equals(field.getName()) && field.trySetAccessible()) {
-                    return field;
-                }
-            }
-            for (Method method : level == Object.class ? type.getMethods() : level.getDeclaredMethods()) {
-                if (method.getParameterCount() == 0
-                        && name.equals(method.getName() + "()")
-                        && method.trySetAccessible()) {
-                    return method;
-                }
-            }
-        }
-        throw new IllegalArgumentException(type.getName() + " has no member " + name + "; update accounts.txt");
-    }
-
-    static @Nullable Object read(AccessibleObject member, Object owner) {
-        try {
-            return member instanceof Field field ? field.get(owner) : ((Method) member).invoke(owner);
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("cannot read " + member, e);
         }
     }
 
@@ -181,6 +156,10 @@ final class Expression {
 
     private static int identityOf(@Nullable Object value) {
         return value instanceof Number || value instanceof Boolean ? 0 : System.identityHashCode(value);
+    }
+
+    boolean searchesHeap() {
+        return text.contains("<");
     }
 
     long sum(Object owner, Heap heap) {

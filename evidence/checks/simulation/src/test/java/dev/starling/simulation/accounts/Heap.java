@@ -1,6 +1,5 @@
 package dev.starling.simulation.accounts;
 
-import java.lang.reflect.Field;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -14,12 +13,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The product's objects that are reachable from some roots at one moment. */
 final class Heap {
+    private static final ClassValue<Boolean> CONTAINERS = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return hasElements(type);
+        }
+    };
+
     private final Ledger ledger;
-    private final IdentityHashMap<Class<?>, Instances> byClass = new IdentityHashMap<>();
+    private final IdentityHashMap<Class<?>, Instances> byClass = new IdentityHashMap<>(1024);
     private final Map<Expression, IdentityHashMap<Object, List<Object>>> referrers = new HashMap<>();
     private final IdentityHashMap<Object, Object> parents;
     private final Deque<Object> waiting = new ArrayDeque<>();
@@ -38,10 +45,22 @@ final class Heap {
     private void add(@Nullable Object object, Object parent) {
         if (object != null) {
             Instances instances = instancesOf(object.getClass());
-            if ((instances.container || !instances.layout.isEmpty()) && parents.putIfAbsent(object, parent) == null) {
+            if (!(instances.container ? isEmpty(object) : instances.layout.isEmpty())
+                    && parents.putIfAbsent(object, parent) == null) {
                 waiting.add(object);
             }
         }
+    }
+
+    private static boolean isEmpty(Object container) {
+        return container instanceof Map<?, ?> map
+                ? map.isEmpty()
+                : elementsOf(container).isEmpty();
+    }
+
+    boolean contains(Object object) {
+        Expression skip = instancesOf(object.getClass()).layout.skip();
+        return parents.containsKey(object) && (skip == null || skip.sum(object, this) == 0);
     }
 
     private Instances instancesOf(Class<?> type) {
@@ -65,13 +84,17 @@ final class Heap {
         Expression skip = instances.layout.skip();
         if (skip == null || skip.sum(object, this) == 0) {
             instances.objects.add(object);
-            for (Field field : instances.layout.references()) {
-                add(Expression.read(field, object), object);
+            for (Getter field : instances.layout.references()) {
+                add(field.get(object), object);
             }
         }
     }
 
     static boolean isContainer(Class<?> type) {
+        return CONTAINERS.get(type);
+    }
+
+    private static boolean hasElements(Class<?> type) {
         // The methods of the simulator's queues can switch tasks, so their fields are read instead.
         return (Collection.class.isAssignableFrom(type) && !type.getName().startsWith(Ledger.PREFIX + "sim."))
                 || Map.class.isAssignableFrom(type)
@@ -102,10 +125,12 @@ final class Heap {
         return names;
     }
 
-    void forEachRule(BiConsumer<Object, Ledger.Rule> action) {
+    void forEachRule(Predicate<Ledger.Rule> wanted, BiConsumer<Object, Ledger.Rule> action) {
         for (Instances instances : byClass.values()) {
             for (Ledger.Rule rule : instances.layout.rules()) {
-                instances.objects.forEach(owner -> action.accept(owner, rule));
+                if (wanted.test(rule)) {
+                    instances.objects.forEach(owner -> action.accept(owner, rule));
+                }
             }
         }
     }

@@ -37,10 +37,18 @@ final class Ledger {
             String name,
             Set<Stage> stages,
             Expression account,
-            @Nullable Expression recount) {}
+            @Nullable Expression recount) {
+        long excess(Object owner, Heap heap) {
+            return account.sum(owner, heap) - (recount == null ? 0 : recount.sum(owner, heap));
+        }
+
+        boolean searchesHeap() {
+            return account.searchesHeap() || (recount != null && recount.searchesHeap());
+        }
+    }
 
     /** The references to follow in the objects of a class, the condition for leaving an object out, and its rules. */
-    record Layout(List<Field> references, @Nullable Expression skip, List<Rule> rules) {
+    record Layout(List<Getter> references, @Nullable Expression skip, List<Rule> rules) {
         boolean isEmpty() {
             return references.isEmpty() && rules.isEmpty();
         }
@@ -103,15 +111,15 @@ final class Ledger {
     }
 
     private Layout inspect(Class<?> type) {
-        List<Field> references = new ArrayList<>();
+        List<Getter> references = new ArrayList<>();
         List<Rule> rules = new ArrayList<>();
         for (Class<?> level = type; level != null && isVisited(level); level = level.getSuperclass()) {
             List<Rule> own = declared.getOrDefault(nameOf(level), List.of());
             rules.addAll(own);
             for (Field field : level.getDeclaredFields()) {
                 if (!Modifier.isStatic(field.getModifiers()) && mayLeadToAccounts(field.getType())) {
-                    field.setAccessible(true);
-                    references.add(field);
+
+                    references.add(Getter.of(field));
                     Rule usual = defaultRule(field);
                     if (usual != null
                             && own.stream().noneMatch(rule -> rule.recount == null && rule.name.equals(usual.name))) {
@@ -149,9 +157,7 @@ final class Ledger {
     }
 
     private boolean isVisited(Class<?> type) {
-        if (!type.getName().startsWith(PREFIX)
-                || type.isEnum()
-                || type.getProtectionDomain().equals(Ledger.class.getProtectionDomain())) {
+        if (!type.getName().startsWith(PREFIX) || type.isEnum() || isOfTest(type)) {
             return false;
         }
         String name = nameOf(type);
@@ -160,6 +166,11 @@ final class Ledger {
         }
         return skipped.entrySet().stream()
                 .noneMatch(skip -> skip.getValue().isEmpty() && (name + ".").startsWith(skip.getKey() + "."));
+    }
+
+    /** A test's fields also hold the objects of crashed processes, whereas its lambdas capture those of the running one. */
+    private static boolean isOfTest(Class<?> type) {
+        return !type.isHidden() && type.getProtectionDomain().equals(Ledger.class.getProtectionDomain());
     }
 
     private static String nameOf(Class<?> type) {
