@@ -41,11 +41,9 @@ select_profile() { # select_profile ARGUMENT…
         *) use short host short instant dial jdk-sockets ping ;;
       esac
       ;;
-    'host '*' --perf '*) use streams standard server streams ciphers bulk native-curves ;;
-    'host '*' --echo '*) use streams standard server streams ciphers native-curves ;;
+    'host '*' --perf '* | 'host '*' --echo '*) use streams standard server streams ciphers native-curves ;;
     'host '*) use none standard server streams ciphers native-curves host ;;
-    'perf '*) use streams standard streams ciphers dial bulk native-curves ;;
-    'call '*) use streams standard streams ciphers dial native-curves ;;
+    'perf '* | 'call '*) use streams standard streams ciphers dial native-curves ;;
     'expose '*' --save '* | 'forward '*' --save '*) use texts standard short instant ;;
     'expose '*) use streams standard server streams tunnel ciphers native-curves ;;
     'up '*)

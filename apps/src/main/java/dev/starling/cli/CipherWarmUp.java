@@ -2,11 +2,13 @@ package dev.starling.cli;
 
 import dev.starling.identity.AesGcm;
 import dev.starling.identity.Hashes;
+import dev.starling.identity.startup.AesWarmUp;
 import java.nio.ByteBuffer;
 
 /**
  * Warms up AES-GCM in the JIT compiler while a bulk transfer is still connecting. The JVM uses the processor's AES
- * instructions only in optimized code, and encryption is about a hundred times slower until then.
+ * instructions only in optimized code, and encryption is about a hundred times slower until then. This replaces {@link AesWarmUp}
+ * for file transfers, which also need their copies and hashes optimized.
  */
 final class CipherWarmUp {
     /** The JIT compiler counts calls, not bytes. The launcher lowers its thresholds. */
@@ -20,6 +22,7 @@ final class CipherWarmUp {
     private CipherWarmUp() {}
 
     static void begin() {
+        AesWarmUp.skip();
         Thread.ofPlatform().daemon().name("cipher warm-up").start(CipherWarmUp::run);
     }
 

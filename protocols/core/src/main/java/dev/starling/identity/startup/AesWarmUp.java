@@ -30,6 +30,11 @@ public final class AesWarmUp {
 
     private AesWarmUp() {}
 
+    /** Ends the warm-up, for a process that performs its own. */
+    public static void skip() {
+        records = RECORDS_MAX;
+    }
+
     /** Reports a record that the cipher processes. */
     public static void onRecord(int bytes) {
         if (records < RECORDS_MAX
@@ -53,7 +58,7 @@ public final class AesWarmUp {
                 cipher.update(zeros, 0, BLOCK_BYTES, discarded, 0);
             }
         } catch (GeneralSecurityException | ProviderException otherProvider) {
-            records = RECORDS_MAX;
+            skip();
         }
     }
 }
