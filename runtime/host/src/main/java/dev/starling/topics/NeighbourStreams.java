@@ -65,6 +65,7 @@ final class NeighbourStreams implements OutboundStream.Listener, InboundStream.L
 
     private final long cachedNs;
     private final long replayAgeMaxNs;
+    private final Runnable stopListening;
     private boolean stopped;
 
     NeighbourStreams(ProtocolHost host, GossipConfig config, Listener listener) {
@@ -74,7 +75,9 @@ final class NeighbourStreams implements OutboundStream.Listener, InboundStream.L
         this.host = host;
         this.listener = listener;
         loop = host.eventLoop();
-        host.findProtocol(PathChoice.class).ifPresent(paths -> paths.onRestored(this::onRestored));
+        stopListening = host.findProtocol(PathChoice.class)
+                .map(paths -> paths.onRestored(this::onRestored))
+                .orElse(() -> {});
     }
 
     @Nullable
@@ -120,6 +123,7 @@ final class NeighbourStreams implements OutboundStream.Listener, InboundStream.L
 
     /** Finishes all outbound streams. */
     void stop() {
+        stopListening.run();
         stopped = true;
         for (OutboundStream stream : outbound.values()) {
             stream.finish();

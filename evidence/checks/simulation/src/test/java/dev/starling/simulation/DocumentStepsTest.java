@@ -142,7 +142,8 @@ final class DocumentStepsTest {
         ann.crash(ofSeconds(1));
         simulation.world().run(ofSeconds(2));
         assertThat(lines("ann")).doesNotHaveDuplicates().containsAll(stored);
-        Baseline.check(simulation);
+        // The replica is offline, and so keeps looking for its seed.
+        Baseline.check(simulation, () -> {}, List.of("peer.libp2p.BootstrapDialer", "peer.libp2p.NameResolver"));
     }
 
     private void converge(Simulation simulation, Scenario scenario, Node.Program program, Runnable beforeFaults) {

@@ -14,8 +14,8 @@ public interface PathChoice extends HostProtocol {
     /** Adds a listener for the connections that become superseded, which runs on the host's event loop. May be called from any thread. */
     void onSuperseded(Consumer<HostConnection> listener);
 
-    /** Adds such a listener for the connections that are no longer superseded. */
-    void onRestored(Consumer<HostConnection> listener);
+    /** Adds such a listener for the connections that are no longer superseded, and returns the task that removes it. */
+    Runnable onRestored(Consumer<HostConnection> listener);
 
     /**
      * Makes room for a new dial, because no connection to a peer responds. The streams of this one continue, it closes after the last,

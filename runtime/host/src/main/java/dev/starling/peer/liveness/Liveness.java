@@ -165,8 +165,9 @@ public final class Liveness implements PathChoice, PartialDisconnectListener {
     }
 
     @Override
-    public void onRestored(Consumer<HostConnection> listener) {
+    public Runnable onRestored(Consumer<HostConnection> listener) {
         restoredListeners.add(listener);
+        return () -> restoredListeners.remove(listener);
     }
 
     @Override
