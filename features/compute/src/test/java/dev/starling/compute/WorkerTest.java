@@ -138,7 +138,7 @@ class WorkerTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void as_many_functions_as_the_gate_lets_through_end_in_time_whatever_becomes_of_them() {
         byte[] variables = joined(bytes(1), Modules.number(1000), bytes(0x7e, 0x0b));
         for (byte[] body : new byte[][] {bytes(0, 0x0b), variables}) {

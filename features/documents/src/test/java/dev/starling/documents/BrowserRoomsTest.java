@@ -288,7 +288,7 @@ class BrowserRoomsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void twenty_browsers_at_five_peers_edit_at_once_and_end_equal() {
         SplittableRandom random = new SplittableRandom(3);
         List<Peer> peers = new ArrayList<>(List.of(open()));
@@ -325,7 +325,7 @@ class BrowserRoomsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void rooms_of_strangers_take_only_so_much_of_a_store_also_in_its_next_life_and_the_own_is_kept_all_the_same() {
         MemoryStore store = new MemoryStore();
         Peer first = world.peer(options -> options.srp(false).store(store));
@@ -344,7 +344,7 @@ class BrowserRoomsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void a_room_that_nobody_has_opened_for_a_month_makes_way_in_the_store_unless_it_is_the_peers_own() {
         MemoryStore store = new MemoryStore();
         Peer first = world.peer(options -> options.srp(false).store(store));
@@ -365,7 +365,7 @@ class BrowserRoomsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void what_a_store_had_of_rooms_counts_as_memory_while_they_are_open() {
         MemoryStore store = new MemoryStore();
         Peer peer = world.peer(options -> options.srp(false).store(store));

@@ -276,7 +276,7 @@ class DocumentsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void a_document_that_is_larger_than_a_shelf_is_stored_and_shrinks_again() {
         List<String> said = new ArrayList<>();
         MemoryStore store = new MemoryStore();

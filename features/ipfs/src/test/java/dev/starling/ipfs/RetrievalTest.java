@@ -81,7 +81,7 @@ class RetrievalTest extends SimulatedPeers {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void a_sharded_directory_of_many_files_takes_few_round_trips() {
         IpfsPath many =
                 IpfsPath.of(serving.add(Vectors.named("dir-sharded-mixed"))).resolve("many");
@@ -216,7 +216,7 @@ class RetrievalTest extends SimulatedPeers {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void two_providers_share_a_download_and_one_finishes_when_the_other_crashes() {
         byte[] content = randomBytes(12 * CHUNK);
         Peer second = newPeer();

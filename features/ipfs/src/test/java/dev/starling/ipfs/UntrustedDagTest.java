@@ -55,7 +55,7 @@ class UntrustedDagTest extends SimulatedPeers {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void a_file_of_endless_tiny_blocks_is_refused() {
         Link link = dag.raw("x");
         for (int level = 0; level < 35; level++) {

@@ -84,7 +84,6 @@ class TransfersTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 5, 40, 300})
-    @Tag("slow")
     void one_peer_gets_two_things_of_another_at_once_and_each_is_what_its_code_says(long apartMs) {
         Film first = new Film();
         Film second = new Film();
@@ -108,7 +107,6 @@ class TransfersTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 5, 40, 300})
-    @Tag("slow")
     void one_peer_may_use_a_code_twice_at_once(long apartMs) {
         Film film = new Film();
         List<Disk> disks = List.of(new Disk(), new Disk());
@@ -127,7 +125,6 @@ class TransfersTest {
     /** The first is slow, and comes when the second has gone. */
     @ParameterizedTest
     @ValueSource(longs = {1, 5, 40, 300})
-    @Tag("slow")
     void one_peer_may_take_a_thing_and_refuse_it_at_once(long apartMs) {
         Film film = new Film();
         Disk disk = new Disk();
@@ -428,7 +425,6 @@ class TransfersTest {
     /** On the fast line the first has everything before the last has come. */
     @ParameterizedTest
     @ValueSource(ints = {5_000_000, 1_000_000_000})
-    @Tag("slow")
     void many_receivers_pass_pieces_on_to_each_other(int bandwidth) {
         Film film = new Film();
         int receivers = 4;

@@ -156,7 +156,7 @@ final class SessionTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void stream_ids_are_used_again_after_their_channels_have_closed() {
         LossyPair pair = new LossyPair(3).connect();
         pair.loss = 0.05;

@@ -113,7 +113,7 @@ final class KadMachineTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void providers_stay_known_while_those_who_knew_of_them_go() {
         town.run(60);
         Town.Citizen provider = town.citizen(1);
@@ -224,7 +224,7 @@ final class KadMachineTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void half_of_the_network_dies_and_the_other_half_finds_each_other() {
         town.run(60);
         for (int i = 0; i < PEERS; i += 2) {
@@ -240,7 +240,7 @@ final class KadMachineTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void a_wish_that_is_given_up_asks_nobody_more() {
         town.run(60);
         Town.Citizen one = town.citizen(1);
@@ -323,7 +323,7 @@ final class KadMachineTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void joining_takes_as_many_questions_however_long_the_world_has_been_there() {
         assertThat(questions(new Town(9, KadConfig.DEFAULT).run(HOUR)))
                 .isEqualTo(questions(new Town(9, KadConfig.DEFAULT)));

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Members who answer, but not with the truth. */
-@Tag("slow")
+@Tag("large")
 final class LyingMembersTest {
     private static final Bytes KEY = Bytes.utf8("content");
 

@@ -31,7 +31,7 @@ final class RoughNetworkTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void on_a_line_where_every_answer_takes_four_seconds_the_closest_are_found() {
         Town large = new Town(2, KadConfig.DEFAULT).settle(60).run(60);
         List<KadPeer> closest = done(large.citizen(0), new KadWish.Closest(KEY));

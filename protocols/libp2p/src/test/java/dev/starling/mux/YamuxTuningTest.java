@@ -43,7 +43,7 @@ final class YamuxTuningTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void at_63_ms_windows_that_grow_carry_at_least_twice_as_much_as_fixed_ones() {
         long fixed = bulk(YamuxConfig.DEFAULT.windows(YamuxConfig.Windows.fixed()), 5).listener.dataBytes;
         MuxPair tuned = bulk(YamuxConfig.DEFAULT, 5);

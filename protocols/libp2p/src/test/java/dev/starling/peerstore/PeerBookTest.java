@@ -326,7 +326,7 @@ final class PeerBookTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void who_tells_most_pushes_out_only_what_he_himself_has_told() {
         PeerBook small = new PeerBook(PeerBookConfig.DEFAULT.peers(1000, 500));
         List<PeerId> honest = new ArrayList<>();

@@ -232,7 +232,7 @@ class NoiseTransportTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void a_hundred_megabytes_make_no_garbage_but_the_ciphers() {
         Pipe pipe = new Pipe(alice, bob);
         ByteBuffer data = ByteBuffer.wrap(noise(MB).toArray());

@@ -64,7 +64,7 @@ class TlsGarbageTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void thirty_megabytes_make_no_garbage_but_the_ciphers() {
         Side alice = TlsSides.alice().begin();
         Side bob = TlsSides.bob().begin();

@@ -100,7 +100,7 @@ final class DialLimitsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void ten_thousand_cancelled_dials_leave_nothing_behind() {
         for (int i = 0; i < 10_000; i++) {
             String address = "/ip4/" + (1 + i % 100) + ".2." + i / 256 % 256 + "." + i % 256 + "/tcp/1";

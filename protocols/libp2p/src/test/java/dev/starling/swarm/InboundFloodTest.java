@@ -26,7 +26,7 @@ final class InboundFloodTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void ten_thousand_half_open_connections_hold_sixty_four_places_and_the_honest_get_in() {
         int kept = 0;
         for (int i = 0; i < 10_000; i++) {
@@ -97,7 +97,7 @@ final class InboundFloodTest {
     }
 
     @Seeds(3)
-    @Tag("slow")
+    @Tag("large")
     void nor_does_a_flood_from_everywhere_push_out_who_has_been_here_for_long(RandomGenerator random) {
         Population population = new Population(net, swarm, random);
         population.settle();

@@ -231,7 +231,7 @@ class CongestionTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void messages_that_were_taken_are_not_pushed_out_by_pings() {
         new Line(receiver.main, 1000, 1000);
         for (int token = 0; token < 1250; token++) {

@@ -56,7 +56,7 @@ class LinkConnectionTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void a_window_that_tunes_itself_carries_twice_as_much_as_a_fixed_one_over_63_ms() {
         double fixed = throughput(YamuxConfig.DEFAULT.windows(YamuxConfig.Windows.fixed()));
         double tuned = throughput(YamuxConfig.DEFAULT);

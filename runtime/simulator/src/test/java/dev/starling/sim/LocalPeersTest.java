@@ -44,7 +44,7 @@ class LocalPeersTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void all_peers_of_a_large_network_are_dialed_one_after_the_other() {
         world.nextNat(NatKind.PRC);
         Peer one = world.peer(options -> found(options).mdnsDials(true));

@@ -31,7 +31,7 @@ class PathTest {
         "SYMSEQ, SYMSEQ, 37, 300, 200",
         "SYMBLK, SYMBLK, 33, 3000, 6300"
     })
-    @Tag("slow")
+    @Tag("large")
     void a_way_is_found(NatKind one, NatKind other, int least, long withinMs, int datagrams) {
         List<Duration> took = new ArrayList<>();
         for (int seed = 0; seed < RUNS; seed++) {

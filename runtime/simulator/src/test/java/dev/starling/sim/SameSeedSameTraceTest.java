@@ -129,7 +129,7 @@ class SameSeedSameTraceTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void a_seed_gives_one_world_of_peers_in_this_jvm() {
         String first = runPeers(1);
         assertThat(runPeers(1)).isEqualTo(first);
@@ -137,7 +137,7 @@ class SameSeedSameTraceTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void a_seed_gives_one_trace_in_jvms_with_different_compilers_collectors_and_carriers()
             throws IOException, InterruptedException {
         String here = run(5) + " " + runPeers(5) + " " + LinkTraceTest.run(5);

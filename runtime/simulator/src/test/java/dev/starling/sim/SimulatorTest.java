@@ -182,7 +182,7 @@ class SimulatorTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void a_hundred_thousand_nodes_fit_a_small_heap_and_answer_each_other() {
         int count = 100_000;
         Endpoint[] at = new Endpoint[count];

@@ -61,7 +61,7 @@ class StoredDocumentsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void a_document_beyond_16_mebibytes_is_stored_whole() {
         String line = "x".repeat(1_000_000);
         withDocument(plan -> {

@@ -186,7 +186,7 @@ final class TransportsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void stalled_readers_block_only_their_own_streams_and_lose_nothing() {
         Peer server = listener();
         server.handle("/source", stream -> stream.write(new byte[300_000]));
