@@ -413,6 +413,9 @@ public final class Contacts {
 
     private static void change(UserFolders folders, Runnable edit) {
         folders.create(folders.config());
-        folders.whileLocked("contacts", edit);
+        folders.whileLocked("contacts", () -> {
+            ProfileFiles.syncEarlierAttempts(folders.config());
+            edit.run();
+        });
     }
 }

@@ -2,7 +2,6 @@ package dev.starling.node.profile;
 
 import dev.starling.core.Bytes;
 import dev.starling.net.FileProblems;
-import dev.starling.net.disk.FileSync;
 import dev.starling.net.disk.StagedFile;
 import dev.starling.node.fleet.FleetState;
 import dev.starling.node.fleet.Membership;
@@ -127,21 +126,11 @@ public record FleetFile(UserFolders folders) implements FleetState.Store {
             FleetState before = read();
             FleetState after = change.apply(before);
             if (after.equals(before)) {
-                syncFolder();
+                ProfileFiles.syncEarlierAttempts(folders.data());
             } else {
                 write(after);
             }
             return after;
-        }
-    }
-
-    /** An earlier attempt at the same change may have failed between its rename and its sync. */
-    private void syncFolder() {
-        try {
-            FileSync.folder(folders.data());
-        } catch (IOException e) {
-            throw new PeerException(
-                    PeerException.Code.STORAGE, "cannot sync " + folders.data() + ": " + FileProblems.text(e), e);
         }
     }
 

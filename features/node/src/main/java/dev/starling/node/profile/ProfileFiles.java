@@ -1,5 +1,8 @@
 package dev.starling.node.profile;
 
+import dev.starling.net.FileProblems;
+import dev.starling.net.disk.FileSync;
+import dev.starling.peer.PeerException;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
@@ -82,6 +85,16 @@ public final class ProfileFiles {
             return !Files.getOwner(folder).getName().equals(System.getProperty("user.name"));
         } catch (IOException unknown) {
             return false;
+        }
+    }
+
+    /** Syncs a folder before a change may find itself done, because an earlier attempt can have failed between its rename and its sync. */
+    static void syncEarlierAttempts(Path folder) {
+        try {
+            FileSync.folder(folder);
+        } catch (IOException e) {
+            throw new PeerException(
+                    PeerException.Code.STORAGE, "cannot sync " + folder + ": " + FileProblems.text(e), e);
         }
     }
 }

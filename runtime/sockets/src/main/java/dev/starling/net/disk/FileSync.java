@@ -129,7 +129,8 @@ public final class FileSync {
             return;
         }
         // Each name is durable before the next is created, so only that of the deepest existing folder can be in doubt.
-        if (Files.notExists(folder, LinkOption.NOFOLLOW_LINKS)) {
+        // A folder that cannot be examined may be missing too.
+        if (!Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) {
             createFolders(parent, attributes);
         }
         Files.createDirectories(folder, attributes);

@@ -41,24 +41,34 @@ final class FolderLock implements AutoCloseable {
      */
     private @Nullable Object fileKey;
 
-    private FolderLock(Path folder, FileChannel channel) {
+    private FolderLock(Path folder, FileChannel channel) throws IOException {
         this.folder = folder;
         this.channel = channel;
-        fileKey = fileKey(folder);
+        fileKey = keyOf(channel);
     }
 
-    private static @Nullable Object fileKey(Path folder) {
+    /** Releases a new lock if its file cannot be examined, because that lock would never count as intact. */
+    private @Nullable Object keyOf(FileChannel locked) throws IOException {
         try {
-            return Files.readAttributes(folder.resolve(NAME), BasicFileAttributes.class)
-                    .fileKey();
-        } catch (IOException gone) {
-            return null;
+            return currentKey();
+        } catch (IOException e) {
+            locked.close();
+            throw e;
         }
+    }
+
+    private @Nullable Object currentKey() throws IOException {
+        return Files.readAttributes(folder.resolve(NAME), BasicFileAttributes.class)
+                .fileKey();
     }
 
     /** Tests whether the locked file is still in the folder. It is not if the folder was removed. */
     boolean isIntact() {
-        return Files.exists(folder.resolve(NAME)) && Objects.equals(fileKey, fileKey(folder));
+        try {
+            return Objects.equals(fileKey, currentKey());
+        } catch (IOException gone) {
+            return false;
+        }
     }
 
     /**
@@ -73,9 +83,9 @@ final class FolderLock implements AutoCloseable {
         } catch (PeerException taken) {
             throw new IOException(taken.getMessage(), taken);
         }
+        fileKey = keyOf(next);
         channel.close();
         channel = next;
-        fileKey = fileKey(folder);
     }
 
     /**

@@ -445,7 +445,8 @@ final class SegmentLog implements Closeable {
         tail = new Tail(newest.number, newest.size);
         active = folder.open(newest.name());
         active.truncate(newest.size);
-        // The previous run may not have synced the directory entry, so the next sync includes it.
+        // The previous run may not have synced the data or the directory entry, so the next sync includes both.
+        unforced = true;
         activeIsNew = true;
     }
 
