@@ -126,10 +126,15 @@ final class MdnsPeerTracker {
         @Override
         public void failed(PeerException why) {
             dialFinished(peer);
-            if (!waiting && !stopped) {
-                waiting = true;
-                retryTimer.at(home.nowNs() + RETRY_NS);
-            }
+            dialLater(peer);
+        }
+    }
+
+    /** Repeats the dial of a peer that is still present, after the dial or its connection has failed. */
+    void dialLater(PeerId peer) {
+        if (dials && found.containsKey(peer) && !waiting && !stopped) {
+            waiting = true;
+            retryTimer.at(home.nowNs() + RETRY_NS);
         }
     }
 

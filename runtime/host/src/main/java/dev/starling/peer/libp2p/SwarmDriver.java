@@ -328,6 +328,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
             if (established.remove(connection.number())) {
                 host.publishEvent(new ConnectionEvent.Closed(connection, code, reason));
                 removed(connection);
+                mdnsPeers.dialLater(connection.remote());
             } else if (!connection.outbound()) {
                 host.publishEvent(new ConnectionEvent.Refused(connection.remoteAddress(), code, reason));
             } else if (CloseCode.TIMEOUT.isAtAnyLayer(code)) {
