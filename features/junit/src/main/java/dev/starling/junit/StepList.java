@@ -3,7 +3,6 @@ package dev.starling.junit;
 import dev.starling.sim.step.Step;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,7 +30,7 @@ final class StepList implements FaultSource {
             FaultKind.STREAM_RESET,
             FaultKind.CANCELLATION);
 
-    /** The time until a node restarts or a disk has space again. */
+    /** The time until a node restarts or a disk works again. */
     private static final long FAULT_MS = 1_000;
 
     /** A switch either lets only the other tasks of its instant overtake, or also several round trips. */
@@ -91,6 +90,8 @@ final class StepList implements FaultSource {
             }
             case DISK -> {
                 visit.add(FaultKind.DISK_FULL, FAULT_MS, 0);
+                // With this fault, the cleanup fails too.
+                visit.add(FaultKind.DISK_ERROR, FAULT_MS, 100);
                 if (allows(node, FaultKind.CRASH_DURING_WRITE)) {
                     visit.list(FaultKind.CRASH, FAULT_MS, 0);
                     visit.add(FaultKind.KILL, FAULT_MS, 0);
@@ -132,7 +133,7 @@ final class StepList implements FaultSource {
     }
 
     /**
-     * Returns the schedules in order of time. If there are more than {@code max}, the series take turns, so that rare steps come
+     * Returns up to {@code max} schedules. The series take turns, so that rare steps come
      * first and mainly the long series, such as the packets of a download, are sampled.
      */
     List<List<Fault>> schedules(long seed, long max) {
@@ -149,7 +150,6 @@ final class StepList implements FaultSource {
                 .sorted(Map.Entry.comparingByKey())
                 .limit(max)
                 .map(Map.Entry::getValue)
-                .sorted(Comparator.comparingLong(Fault::startMs).thenComparing(Fault::toString))
                 .map(this::withUnorderedDisk)
                 .toList();
     }

@@ -44,10 +44,11 @@ final class EveryStepTest {
     }
 
     @Test
-    void each_disk_operation_fails_once_and_alone() {
+    void each_disk_operation_fails_alone_and_each_change_also_with_all_later_operations() {
         assertThat(run("uses_its_disk")).isEmpty();
-        assertThat(OUTCOMES).containsExactlyInAnyOrder("[a]", "[b]", "[c]", "[list]");
-        assertThat(printed.toString(UTF_8)).contains("5 of 5 runs passed", "all 4 faults at single steps");
+        assertThat(OUTCOMES)
+                .containsExactlyInAnyOrder("[a]", "[b]", "[c]", "[list]", "[a, b, list, c]", "[b, list, c]", "[c]");
+        assertThat(printed.toString(UTF_8)).contains("8 of 8 runs passed", "all 7 faults at single steps");
     }
 
     @Test
@@ -56,10 +57,11 @@ final class EveryStepTest {
         List<String> all = new ArrayList<>(OUTCOMES);
         assertThat(run("uses_its_disk", "shard", "2/2")).isEmpty();
         all.addAll(OUTCOMES);
-        assertThat(all).containsExactlyInAnyOrder("[a]", "[b]", "[c]", "[list]");
+        assertThat(all)
+                .containsExactlyInAnyOrder("[a]", "[b]", "[c]", "[list]", "[a, b, list, c]", "[b, list, c]", "[c]");
         assertThat(run("uses_its_disk", "step-runs", "3", "step-seeds", "2")).isEmpty();
         assertThat(OUTCOMES).hasSize(6);
-        assertThat(printed.toString(UTF_8)).contains("ONLY 6 of the 8 faults");
+        assertThat(printed.toString(UTF_8)).contains("ONLY 6 of the 14 faults");
     }
 
     @Test

@@ -52,6 +52,7 @@ class UnreadGuestsTest {
                 world.sleep(Duration.ofSeconds(10));
                 assertThat(admit(journals, "c")).isTrue();
                 assertThat(admit(journals, "d")).isFalse();
+                assertThat(host.counters()).containsKey("disk-error");
             });
         }
     }
@@ -67,6 +68,7 @@ class UnreadGuestsTest {
                 world.sleep(Duration.ofSeconds(2));
                 assertThat(journal.isEmpty()).isFalse();
                 journal.replace(Bytes.EMPTY);
+                assertThat(host.counters()).containsKey("disk-error");
             });
             run(store -> assertThat(store.protocolStore("doc").readBlob()).isEqualTo(content));
         }

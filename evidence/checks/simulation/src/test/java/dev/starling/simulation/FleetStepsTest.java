@@ -146,6 +146,7 @@ final class FleetStepsTest {
                         .hasSize(1);
             }
         }
-        Baseline.check(simulation);
+        // A side whose partner has failed waits for another attempt with the same code.
+        Baseline.check(simulation, () -> {}, succeeded.size() == 2 ? List.of() : List.of("transfer.", "wormhole."));
     }
 }

@@ -97,7 +97,11 @@ class JobSimulationTest {
                 .containsExactlyInAnyOrderElementsOf(IntStream.range(0, UNITS)
                         .mapToObj(unit -> "" + 2 * unit)
                         .toList());
-        Baseline.check(simulation);
+        // A volunteer that has missed the end of a job keeps its results for a week.
+        Baseline.check(
+                simulation,
+                () -> {},
+                scenario.mayFail() ? List.of("programs.jobs.UnitExecutor", "work.WorkerMachine") : List.of());
     }
 
     private void run(Simulation simulation, Variety variety) throws IOException {

@@ -75,6 +75,6 @@ final class SampleFolder {
     }
 
     static boolean isOn(Node node) {
-        return Files.exists(on(node));
+        return Scenario.exists(on(node));
     }
 }

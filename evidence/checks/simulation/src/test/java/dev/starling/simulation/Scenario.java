@@ -16,6 +16,8 @@ import dev.starling.peer.Pending;
 import dev.starling.sim.NatKind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,6 +27,7 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.function.Executable;
 
 /**
@@ -203,6 +206,11 @@ final class Scenario {
         simulation.runWithFaults(period);
         simulation.eventually(
                 "the documented result follows", simulation.injectedFaults().isEmpty() ? QUERY_TIME : deadline, result);
+    }
+
+    /** Asks twice, because one query of a program may fail. */
+    static boolean exists(Path path) {
+        return IntStream.range(0, 2).anyMatch(_ -> Files.exists(path));
     }
 
     static byte[] bytes(int length, Object seed) {

@@ -5,6 +5,7 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.core.Bytes;
 import dev.starling.encoding.Cid;
@@ -20,15 +21,20 @@ import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
 import dev.starling.junit.SimulationTest;
 import dev.starling.net.StateFolder;
+import dev.starling.net.disk.FileSync;
 import dev.starling.net.disk.StagedFile;
 import dev.starling.net.files.DownloadFolder;
 import dev.starling.net.files.IpfsFiles;
 import dev.starling.node.fleet.FleetState;
 import dev.starling.node.inbox.Inbox;
+import dev.starling.node.jobs.FolderUnits;
+import dev.starling.node.jobs.ResultFolder;
+import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.FleetFile;
 import dev.starling.node.profile.TomlFile;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerStore;
 import dev.starling.peer.Pending;
 import dev.starling.peer.ProtocolStore;
@@ -151,7 +157,7 @@ final class StorageStepsTest {
             DownloadFolder store = DownloadFolder.at(target);
             scenario.complete("discard", () -> store.zipped("album", 100, 100).close());
             scenario.twiceAtMost("download", () -> {
-                if (!store.exists()) {
+                if (!Scenario.exists(target)) {
                     assertThat(scenario.completed()).doesNotContain("finish");
                     try (Store.Part part = store.part(Listing.file("album", CONTENT.length, 0, 0))) {
                         part.write(0, CONTENT, 0, CONTENT.length);
@@ -201,6 +207,77 @@ final class StorageStepsTest {
         desktop.crash(ofSeconds(1));
         assertThat(desktop.folder().resolve("a (2)")).doesNotExist();
         assertThat(Files.readString(desktop.folder().resolve("a"))).isEqualTo("x".repeat((int) listing.bytes()));
+    }
+
+    @EveryDiskStep
+    void a_partial_download_survives_the_attempts_to_resume_it(Simulation simulation) {
+        Scenario scenario = new Scenario(simulation);
+        Listing listing = Listing.file("film", CONTENT.length, 0, 0);
+        runTwice(simulation, scenario, node -> {
+            DownloadFolder store = DownloadFolder.at(node.folder().resolve("film"));
+            scenario.complete("begin", () -> {
+                try (Store.Part part = store.part(listing)) {
+                    part.write(0, CONTENT, 0, CONTENT.length);
+                    part.has(0);
+                }
+                FileSync.tree(node.folder());
+            });
+            scenario.twiceAtMost("resume", () -> {
+                try (Store.Part part = store.part(listing)) {
+                    assertThat(part.present().stream()).containsExactly(0);
+                }
+            });
+        });
+    }
+
+    @SimulationTest(everyStep = true, faults = FaultKind.DISK_ERROR)
+    @Tag("large")
+    @Tag("steps")
+    void a_job_never_adopts_a_folder_with_the_files_of_its_user(Simulation simulation) throws IOException {
+        List<FolderUnits> units = new ArrayList<>();
+        Node owner = new Scenario(simulation)
+                .node(
+                        "owner",
+                        node -> assertThatThrownBy(() -> ResultFolder.open(
+                                                node.folder().resolve("out"), "program", units.getFirst())
+                                        .close())
+                                .isInstanceOfAny(IOException.class, PeerException.class));
+        for (String name : List.of("in", "out")) {
+            Files.writeString(
+                    Files.createDirectory(owner.folder().resolve(name)).resolve("a"), name);
+        }
+        units.add(FolderUnits.of(owner.folder().resolve("in"), owner.folder().resolve("out")));
+        simulation.runWithFaults(ofSeconds(1));
+    }
+
+    @EveryDiskStep
+    void a_removed_contact_does_not_return(Simulation simulation) {
+        Scenario scenario = new Scenario(simulation);
+        runTwice(simulation, scenario, node -> {
+            UserFolders folders = new UserFolders(
+                    node.folder().resolve("config"), node.folder().resolve("data"));
+            for (Node contact : simulation.nodes()) {
+                scenario.complete(
+                        "add " + contact,
+                        () -> Contacts.add(
+                                folders,
+                                contact + "-pc",
+                                Ticket.parse(contact.peerId().toString()),
+                                /* replace= */ false));
+            }
+            scenario.complete("remove", () -> {
+                try {
+                    Contacts.remove(folders, "owner-pc");
+                } catch (PeerException e) {
+                    if (e.code() != PeerException.Code.NOT_FOUND) {
+                        throw e;
+                    }
+                }
+            });
+            Contacts contacts = scenario.get("read", () -> Contacts.read(folders));
+            assertThat(contacts.named("owner-pc")).isEmpty();
+            assertThat(contacts.named("seed-pc")).isPresent();
+        });
     }
 
     @EveryDiskStep

@@ -123,6 +123,7 @@ class UdpTunnelSimulationTest {
                 "all sessions have ended",
                 timeout.plusSeconds(10),
                 () -> exposure.connections() == 0 && sockets.get(desktop).held() == 1);
+        forwardings.values().forEach(Forwarding::close);
         Baseline.check(simulation);
     }
 

@@ -35,6 +35,9 @@ class UnreadStateTest {
             }
         });
         world.run(Duration.ofMinutes(2));
+        if (failing) {
+            assertThat(host.counters()).containsKey("disk-error");
+        }
     }
 
     private static void request(Peer peer, String request, List<String> responses) {

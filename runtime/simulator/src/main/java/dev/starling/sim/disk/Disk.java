@@ -153,6 +153,14 @@ public final class Disk {
         return FileTime.fromMillis(clock.epochMs(time.epochMs()));
     }
 
+    /** Begins a query of a file's existence or attributes. It fails only as a single step, because the kernel caches what it needs. */
+    void beginQuery(Path path) throws IOException {
+        if (failsStep.test(Step.READ, path)) {
+            effects.accept("disk-error");
+            throw error(path, "Input/output error");
+        }
+    }
+
     void beginRead(Path path) throws IOException {
         begin(Step.READ, path);
     }

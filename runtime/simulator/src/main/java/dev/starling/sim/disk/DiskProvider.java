@@ -301,6 +301,7 @@ final class DiskProvider extends FileSystemProvider {
 
     @Override
     public void checkAccess(Path path, AccessMode... modes) throws IOException {
+        disk.beginQuery(path);
         if (!inode(path, true).permissions.contains(PosixFilePermission.OWNER_EXECUTE)
                 && List.of(modes).contains(AccessMode.EXECUTE)) {
             throw new AccessDeniedException(path.toString());
@@ -321,11 +322,13 @@ final class DiskProvider extends FileSystemProvider {
         if (!type.isAssignableFrom(PosixFileAttributes.class)) {
             throw Disk.unsupported(type.getSimpleName());
         }
+        disk.beginQuery(path);
         return type.cast(new DiskAttributeView(this, path, options.length == 0).readAttributes());
     }
 
     @Override
     public Map<String, Object> readAttributes(Path path, String attributes, LinkOption... options) throws IOException {
+        disk.beginQuery(path);
         return new DiskAttributeView(this, path, options.length == 0).read(attributes);
     }
 

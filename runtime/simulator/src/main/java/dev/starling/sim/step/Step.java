@@ -24,7 +24,7 @@ public enum Step {
     HANDLER,
     /** Data or a FIN is about to reach the reader of a stream. */
     MESSAGE,
-    /** The process is about to read a file or list a folder. */
+    /** The process is about to read a file, its attributes or a folder. */
     READ;
 
     /** The name of the steps of a TCP packet. */
