@@ -59,7 +59,14 @@ public final class StreamFaultFilter {
                 protocols.remove(stream);
                 yield false;
             }
-            default -> false;
+            case ConnectionOutput.Down unused -> false;
+            case ConnectionOutput.Ready unused -> false;
+            case ConnectionOutput.Refused unused -> false;
+            case ConnectionOutput.WasReset unused -> false;
+            case ConnectionOutput.Writable unused -> false;
+            case ConnectionOutput.Pong unused -> false;
+            case ConnectionOutput.GoneAway unused -> false;
+            case ConnectionOutput.Closed unused -> false;
         };
     }
 
