@@ -18,7 +18,6 @@ import java.util.regex.Pattern;
 final class Baseline {
     /** The accounts of a tunnel connection that stays open, as that of a chat does. */
     static final List<String> OPEN_TUNNEL = List.of(
-            "mux.YamuxReceiveWindow",
             "net.tunnel.Exposure",
             "net.tunnel.Splices",
             "peer.flow.OutgoingMessage",

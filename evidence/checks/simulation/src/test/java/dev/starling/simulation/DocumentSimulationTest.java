@@ -84,6 +84,7 @@ class DocumentSimulationTest {
     }
 
     @SimulationTest(
+            requireSometimes = true,
             seeds = 2,
             faults = {
                 FaultKind.CRASH,

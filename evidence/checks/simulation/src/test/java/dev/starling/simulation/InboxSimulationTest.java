@@ -52,6 +52,7 @@ class InboxSimulationTest {
     }
 
     @SimulationTest(
+            requireSometimes = true,
             seeds = 4,
             faults = {
                 FaultKind.CRASH,

@@ -64,6 +64,7 @@ class IpfsSimulationTest {
     }
 
     @SimulationTest(
+            requireSometimes = true,
             seeds = 2,
             faults = {
                 FaultKind.CRASH,

@@ -97,11 +97,7 @@ class JobSimulationTest {
                 .containsExactlyInAnyOrderElementsOf(IntStream.range(0, UNITS)
                         .mapToObj(unit -> "" + 2 * unit)
                         .toList());
-        // A volunteer that has missed the end of a job keeps its results for a week.
-        Baseline.check(
-                simulation,
-                () -> {},
-                scenario.mayFail() ? List.of("programs.jobs.UnitExecutor", "work.WorkerMachine") : List.of());
+        Baseline.check(simulation);
     }
 
     private void run(Simulation simulation, Variety variety) throws IOException {

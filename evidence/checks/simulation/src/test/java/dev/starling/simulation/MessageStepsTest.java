@@ -308,6 +308,7 @@ final class MessageStepsTest {
                 () -> assertThat(scenario.completed()).isNotEmpty());
         simulation.eventually(
                 "the text has arrived", ofMinutes(2), () -> published.stream().allMatch(arrived.getFirst()));
-        Baseline.check(simulation);
+        // The reader keeps dialing the writer, which has left.
+        Baseline.check(simulation, () -> {}, List.of("topics.MemberDialer running"));
     }
 }

@@ -26,7 +26,7 @@ class RpcSimulationTest {
     private int requests;
     private boolean recovered;
 
-    @SimulationTest(seeds = 2)
+    @SimulationTest(requireSometimes = true, seeds = 2)
     void a_call_runs_at_most_once_keeps_its_timeout_and_succeeds_within_a_minute_after_the_faults(
             Simulation simulation) {
         Variety variety = new Variety(simulation);

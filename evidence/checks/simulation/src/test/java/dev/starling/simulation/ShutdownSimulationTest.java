@@ -43,7 +43,7 @@ class ShutdownSimulationTest {
     private int requests;
     private boolean recovered;
 
-    @SimulationTest(seeds = 2)
+    @SimulationTest(requireSometimes = true, seeds = 2)
     void draining_and_cancelling_leak_nothing_and_lose_no_acknowledged_work(Simulation simulation) {
         Variety variety = new Variety(simulation);
         int callers = variety.between("callers", 1, 4);

@@ -78,6 +78,7 @@ class TorrentSimulationTest {
     }
 
     @SimulationTest(
+            requireSometimes = true,
             seeds = 2,
             regressions = {
                 "7",

@@ -35,6 +35,7 @@ class TransferSimulationTest {
     }
 
     @SimulationTest(
+            requireSometimes = true,
             seeds = 2,
             faults = {
                 FaultKind.CRASH,
