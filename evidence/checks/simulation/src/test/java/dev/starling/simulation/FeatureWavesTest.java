@@ -354,23 +354,27 @@ class FeatureWavesTest {
         Copying work = new Copying(world);
         Volunteer volunteer = Volunteer.on(worker, work, new VolunteerOptions(2, 1 << 30, ofHours(1)), job -> {});
         worker.connect(owner.addresses(), TIMEOUT);
-        waves.run(wave -> {
-            for (boolean cancels : List.of(true, false)) {
-                try (Job job = Jobs.on(owner, work)
-                        .submit(
-                                new byte[1],
-                                work,
-                                JobOptions.of("copying").cores(0).quorum(1))) {
-                    assertThat(world.runUntil(() -> volunteer.runningUnits() == 2, ofMinutes(6)))
-                            .isTrue();
-                    volunteer.cores(1);
-                    world.run(ofMillis(300L * wave));
-                    volunteer.cores(2);
-                    assertThat(cancels || job.await(ofMinutes(10))).isTrue();
-                }
-                world.run(TIMEOUT);
-            }
-        });
+        waves.run(
+                wave -> {
+                    for (boolean cancels : List.of(true, false)) {
+                        try (Job job = Jobs.on(owner, work)
+                                .submit(
+                                        new byte[1],
+                                        work,
+                                        JobOptions.of("copying " + wave + cancels)
+                                                .cores(0)
+                                                .quorum(1))) {
+                            assertThat(world.runUntil(() -> volunteer.runningUnits() == 2, ofMinutes(6)))
+                                    .isTrue();
+                            volunteer.cores(1);
+                            world.run(ofMillis(300L * wave));
+                            volunteer.cores(2);
+                            assertThat(cancels || job.await(ofMinutes(10))).isTrue();
+                        }
+                        world.run(TIMEOUT);
+                    }
+                },
+                "programs.jobs.Volunteer jobs");
     }
 
     /** Six units, and a program that copies its input and fails for one of them. */

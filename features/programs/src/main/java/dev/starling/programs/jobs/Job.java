@@ -239,7 +239,11 @@ public final class Job implements AutoCloseable {
             host.incrementCounter("work-nonsense");
             frames.reset();
         } catch (PeerException gone) {
-            frames.reset();
+            // Dismissing the volunteer also fails this read. A reset would make it keep the job as if it were
+            // suspended.
+            if (!released || suspended) {
+                frames.reset();
+            }
         } finally {
             frames.close();
             if (streams.remove(number, frames)) {
