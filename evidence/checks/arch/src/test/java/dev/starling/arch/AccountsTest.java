@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -38,6 +39,9 @@ final class AccountsTest {
             + "|(?: \\+= |\\.(?:add|addAndGet|getAndAdd)\\()[^;]*?(?:-|\\b(?:change|delta|sign)\\b)"
             + "| = (?:Math\\.max\\(0, )?\\2 - )");
 
+    private static final Pattern NEGATIVE_CALL = Pattern.compile("\\b(\\w++)\\((?:[^;()]*, )?-[\\w(]");
+    private static final Pattern METHOD = Pattern.compile("(?ms)^( ++)[\\w ]*void (\\w+)\\([^{;]*+\\{\\n(.*?)^\\1}");
+    private static final Pattern ADDITION = Pattern.compile("\\b(\\w++)(?: \\+= |\\.addAndGet\\()");
     private static final Pattern WORD = Pattern.compile("\\b[a-z][\\w$]*");
 
     private record Line(String type, String keyword, List<String> words) {}
@@ -99,8 +103,16 @@ final class AccountsTest {
     }
 
     private static Set<String> lowered(String source) {
-        return LOWERING.matcher(source)
+        Set<String> signed = NEGATIVE_CALL
+                .matcher(source)
                 .results()
+                .map(call -> call.group(1))
+                .collect(Collectors.toSet());
+        Stream<MatchResult> byArgument = METHOD.matcher(source)
+                .results()
+                .filter(method -> signed.contains(method.group(2)))
+                .flatMap(method -> ADDITION.matcher(method.group(3)).results());
+        return Stream.concat(LOWERING.matcher(source).results(), byArgument)
                 .map(match -> match.group(match.group(1) == null ? 2 : 1))
                 .collect(Collectors.toSet());
     }
@@ -110,8 +122,12 @@ final class AccountsTest {
         String source = """
                 a--; --other.b; c -= 2; d[i]--; e.decrementAndGet(); f.addAndGet(-bytes); g.release();
                 h += after - before; i += change; j = Math.max(0, j - 1); total++; sum += bytes; left = max - 1;
+                count(peer, -bytes);
+                    void count(PeerId peer, int bytes) {
+                        k += bytes;
+                    }
                 """;
-        assertThat(lowered(source)).containsExactlyInAnyOrder("a", "b", "c", "d", "e", "f", "g", "h", "i", "j");
+        assertThat(lowered(source)).containsExactlyInAnyOrder("a", "b", "c", "d", "e", "f", "g", "h", "i", "j", "k");
     }
 
     @Test
