@@ -10,8 +10,10 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.util.Objects;
 import java.util.Set;
@@ -78,9 +80,7 @@ public final class StagedFile implements Closeable {
 
     /** Creates or replaces a file. A symbolic link is itself replaced, so that it cannot redirect the content to another file. */
     public static void replace(Path file, byte[] content, Access access) throws IOException {
-        boolean inherits = access == Access.DEFAULT
-                && OwnerOnly.isPosix(file)
-                && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS);
+        boolean inherits = access == Access.DEFAULT && OwnerOnly.isPosix(file) && isRegularFile(file);
         try (StagedFile staged = new StagedFile(file, inherits ? Access.OWNER_ONLY : access)) {
             if (inherits) {
                 Files.setPosixFilePermissions(staged.temporary.path(), Files.getPosixFilePermissions(file));
@@ -92,7 +92,22 @@ public final class StagedFile implements Closeable {
 
     /** Returns whether the path is a pipe or a device, which is written to and not replaced. */
     public static boolean isPipeOrDevice(Path given) {
-        return Files.exists(given) && !Files.isRegularFile(given) && !Files.isDirectory(given);
+        try {
+            BasicFileAttributes attributes = Files.readAttributes(given, BasicFileAttributes.class);
+            return !attributes.isRegularFile() && !attributes.isDirectory();
+        } catch (IOException absentOrUnreadable) {
+            return false;
+        }
+    }
+
+    /** Unlike {@code Files.isRegularFile}, this does not take an error for an absent file, whose successor would get wider permissions. */
+    private static boolean isRegularFile(Path file) throws IOException {
+        try {
+            return Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
+                    .isRegularFile();
+        } catch (NoSuchFileException absent) {
+            return false;
+        }
     }
 
     /** Follows symbolic links, even if the final target does not exist yet. */
