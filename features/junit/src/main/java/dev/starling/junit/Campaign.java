@@ -73,7 +73,10 @@ final class Campaign {
                             + " time; starling.threads=1 saves this delay");
             workers.submit(this::workAlone).get();
         }
-        output.accept(status() + coverage.details(!settings.everyStep) + (settings.simulateThreads ? UNSEEN : ""));
+        output.accept(status()
+                + steps.warnings(!failures.isEmpty())
+                + coverage.details(!settings.everyStep)
+                + (settings.simulateThreads ? UNSEEN : ""));
         if (coverage.runs == coverage.skipped) {
             throw new TestAbortedException(
                     coverage.runs == 0 ? "this shard has no seeds" : "an assumption has skipped every seed");

@@ -10,6 +10,8 @@ import java.util.stream.Collectors;
 
 /** Finds the situations that the faults of a run have caused together. */
 final class Combinations {
+    static final String MISSED_STEP = "a fault whose step never occurred";
+
     private static final long RECOVERY_MS = 2_000;
     private static final long RAPID_MS = 10_000;
 

@@ -67,6 +67,9 @@ final class FailureReporter {
         });
         page.append(remark(spec, replayed));
         if (replayed.failure().isEmpty()) {
+            if (replayed.reached().combinations().containsKey(Combinations.MISSED_STEP)) {
+                page.append("\nWARNING: the replay code has " + Combinations.MISSED_STEP + ".");
+            }
             output.accept("the replay of " + replayed.spec()
                     + (replayed.skipped() ? " was skipped by an assumption. " : " passed. ") + page);
         }

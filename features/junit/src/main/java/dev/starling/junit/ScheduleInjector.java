@@ -125,7 +125,11 @@ final class ScheduleInjector {
     }
 
     Map<String, Boolean> combinations() {
-        return Combinations.of(injected, List.copyOf(nodes.values()));
+        Map<String, Boolean> combinations = Combinations.of(injected, List.copyOf(nodes.values()));
+        if (schedule().stream().anyMatch(fault -> fault.trigger() != null && !places.containsKey(fault))) {
+            combinations.put(Combinations.MISSED_STEP, true);
+        }
+        return combinations;
     }
 
     Duration began() {

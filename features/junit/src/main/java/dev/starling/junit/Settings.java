@@ -122,7 +122,8 @@ final class Settings {
         kinds.removeIf(kind -> everyStep ? !StepList.KINDS.contains(kind) : kind.needsEveryStep());
         get("faults")
                 .ifPresent(codes -> kinds.retainAll(Arrays.stream(codes.split(",", -1))
-                        .map(code -> FaultKind.parse(code.strip(), "starling.faults=" + codes))
+                        .map(code -> FaultKind.parse(
+                                code.strip().toLowerCase(Locale.ROOT).replace('_', '-'), "starling.faults=" + codes))
                         .toList()));
         if (flag("require-faults", everyStep) && annotation.faults().length > 0) {
             requiredKinds.addAll(kinds);

@@ -64,6 +64,7 @@ public final class Simulation {
     private String bootstrapAddress = "";
     private boolean faultsBegun;
     private boolean healed;
+    private @Nullable StepList steps;
     private @Nullable Consumer<StepList> stepListener;
 
     Simulation(SimulatedWorld world, RunSpec spec, Set<FaultKind> kinds, RunLog log, boolean simulateThreads) {
@@ -275,7 +276,7 @@ public final class Simulation {
 
     private FaultSource faultSource(long periodMs) {
         if (stepListener != null) {
-            StepList steps = new StepList(kinds, periodMs, world.simulator()::steps);
+            steps = new StepList(kinds, periodMs, world.simulator()::steps);
             stepListener.accept(steps);
             return steps;
         }
@@ -326,6 +327,9 @@ public final class Simulation {
         Duration began = now();
         while (true) {
             Violation violation = Checks.attempt(message, check);
+            if (steps != null) {
+                steps.onEventually(violation != null);
+            }
             Duration left = timeout.minus(now().minus(began));
             if (violation == null) {
                 if (left.isNegative()) {

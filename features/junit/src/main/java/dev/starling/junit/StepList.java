@@ -46,6 +46,8 @@ final class StepList implements FaultSource {
     private final LongSupplier events;
     private final long periodMs;
     private long event = -1;
+    private boolean hasResult;
+    private boolean incomplete;
 
     /** Creates an empty list. {@code events} returns the number of the simulator's current event. */
     StepList(Set<FaultKind> kinds, long periodMs, LongSupplier events) {
@@ -106,7 +108,10 @@ final class StepList implements FaultSource {
             }
             case SWITCH -> {
                 if (allows(node, FaultKind.TASK_SWITCH) && node.canSwitchTask()) {
-                    SWITCHES_MS.forEach(ms -> visit.list(FaultKind.TASK_SWITCH, ms, 0));
+                    SWITCHES_MS.stream()
+                            .map(ms -> Math.min(ms, periodMs - nowMs))
+                            .distinct()
+                            .forEach(ms -> visit.list(FaultKind.TASK_SWITCH, ms, 0));
                 }
             }
             case PACKET, DIAL, OPEN, HANDLER, MESSAGE, READ -> {}
@@ -125,6 +130,16 @@ final class StepList implements FaultSource {
 
     private boolean allows(Node node, FaultKind kind) {
         return kinds.contains(kind) && node.canHave(kind);
+    }
+
+    /** Notes whether the test has had to wait for a condition after the period. Only the first concerns the scenario's own result. */
+    void onEventually(boolean waits) {
+        incomplete |= waits && !hasResult;
+        hasResult = true;
+    }
+
+    boolean isIncomplete() {
+        return incomplete;
     }
 
     /** Returns the number of schedules. */
@@ -146,12 +161,16 @@ final class StepList implements FaultSource {
                 ranked.add(Map.entry((turn + random.nextDouble()) / weight(shuffled.get(turn)), shuffled.get(turn)));
             }
         }
-        return ranked.stream()
-                .sorted(Map.Entry.comparingByKey())
-                .limit(max)
+        ranked.sort(Map.Entry.comparingByKey());
+        // Even the smallest sample has each kind of fault.
+        Map<FaultKind, Fault> firstOfKind = new LinkedHashMap<>();
+        ranked.forEach(entry -> firstOfKind.putIfAbsent(entry.getValue().kind(), entry.getValue()));
+        List<Fault> order = new ArrayList<>(firstOfKind.values());
+        ranked.stream()
                 .map(Map.Entry::getValue)
-                .map(this::withUnorderedDisk)
-                .toList();
+                .filter(fault -> !firstOfKind.containsValue(fault))
+                .forEach(order::add);
+        return order.stream().limit(max).map(this::withUnorderedDisk).toList();
     }
 
     /** A crash or a lost connection starts the same recovery at most steps, whereas each of the other faults needs code of its own. */

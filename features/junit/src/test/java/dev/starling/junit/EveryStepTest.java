@@ -111,6 +111,16 @@ final class EveryStepTest {
     }
 
     @Test
+    void work_after_the_period_and_a_replay_that_misses_its_step_cause_warnings() {
+        assertThat(run("uses_its_disk", "faults", "DISK_ERROR")).isEmpty();
+        assertThat(printed.toString(UTF_8)).doesNotContain("WARNING");
+        assertThat(run("outlasts_its_period")).isEmpty();
+        assertThat(run("uses_its_disk", "replay", "1,disk-error:app@0:app:disk:99"))
+                .isEmpty();
+        assertThat(printed.toString(UTF_8)).contains("use a longer period", "a fault whose step never occurred");
+    }
+
+    @Test
     void extra_seeds_run_until_the_named_fault_is_met() {
         assertThat(run("names_a_full_disk", "require-faults", "true", "extra-seeds", "2"))
                 .contains("None of 3 runs");
@@ -223,6 +233,15 @@ final class EveryStepTest {
                         .isTrue();
                 Files.writeString(file, "whole", StandardOpenOption.CREATE, StandardOpenOption.SYNC);
             });
+        }
+
+        @SimulationTest(everyStep = true, faults = FaultKind.KILL)
+        void outlasts_its_period(Simulation simulation) {
+            runApp(simulation, node -> {
+                simulation.world().sleep(ofSeconds(11));
+                stage++;
+            });
+            simulation.eventually("the work ends", ofSeconds(10), () -> stage > 0);
         }
 
         @SimulationTest(seeds = 1, faults = FaultKind.DISK_FULL)

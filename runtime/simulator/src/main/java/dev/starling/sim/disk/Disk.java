@@ -42,6 +42,7 @@ public final class Disk {
     private final FolderJournal journal;
     private final List<String> lostChanges = new ArrayList<>();
     private long inodes;
+    private long steps;
     private int generation;
     private long fullUntilNs;
     /** The fraction of operations that fail, by the time at which that fault ends. */
@@ -155,10 +156,20 @@ public final class Disk {
 
     /** Begins a query of a file's existence or attributes. It fails only as a single step, because the kernel caches what it needs. */
     void beginQuery(Path path) throws IOException {
-        if (failsStep.test(Step.READ, path)) {
+        if (failsOnce(Step.READ, path)) {
             effects.accept("disk-error");
             throw error(path, "Input/output error");
         }
+    }
+
+    /** The runs of one seed would all lose the same writes at a later power cut, so the failed step also shifts the random stream. */
+    private boolean failsOnce(Step step, Path path) {
+        steps++;
+        boolean fails = failsStep.test(step, path);
+        for (long draws = fails ? steps : 0; draws > 0; draws--) {
+            var unused = random.nextLong();
+        }
+        return fails;
     }
 
     void beginRead(Path path) throws IOException {
@@ -167,7 +178,7 @@ public final class Disk {
 
     /** Begins an operation on the medium. Faults affect only processes, so that a test can always inspect and prepare the disk. */
     private void begin(Step step, Path path) throws IOException {
-        boolean failsOnce = failsStep.test(step, path);
+        boolean failsOnce = failsOnce(step, path);
         time.context().checkThread();
         SimProcess caller = caller();
         if (caller != null && caller.crashed()) {
