@@ -42,6 +42,17 @@ class WorkerMachineTest {
     }
 
     @Test
+    void a_unit_that_fails_while_its_submitter_is_away_frees_its_core() {
+        worker.command(new WorkCommand.Cores(1));
+        link(ANN);
+        worker.receive(ANN, new WorkMessage.Lease(5));
+        worker.on(new OverlayInput.LinkDown<>(ANN));
+        worker.command(new WorkCommand.Failed(ANN, 5, WorkMessage.Why.BUSY));
+        link(BEN);
+        assertThat(worker.receive(BEN, new WorkMessage.Lease(1))).contains(told(new WorkEvent.Begin(BEN, 1)));
+    }
+
+    @Test
     void short_units_are_fetched_ahead_for_two_seconds() {
         worker.command(new WorkCommand.Cores(1));
         link(ANN);

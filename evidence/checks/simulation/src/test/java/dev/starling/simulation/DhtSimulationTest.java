@@ -167,7 +167,7 @@ class DhtSimulationTest {
         Baseline.check(simulation);
     }
 
-    private static KadConfig withLifetime(Duration life, int recordsOfProvider) {
+    static KadConfig withLifetime(Duration life, int recordsOfProvider) {
         KadConfig.Store usual = KadConfig.DEFAULT.store();
         long lifeNs = life.toNanos();
         return KadConfig.DEFAULT

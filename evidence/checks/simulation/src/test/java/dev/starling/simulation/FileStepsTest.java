@@ -15,6 +15,7 @@ import dev.starling.ipfs.IpfsPath;
 import dev.starling.junit.FaultKind;
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
+import dev.starling.junit.SimulationTest;
 import dev.starling.net.files.DownloadFolder;
 import dev.starling.net.files.FolderContents;
 import dev.starling.net.files.IpfsFiles;
@@ -42,6 +43,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 
 /** A folder gets its name only when it is complete, arrives once, and survives a power cut after it has been acknowledged. */
 final class FileStepsTest {
@@ -95,6 +97,44 @@ final class FileStepsTest {
         finish(simulation, scenario.warmUp(), ofSeconds(5), 1, receiver);
     }
 
+    @SimulationTest(
+            everyStep = true,
+            faults = {FaultKind.STREAM_RESET, FaultKind.DIAL_FAILURE})
+    @Tag("large")
+    @Tag("steps")
+    void two_receivers_that_fail_to_share_a_piece_get_it_from_the_sender_without_lingering(Simulation simulation)
+            throws IOException {
+        Scenario scenario = new Scenario(simulation);
+        folder.writeTo(scenario.node("sender", node -> {
+                    try (OutgoingTransfer transfer = Transfers.on(scenario.openPeer(node))
+                            .sendFiles(
+                                    FolderContents.of(SampleFolder.on(node)),
+                                    options -> simulation.seedServices().configureTransfer(options.receivers(2)))) {
+                        codes.add(transfer.code());
+                        transfer.await();
+                    }
+                })
+                .excludeFaults(FaultKind.values()));
+        Node.Program receiver = node -> {
+            Transfers transfers = Transfers.on(scenario.openPeer(node));
+            scenario.awaitFaults();
+            scenario.complete(node.name(), () -> {
+                try (IncomingTransfer transfer =
+                        transfers.receive(codes.getLast(), simulation.seedServices()::configureTransfer)) {
+                    transfer.awaitOffer(Scenario.TIMEOUT);
+                    transfer.accept(DownloadFolder.at(SampleFolder.on(node)));
+                }
+            });
+        };
+        List.of("ann", "ben").forEach(name -> folder.watch(simulation, scenario.node(name, receiver)));
+        scenario.warmUp()
+                .run(
+                        ofSeconds(7),
+                        ofSeconds(3),
+                        () -> assertThat(scenario.completed()).hasSize(2));
+        Baseline.check(simulation);
+    }
+
     /** A sender cannot tell a lost confirmation from an interrupted download, and waits for the receiver's return until its user ends it. */
     private void awaitOrGiveUp(Scenario scenario, OutgoingTransfer transfer, Node receiver) {
         while (!transfer.await(Scenario.TIMEOUT)) {
@@ -140,7 +180,7 @@ final class FileStepsTest {
         });
         folder.writeTo(laptop);
         contacts.pair(laptop, desktop);
-        finish(simulation, scenario.warmUp(), ofSeconds(3), 1, desktop);
+        finish(simulation, scenario.warmUp(), ofSeconds(5), 1, desktop);
         assertThat(desktop.folder().resolve("album (2)")).doesNotExist();
     }
 

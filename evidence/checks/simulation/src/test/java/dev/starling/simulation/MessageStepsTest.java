@@ -1,6 +1,7 @@
 package dev.starling.simulation;
 
 import static dev.starling.simulation.GroupNetwork.join;
+import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -129,6 +130,30 @@ final class MessageStepsTest {
                 assertThat(handledBy("reader")).containsExactly("last");
             }
         });
+        Baseline.check(simulation);
+    }
+
+    @EveryStep
+    void a_topic_message_that_a_reset_has_lost_arrives_although_its_repetition_fails(Simulation simulation) {
+        simulation.world().latency(ofMillis(30), ofMillis(30));
+        Scenario scenario = new Scenario(simulation);
+        for (String name : List.of("reader", "writer")) {
+            scenario.node(
+                            name,
+                            node -> subscribe(
+                                    scenario,
+                                    node,
+                                    Gossip.on(node.openPeer(options -> options.listen("/ip4/0.0.0.0/tcp/4001")))))
+                    .excludeFaults(FaultKind.CRASH, FaultKind.KILL);
+        }
+        simulation.world().run(ofSeconds(5));
+        topics.get("writer").publish("only");
+        simulation.world().run(ofMillis(20));
+        simulation.nodes().get(1).host().resetConnections();
+        scenario.run(
+                ofSeconds(3),
+                ofSeconds(10),
+                () -> assertThat(handledBy("reader")).containsExactly("only"));
         Baseline.check(simulation);
     }
 

@@ -63,4 +63,9 @@ final class OwnTaskSwitches {
     void no_switch_disturbs_concurrent_edits(Simulation simulation) {
         new DocumentStepsTest().an_edit_that_is_reported_as_synchronized_is_at_the_neighbour(simulation);
     }
+
+    @EverySwitch
+    void no_switch_disturbs_the_writer_of_a_state_folder(Simulation simulation) {
+        new StorageStepsTest().the_latest_of_overlapping_changes_is_kept(simulation);
+    }
 }

@@ -152,6 +152,43 @@ class PrivateChatSimulationTest {
         Baseline.check(simulation, () -> {}, Baseline.OPEN_TUNNEL);
     }
 
+    @StorageStepsTest.EveryDiskStep
+    void an_acknowledged_message_survives_a_power_cut_whichever_write_fails(Simulation simulation) {
+        Scenario scenario = new Scenario(simulation);
+        Node ben = scenario.node("ben", node -> {
+                    ProfileHost host = contacts.open(node, scenario.openAlone(node));
+                    if (stopped) {
+                        assertThat(users.get(node).open(simulation)).isPresent();
+                    } else {
+                        startService(simulation, node, host);
+                    }
+                })
+                .excludeFaults(FaultKind.CRASH);
+        Node ann = scenario.node("ann", node -> {
+                    contacts.open(
+                            node,
+                            scenario.openAlone(
+                                    node,
+                                    options -> options.bootstrap(
+                                            scenario.address(ben).toString())));
+                    scenario.awaitFaults();
+                    try (PrivateChat chat = users.get(node).open(simulation).orElseThrow()) {
+                        users.get(node).write(chat);
+                        assertThat(chat.awaitDelivery(ofMinutes(2))).isZero();
+                    }
+                    stopped = true;
+                    ben.crash(ofSeconds(5));
+                })
+                .excludeFaults(FaultKind.values());
+        pair(ann, ben);
+        scenario.warmUp()
+                .run(ofSeconds(3), ofMinutes(2), () -> assertThat(stopped).isTrue());
+        simulation.eventually(
+                "the reader has the message",
+                ofSeconds(10),
+                () -> users.get(ben).hasEverything());
+    }
+
     /** Opens and closes the chat during the faults, beside the background service in some seeds. */
     private void chatNowAndThen(Simulation simulation, Node node) {
         Variety variety = new Variety(simulation);

@@ -38,6 +38,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerStore;
 import dev.starling.peer.Pending;
 import dev.starling.peer.ProtocolStore;
+import dev.starling.peer.journal.Journal;
 import dev.starling.reach.Ticket;
 import dev.starling.transfer.Listing;
 import dev.starling.transfer.Store;
@@ -136,6 +137,37 @@ final class StorageStepsTest {
             ProtocolStore notes = folder.store().protocolStore("notes");
             assertThat(notes.records()).containsExactly(kept);
             assertThat(notes.readBlob()).isEqualTo(kept);
+        }
+    }
+
+    /** The changes follow each other without a wait, so they also arrive while the store writes or repeats earlier ones. */
+    @EveryDiskStep
+    void the_latest_of_overlapping_changes_is_kept(Simulation simulation) {
+        Scenario scenario = new Scenario(simulation);
+        Node owner = scenario.node("owner", node -> {
+            StateFolder folder = scenario.get("open", () -> StateFolder.open(node.folder(), _ -> {}));
+            PeerStore store = scenario.get("store", folder::store);
+            ProtocolStore notes = store.protocolStore("notes");
+            Journal journal = ((Journal.Source) notes).journal();
+            for (String text : List.of("old", "new")) {
+                journal.replace(Bytes.utf8(text));
+                journal.append(Bytes.utf8("after " + text));
+                notes.writeBlob(Bytes.utf8(text));
+                notes.remove(Bytes.utf8("old"));
+                notes.add(Bytes.utf8(text));
+                scenario.work();
+            }
+            awaitDurable(simulation, store);
+            ends++;
+            node.crash(ofDays(1));
+        });
+        scenario.run(ofSeconds(2), ofMinutes(2), () -> assertThat(ends).isPositive());
+        try (StateFolder folder = StateFolder.open(owner.folder(), _ -> {})) {
+            ProtocolStore notes = folder.store().protocolStore("notes");
+            assertThat(((Journal.Source) notes).journal().entries())
+                    .containsExactly(Bytes.utf8("new"), Bytes.utf8("after new"));
+            assertThat(notes.records()).containsExactly(Bytes.utf8("new"));
+            assertThat(notes.readBlob()).isEqualTo(Bytes.utf8("new"));
         }
     }
 

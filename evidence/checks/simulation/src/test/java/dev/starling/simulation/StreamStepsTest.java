@@ -1,8 +1,11 @@
 package dev.starling.simulation;
 
+import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.encoding.Multiaddr;
 import dev.starling.http.PeerHttpClient;
@@ -12,16 +15,20 @@ import dev.starling.http.PeerHttpServer;
 import dev.starling.junit.FaultKind;
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
+import dev.starling.junit.SimulationTest;
 import dev.starling.net.tunnel.Exposure;
 import dev.starling.net.tunnel.RemoteService;
 import dev.starling.net.tunnel.Tunnels;
+import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
 import dev.starling.peer.StreamHandler;
 import dev.starling.peer.Subscription;
 import dev.starling.resumable.ResumableStream;
 import dev.starling.resumable.ResumableStreams;
+import dev.starling.sim.handler.SimHandler;
 import dev.starling.sockets.PeerServerSocketFactory;
 import dev.starling.sockets.PeerSocketFactory;
 import dev.starling.webrtc.WebRtc;
@@ -33,6 +40,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 
 /** Everything that carries bytes delivers all of them in order, or fails. Truncated data never ends like complete data. */
 final class StreamStepsTest {
@@ -239,6 +247,79 @@ final class StreamStepsTest {
             scenario.complete(node.name(), () -> exchange(scenario, node, service.open()));
         });
         assertThat(exposures.getLast().connections()).isZero();
+    }
+
+    @EveryStep
+    void the_reset_of_a_resumable_stream_reaches_the_other_side(Simulation simulation) {
+        Scenario scenario = new Scenario(simulation);
+        StreamHandler side = stream -> counted(() -> {
+            stream.write(new byte[1]);
+            stream.readExactly(1);
+            scenario.awaitFaults();
+            if (stream.protocol().endsWith(stream.connection().outbound() ? "opener" : "acceptor")) {
+                stream.reset();
+            }
+            assertThatThrownBy(stream::read).isInstanceOf(PeerException.class);
+        });
+        List<String> protocols = List.of("/reset-by-opener", "/reset-by-acceptor");
+        Node server = scenario.node("server", node -> {
+            ResumableStreams streams = ResumableStreams.on(scenario.openAlone(node));
+            protocols.forEach(protocol -> streams.handle(protocol, ofHours(1), side));
+        });
+        // An acceptor waits for a crashed opener until its timeout.
+        scenario.node("client", node -> {
+                    Peer peer = scenario.openAlone(node);
+                    Connection connection = peer.connect(scenario.address(server));
+                    for (String protocol : protocols) {
+                        Stream stream = ResumableStreams.on(peer).open(connection, protocol, ofHours(1));
+                        simulation
+                                .world()
+                                .spawn(
+                                        protocol,
+                                        () -> assertThatCode(() -> side.serve(stream))
+                                                .doesNotThrowAnyException());
+                    }
+                })
+                .excludeFaults(FaultKind.CRASH, FaultKind.KILL);
+        scenario.warmUp()
+                .run(
+                        ofSeconds(1),
+                        DEADLINE,
+                        () -> assertThat(handlers)
+                                .as("the sides that still read")
+                                .isZero());
+        assertThat(served).isEqualTo(4);
+        Baseline.check(simulation);
+    }
+
+    /** The first rule takes time, as one that reads a file does, so a revocation can fall between the check and the connection. */
+    @SimulationTest(everyStep = true, faults = FaultKind.CANCELLATION)
+    @Tag("large")
+    @Tag("steps")
+    void a_revocation_also_ends_a_connection_that_is_being_admitted(Simulation simulation) {
+        Scenario scenario = new Scenario(simulation);
+        Node server = scenario.node("server", node -> {
+            Exposure exposure = Tunnels.on(scenario.openAlone(node))
+                    .serve("echo", stream -> counted(stream::read), _ -> {
+                        if (SimHandler.isHandler()) {
+                            scenario.work();
+                        }
+                        return true;
+                    });
+            node.cancelWith("revoke", () -> exposure.allow(_ -> false));
+        });
+        scenario.warmUp()
+                .node(
+                        "client",
+                        node -> scenario.attempt(
+                                "open",
+                                () -> Tunnels.on(scenario.openAlone(node))
+                                        .service(scenario.address(server), "echo")
+                                        .open()
+                                        .read()));
+        simulation.runWithFaults(ofSeconds(3));
+        simulation.world().run(ofSeconds(1));
+        assertThat(handlers).isEqualTo(scenario.had(FaultKind.CANCELLATION) ? 0 : 1);
     }
 
     private void runClients(Simulation simulation, Scenario scenario, Node.Program client) {
