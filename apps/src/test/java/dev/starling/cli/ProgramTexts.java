@@ -10,6 +10,7 @@ import java.lang.classfile.MethodModel;
 import java.lang.classfile.instruction.ConstantInstruction;
 import java.lang.classfile.instruction.InvokeDynamicInstruction;
 import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.classfile.instruction.StoreInstruction;
 import java.lang.constant.ConstantDesc;
 import java.lang.constant.DirectMethodHandleDesc;
 import java.nio.file.FileSystem;
@@ -69,7 +70,9 @@ final class ProgramTexts {
 
     private static Body body(MethodModel method) {
         Body body = new Body(new ArrayList<>(), new ArrayList<>());
+        Concatenations concatenations = new Concatenations(body.texts);
         for (CodeElement element : method.code().map(CodeModel::elementList).orElse(List.of())) {
+            concatenations.accept(element);
             switch (element) {
                 case ConstantInstruction constant -> add(body, constant.constantValue());
                 case InvokeDynamicInstruction call -> call.bootstrapArgs().forEach(argument -> add(body, argument));
@@ -81,7 +84,38 @@ final class ProgramTexts {
                 default -> {}
             }
         }
+        concatenations.open.forEach(text -> body.texts.add(text.toString()));
         return body;
+    }
+
+    /** Joins the parts of each concatenation, which the build compiles to calls of a StringBuilder. */
+    private static final class Concatenations {
+        final Deque<StringBuilder> open = new ArrayDeque<>();
+        private final List<String> texts;
+        private boolean afterConstant;
+
+        Concatenations(List<String> texts) {
+            this.texts = texts;
+        }
+
+        void accept(CodeElement element) {
+            if (element instanceof InvokeInstruction call
+                    && call.owner().asInternalName().equals("java/lang/StringBuilder")) {
+                String name = call.name().stringValue();
+                if (name.equals("<init>")) {
+                    open.push(new StringBuilder());
+                } else if (name.equals("append") && !open.isEmpty()) {
+                    open.element().append(afterConstant ? texts.removeLast() : "X");
+                } else if (name.equals("toString") && !open.isEmpty()) {
+                    texts.add(open.pop().toString());
+                }
+            } else if (element instanceof StoreInstruction && !open.isEmpty()) {
+                // The source's own builder is in a variable, and its parts are separate texts.
+                texts.add(open.pop().toString());
+            }
+            afterConstant =
+                    element instanceof ConstantInstruction constant && constant.constantValue() instanceof String;
+        }
     }
 
     private static void add(Body body, ConstantDesc constant) {
