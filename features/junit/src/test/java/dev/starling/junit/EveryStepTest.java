@@ -161,7 +161,9 @@ final class EveryStepTest {
                 for (String name : List.of("a", "b", "list", "c")) {
                     try {
                         if (name.equals("list")) {
-                            Files.newDirectoryStream(node.folder()).close();
+                            try (var entries = Files.newDirectoryStream(node.folder())) {
+                                assertThat(entries.iterator()).hasNext();
+                            }
                         } else {
                             Files.createDirectory(node.folder().resolve(name));
                         }

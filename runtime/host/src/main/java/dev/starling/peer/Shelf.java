@@ -33,7 +33,7 @@ public interface Shelf extends ProtocolStore {
     /** Returns a new in-memory implementation, for peers without a persistent store. */
     static Shelf inMemory() {
         return new Shelf() {
-            /** The capacity in a state folder. A DHT server never removes a record, and relies on this limit. */
+            // This is the capacity in a state folder. A DHT server never removes a record, and relies on this limit.
             private static final int RECORDS_BYTES_MAX = 8 << 20;
 
             private final SequencedSet<Bytes> records = new LinkedHashSet<>();

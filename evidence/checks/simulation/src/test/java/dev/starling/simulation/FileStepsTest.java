@@ -227,7 +227,8 @@ final class FileStepsTest {
                             () -> ipfs.get(IpfsPath.of(roots.getFirst()), IpfsFiles.destination(SampleFolder.on(node))),
                             _ -> {});
                     node.cancelWith("cancel", result::cancel);
-                    if (!scenario.attempt("get", () -> result.await(DEADLINE).orElseThrow())) {
+                    if (!scenario.attempt(
+                            "get", () -> assertThat(result.await(DEADLINE)).isPresent())) {
                         assertThat(scenario.had(FaultKind.CANCELLATION, FaultKind.DISK_ERROR, FaultKind.DISK_FULL))
                                 .as("a fault that a download does not hide")
                                 .isTrue();

@@ -3,11 +3,13 @@ package dev.starling.simulation;
 import dev.starling.junit.FaultKind;
 import dev.starling.junit.Simulation;
 import dev.starling.junit.SimulationTest;
+import dev.starling.simulation.accounts.Accounts;
 import java.io.IOException;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
+import org.junit.jupiter.api.BeforeAll;
 
 /**
  * Runs scenarios with a task switch at each lock and atomic operation of Starling's own blocking code. It needs the agent, so only
@@ -18,6 +20,12 @@ final class OwnTaskSwitches {
     @Target(ElementType.METHOD)
     @SimulationTest(everyStep = true, simulateThreads = true, faults = FaultKind.TASK_SWITCH)
     @interface EverySwitch {}
+
+    /** The agent allows no real file inside a run. */
+    @BeforeAll
+    static void readRulesOfAccounts() throws ClassNotFoundException {
+        Class.forName(Accounts.class.getName());
+    }
 
     @EverySwitch
     void no_switch_disturbs_calls(Simulation simulation) {

@@ -83,7 +83,7 @@ final class StorageStepsTest {
     private int ends;
 
     /** Runs a program to its end, cuts the power at once, and runs it again. */
-    private void runTwice(Simulation simulation, Scenario scenario, Node.Program program) {
+    private void runTwice(Scenario scenario, Node.Program program) {
         scenario.node("owner", node -> {
                     program.run(node);
                     if (++ends == 1) {
@@ -100,7 +100,6 @@ final class StorageStepsTest {
         Scenario scenario = new Scenario(simulation);
         Set<PeerId> identities = new HashSet<>();
         runTwice(
-                simulation,
                 scenario,
                 node -> scenario.twiceAtMost("load", () -> {
                     try (StateFolder folder = StateFolder.open(node.folder().resolve("state/peer"), _ -> {})) {
@@ -115,7 +114,7 @@ final class StorageStepsTest {
         Scenario scenario = new Scenario(simulation);
         Bytes kept = Bytes.utf8("kept");
         Bytes removed = Bytes.wrap(Scenario.bytes(1_500, "record"));
-        runTwice(simulation, scenario, node -> {
+        runTwice(scenario, node -> {
             StateFolder folder = scenario.get("open", () -> StateFolder.open(node.folder(), _ -> {}));
             PeerStore store = scenario.get("store", folder::store);
             ProtocolStore notes = store.protocolStore("notes");
@@ -184,7 +183,7 @@ final class StorageStepsTest {
     @EveryDiskStep
     void a_download_that_is_discarded_or_completed_does_not_block_the_next_attempt(Simulation simulation) {
         Scenario scenario = new Scenario(simulation);
-        runTwice(simulation, scenario, node -> {
+        runTwice(scenario, node -> {
             Path target = node.folder().resolve("album");
             DownloadFolder store = DownloadFolder.at(target);
             scenario.complete("discard", () -> store.zipped("album", 100, 100).close());
@@ -245,7 +244,7 @@ final class StorageStepsTest {
     void a_partial_download_survives_the_attempts_to_resume_it(Simulation simulation) {
         Scenario scenario = new Scenario(simulation);
         Listing listing = Listing.file("film", CONTENT.length, 0, 0);
-        runTwice(simulation, scenario, node -> {
+        runTwice(scenario, node -> {
             DownloadFolder store = DownloadFolder.at(node.folder().resolve("film"));
             scenario.complete("begin", () -> {
                 try (Store.Part part = store.part(listing)) {
@@ -285,7 +284,7 @@ final class StorageStepsTest {
     @EveryDiskStep
     void a_removed_contact_does_not_return(Simulation simulation) {
         Scenario scenario = new Scenario(simulation);
-        runTwice(simulation, scenario, node -> {
+        runTwice(scenario, node -> {
             UserFolders folders = new UserFolders(
                     node.folder().resolve("config"), node.folder().resolve("data"));
             for (Node contact : simulation.nodes()) {
@@ -316,7 +315,7 @@ final class StorageStepsTest {
     void a_pin_and_the_removal_of_another_are_kept(Simulation simulation) {
         Scenario scenario = new Scenario(simulation);
         List<Cid> roots = new ArrayList<>();
-        runTwice(simulation, scenario, node -> {
+        runTwice(scenario, node -> {
             BlockStore store =
                     scenario.get("open", () -> IpfsFiles.store(node.folder().resolve("ipfs"), 1 << 20));
             Ipfs ipfs = Ipfs.on(
@@ -342,7 +341,7 @@ final class StorageStepsTest {
         Scenario scenario = new Scenario(simulation);
         Identity key = Identity.generate(new SplittableRandom(1_000));
         PeerId stolen = simulation.seedNode().peerId();
-        runTwice(simulation, scenario, node -> {
+        runTwice(scenario, node -> {
             FleetFile file = new FleetFile(new UserFolders(
                     node.folder().resolve("config"), node.folder().resolve("data")));
             FleetState both = FleetState.NONE
@@ -365,7 +364,7 @@ final class StorageStepsTest {
     @EveryDiskStep
     void a_changed_setting_is_kept_with_the_others(Simulation simulation) {
         Scenario scenario = new Scenario(simulation);
-        runTwice(simulation, scenario, node -> {
+        runTwice(scenario, node -> {
             Path path = node.folder().resolve("config.toml");
             for (String key : List.of("first", "second")) {
                 scenario.complete(key, () -> {

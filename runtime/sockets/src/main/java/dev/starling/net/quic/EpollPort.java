@@ -10,6 +10,7 @@ import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollDatagramChannel;
@@ -79,7 +80,8 @@ final class EpollPort extends ChannelPort {
                 address.getAddress() instanceof Inet4Address ? SocketProtocolFamily.INET : SocketProtocolFamily.INET6;
         DatagramChannel channel = NettyTransport.EPOLL.restrictTo(family, new EpollDatagramChannel(family));
         // On the loop, both operations complete before they return. A failed registration closes the channel.
-        environment.io().register(channel).syncUninterruptibly();
+        EventLoop loop = environment.io();
+        loop.register(channel).syncUninterruptibly();
         try {
             if (shared) {
                 channel.config().setOption(UnixChannelOption.SO_REUSEPORT, true);
