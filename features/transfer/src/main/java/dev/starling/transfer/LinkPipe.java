@@ -28,6 +28,9 @@ final class LinkPipe implements SocketPipe, LinkHandler {
      */
     private static final int TIMEOUT_STEPS = 6;
 
+    /** A half-closed link sends no keep-alives, so it would wait forever for the FIN of a machine that has crashed. */
+    private static final Duration CLOSE_TIMEOUT = Duration.ofMinutes(2);
+
     private final ProtocolHost host;
     private final Link link;
     private final String path;
@@ -247,7 +250,11 @@ final class LinkPipe implements SocketPipe, LinkHandler {
         synchronized (lock) {
             finished = true;
         }
-        link.loop().execute(link::finish);
+        LinkLoop loop = link.loop();
+        loop.execute(() -> {
+            link.finish();
+            loop.timer(link::abort).at(loop.nowNs() + CLOSE_TIMEOUT.toNanos());
+        });
     }
 
     @Override
