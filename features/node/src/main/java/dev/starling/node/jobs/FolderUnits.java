@@ -66,7 +66,7 @@ public record FolderUnits(
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
                 // A symbolic link to a file counts as a file.
-                boolean isInput = Files.isRegularFile(file) && !isHidden(file);
+                boolean isInput = (attributes.isRegularFile() || Files.isRegularFile(file)) && !isHidden(file);
                 Path relative = inputs.relativize(file);
                 String name = relative.toString();
                 if (name.indexOf(UNDECODABLE) >= 0) {
