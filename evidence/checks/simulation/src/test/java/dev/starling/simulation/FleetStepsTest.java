@@ -98,8 +98,8 @@ final class FleetStepsTest {
         Scenario scenario = Scenario.withFaultsAtSeed(simulation);
         Pending<Code> code = simulation.world().pending();
         Set<Node> succeeded = new HashSet<>();
-        Consumer<TransferOptions> server =
-                options -> options.server(simulation.seedServices().mailboxUrl());
+        Consumer<TransferOptions> server = options ->
+                options.server(simulation.seedServices().mailboxUrl()).connectTimeout(Scenario.TIMEOUT);
         Node holder = scenario.node("holder", node -> {
             Transfers transfers = Transfers.on(scenario.openAlone(node));
             if (node.starts() == 1
@@ -133,8 +133,7 @@ final class FleetStepsTest {
         });
         update(holder, state -> state.create(KEY, "holder", ticket(holder.peerId())));
         scenario.run(ofSeconds(5), ofSeconds(30), () -> {
-            if (!scenario.hadRestart()
-                    && !scenario.had(FaultKind.DISK_ERROR, FaultKind.DISK_FULL, FaultKind.DIAL_FAILURE)) {
+            if (!scenario.hadRestart() && !scenario.had(FaultKind.DISK_ERROR, FaultKind.DISK_FULL)) {
                 assertThat(succeeded).containsExactlyInAnyOrder(holder, machine);
             }
         });
