@@ -30,7 +30,9 @@ public final class Parking {
     @SuppressWarnings(
             "ThreadPriorityCheck") // The caller checks its lock again. A timed park would come back to this hook.
     public void park(@Nullable Object blocker, @Nullable Duration timeout) {
-        if (blocker != null && JdkLocks.isBusyOutside(blocker, thread -> tasks.of(thread) != null)) {
+        if (blocker != null
+                && JdkLocks.isBusyOutside(
+                        blocker, thread -> tasks.of(thread) != null || switches.isWaitingEventLoop(thread))) {
             // Parallel runs share the locks in static fields. Waiting for those must not change this run.
             Thread.yield();
             return;

@@ -21,7 +21,9 @@ public final class TaskSwitches {
     private int spins;
     private int steps;
     private int switchedOut;
-    private boolean servingEventLoop;
+
+    /** The thread of the event loop while it gives turns to tasks because it needs a lock. */
+    private @Nullable Thread waitingEventLoop;
 
     TaskSwitches(RunScope scope, Tasks tasks) {
         this.scope = scope;
@@ -35,7 +37,7 @@ public final class TaskSwitches {
      */
     public void reach(String site) {
         SimHandler handler = SimHandler.current();
-        if (handler == null || handler.abandoned() || servingEventLoop) {
+        if (handler == null || handler.abandoned() || waitingEventLoop != null) {
             return;
         }
         beginCounting();
@@ -103,6 +105,11 @@ public final class TaskSwitches {
         return switchedOut > 0;
     }
 
+    /** Returns whether a thread is this run's event loop, which may hold one lock while it waits for another. */
+    boolean isWaitingEventLoop(Thread thread) {
+        return thread.equals(waitingEventLoop);
+    }
+
     /**
      * Gives a turn to one task that can run, because code on the event loop needs a lock. A real loop would wait while the others continue.
      *
@@ -120,11 +127,11 @@ public final class TaskSwitches {
         if (ready == null) {
             throw new EventLoopWait(awaited);
         }
-        servingEventLoop = true;
+        waitingEventLoop = Thread.currentThread();
         try {
             tasks.scheduler.giveTurn(ready);
         } finally {
-            servingEventLoop = false;
+            waitingEventLoop = null;
         }
     }
 }
