@@ -26,39 +26,50 @@ public final class AesWarmUp {
     /** The calls are spread over time, because they count only once the first compiler has finished. */
     private static final int RECORDS_MAX = 64;
 
-    private static int records;
+    private static final AesWarmUp OF_PROCESS = new AesWarmUp();
 
-    private AesWarmUp() {}
+    private int records;
+
+    AesWarmUp() {}
 
     /** Ends the warm-up, for a process that performs its own. */
     public static void skip() {
-        records = RECORDS_MAX;
+        OF_PROCESS.records = RECORDS_MAX;
     }
 
     /** Reports a record that the cipher processes. */
     public static void onRecord(int bytes) {
-        if (records < RECORDS_MAX
-                && bytes >= RECORD_BYTES_MIN
-                && !SimulationScope.isActive()
-                && ++records > RECORDS_SKIPPED) {
-            encryptZeros();
+        try {
+            if (OF_PROCESS.countRecord(bytes) && !encryptZeros(Cipher.getInstance("AES/GCM/NoPadding"))) {
+                skip();
+            }
+        } catch (GeneralSecurityException | ProviderException unavailable) {
+            skip();
         }
     }
 
-    private static void encryptZeros() {
+    /** Returns whether the additional calls should follow this record. */
+    boolean countRecord(int bytes) {
+        return records < RECORDS_MAX
+                && bytes >= RECORD_BYTES_MIN
+                && !SimulationScope.isActive()
+                && ++records > RECORDS_SKIPPED;
+    }
+
+    /** Returns false without using the cipher if it is not the JDK's. Native code and hardware tokens gain nothing from the calls. */
+    static boolean encryptZeros(Cipher cipher) throws GeneralSecurityException {
+        if (!cipher.getProvider().getName().equals("SunJCE")) {
+            return false;
+        }
         byte[] zeros = new byte[BLOCK_BYTES];
         byte[] discarded = new byte[2 * BLOCK_BYTES];
-        try {
-            Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
-            cipher.init(
-                    Cipher.ENCRYPT_MODE,
-                    new SecretKeySpec(zeros, "AES"),
-                    new GCMParameterSpec(Byte.SIZE * BLOCK_BYTES, new byte[NONCE_BYTES]));
-            for (int i = 0; i < CALLS_PER_RECORD; i++) {
-                cipher.update(zeros, 0, BLOCK_BYTES, discarded, 0);
-            }
-        } catch (GeneralSecurityException | ProviderException otherProvider) {
-            skip();
+        cipher.init(
+                Cipher.ENCRYPT_MODE,
+                new SecretKeySpec(zeros, "AES"),
+                new GCMParameterSpec(Byte.SIZE * BLOCK_BYTES, new byte[NONCE_BYTES]));
+        for (int i = 0; i < CALLS_PER_RECORD; i++) {
+            cipher.update(zeros, 0, BLOCK_BYTES, discarded, 0);
         }
+        return true;
     }
 }
