@@ -4,6 +4,7 @@ import dev.starling.identity.Identity;
 import dev.starling.identity.startup.DeferredBouncyCastle;
 import dev.starling.peer.PeerException;
 import java.security.CodeSource;
+import org.jspecify.annotations.Nullable;
 
 /** Checks BouncyCastle's version before a peer starts, because an old one would otherwise fail much later and on another thread. */
 final class BouncyCastleCheck {
@@ -11,11 +12,16 @@ final class BouncyCastleCheck {
 
     private BouncyCastleCheck() {}
 
-    /** Recognizes Maven's file names from 1.84 on. Unlike loading a class, this does not make the JVM verify the jar's signature. */
-    private static boolean hasRecentJarName() {
+    /**
+     * Recognizes Maven's file names from 1.84 on. Unlike loading a class, this does not make the JVM verify the jar's signature.
+     *
+     * @param loader null for the boot class path, which a Java agent may use
+     */
+    static boolean hasRecentJarName(@Nullable ClassLoader loader) {
         String file = FIELD_CLASS.replace('.', '/') + ".class";
-        return String.valueOf(Identity.class.getClassLoader().getResource(file))
-                .matches(".*bcprov-jdk18on-1\\.(8[4-9]|9\\d|\\d{3})[.\\d]*\\.jar!.*");
+        return loader != null
+                && String.valueOf(loader.getResource(file))
+                        .matches(".*bcprov-jdk18on-1\\.(8[4-9]|9\\d|\\d{3})[.\\d]*\\.jar!.*");
     }
 
     /**
@@ -25,7 +31,7 @@ final class BouncyCastleCheck {
      * @throws PeerException with UNSUPPORTED
      */
     static void run() {
-        if (DeferredBouncyCastle.isActive() && hasRecentJarName()) {
+        if (DeferredBouncyCastle.isActive() && hasRecentJarName(Identity.class.getClassLoader())) {
             return;
         }
         DeferredBouncyCastle.end();
