@@ -28,12 +28,18 @@ import org.jspecify.annotations.Nullable;
  * Netty channel would add a pooled buffer, a promise and a pass through its pipeline to each of them.
  */
 final class NioPort extends ChannelPort {
+    /** The system call of {@link DatagramChannel#send}. Tests replace it, because a send buffer never fills on loopback. */
+    interface Sender {
+        int send(ByteBuffer content, InetSocketAddress to) throws IOException;
+    }
+
     /** The estimated memory of a queued datagram besides its content. */
     private static final int QUEUE_ENTRY_BYTES = 64;
 
     private record Unsent(ByteBuffer content, InetSocketAddress to) {}
 
     private final DatagramChannel channel;
+    private final Sender socket;
     private final IoRegistration registration;
     private final boolean forbidsFragmentation;
     private final boolean cappedBuffers;
@@ -48,8 +54,14 @@ final class NioPort extends ChannelPort {
 
     /** Takes over a bound channel. */
     NioPort(DatagramChannel channel, Receiver receiver, SocketEnvironment environment) throws IOException {
+        this(channel, channel::send, receiver, environment);
+    }
+
+    NioPort(DatagramChannel channel, Sender socket, Receiver receiver, SocketEnvironment environment)
+            throws IOException {
         super((InetSocketAddress) channel.getLocalAddress(), receiver, environment);
         this.channel = channel;
+        this.socket = socket;
         channel.configureBlocking(false);
         boolean receiveBuffer = enlarge(StandardSocketOptions.SO_RCVBUF);
         boolean sendBuffer = enlarge(StandardSocketOptions.SO_SNDBUF);
@@ -139,7 +151,7 @@ final class NioPort extends ChannelPort {
     /** Sends or drops a datagram, or returns false if the send buffer is full. */
     private boolean trySend(ByteBuffer content, InetSocketAddress to) {
         try {
-            return channel.send(content, to) > 0;
+            return socket.send(content, to) > 0;
         } catch (ClosedChannelException closed) {
             // The receiver is in the middle of a send, so it is notified later.
             environment.loop().execute(this::onSocketClosed);
