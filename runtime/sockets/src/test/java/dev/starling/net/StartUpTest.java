@@ -4,14 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.peer.Peer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
-/** Checks which classes a new JVM loads for its first connections. */
+/** Checks which classes a new JVM loads for its first connections, and the JVM options that the guide recommends. */
 @Tag("system")
 @Timeout(120)
 final class StartUpTest {
@@ -60,5 +62,29 @@ final class StartUpTest {
         assertThat(lines)
                 .anyMatch(line -> line.contains(" org.bouncycastle."))
                 .noneMatch(line -> line.contains(".SrpContext "));
+    }
+
+    /** The program is in BouncyCastle's jar, because the JVM would warn on stdout about each signed class that it cannot archive. */
+    @Test
+    void the_options_of_the_guide_write_a_class_archive_without_warnings(@TempDir Path folder) throws Exception {
+        String guide = Files.readString(Path.of("../../docs/how-to/use-the-library.md"));
+        int start = guide.indexOf("# starling.args");
+        Files.writeString(folder.resolve("starling.args"), guide.substring(start, guide.indexOf("```", start)));
+        Class<?> program = Class.forName("org.bouncycastle.LICENSE");
+        Path jar = Path.of(
+                program.getProtectionDomain().getCodeSource().getLocation().toURI());
+        Process process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "@starling.args",
+                        "-cp",
+                        jar.toString(),
+                        program.getName())
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+        assertThat(output).doesNotContainIgnoringCase("warning");
+        assertThat(folder.resolve("application.jsa")).isNotEmptyFile();
     }
 }
