@@ -95,6 +95,7 @@ final class DhtNetwork {
 
     void forget(Bytes infoHash) {
         sought.remove(infoHash);
+        waiting.remove(infoHash);
     }
 
     private void begin(Bytes target, boolean peers, Env<? super DatagramOutput<DhtEvent>> env) {
@@ -116,7 +117,13 @@ final class DhtNetwork {
 
     private void completeLookup(Lookup lookup, Env<? super DatagramOutput<DhtEvent>> env) {
         if (lookup.answers() == 0) {
-            waiting.add(lookup.target);
+            if (sought.containsKey(lookup.target)) {
+                waiting.add(lookup.target);
+            }
+            // Without a usable node, every lookup would fail until the next regular refresh.
+            if (refreshAtNs != Env.NEVER && table.nearest(lookup.target, 1).isEmpty()) {
+                refreshAtNs = Math.min(refreshAtNs, env.nowNs() + BOOTSTRAP_INTERVAL_NS);
+            }
             return;
         }
         int port = sought.getOrDefault(lookup.target, 0);
@@ -248,7 +255,7 @@ final class DhtNetwork {
             }
             lookups.forEach(one -> one.add(closer));
             List.copyOf(lookups).forEach(one -> advance(one, env));
-            List<Bytes> again = waiting.stream().filter(sought::containsKey).toList();
+            List<Bytes> again = List.copyOf(waiting);
             waiting.clear();
             again.forEach(infoHash -> begin(infoHash, true, env));
             return;
