@@ -11,10 +11,11 @@ import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.runner.ByteLink;
 import dev.starling.peer.runner.TimedDial;
 import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
@@ -29,12 +30,15 @@ final class PushConnections {
     /** The limit on concurrent push dials, because untrusted peers choose the addresses. */
     private static final int AT_ONCE = 8;
 
-    private static final Pattern GIV_LINE = Pattern.compile("GIV \\d{1,10}:([0-9a-fA-F]{32})/.*", Pattern.DOTALL);
+    private static final Pattern GIV_LINE = Pattern.compile("GIV (\\d{1,10}):([0-9a-fA-F]{32})/.*", Pattern.DOTALL);
+
+    /** An attempt to connect for one file. Several downloads from one servent can wait at the same time. */
+    private record Attempt(String servent, long index, ConnectionRace race) {}
 
     private final LinkDriver links;
     private final Guid self;
     private final ServedFiles files;
-    private final Map<String, ConnectionRace> waiting = new ConcurrentHashMap<>();
+    private final Queue<Attempt> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicInteger calling = new AtomicInteger();
 
     PushConnections(LinkDriver links, Guid self, ServedFiles files) {
@@ -52,11 +56,9 @@ final class PushConnections {
     SourceConnector connector(QueryHit hit, LongConsumer ask, long index) {
         return caller -> {
             String servent = hit.servent().toString();
-            ConnectionRace race = new ConnectionRace(links, caller, ended -> waiting.remove(servent, ended));
-            ConnectionRace before = waiting.put(servent, race);
-            if (before != null) {
-                before.fail("a newer request to the same peer replaced this one");
-            }
+            ConnectionRace race =
+                    new ConnectionRace(links, caller, ended -> waiting.remove(new Attempt(servent, index, ended)));
+            waiting.add(new Attempt(servent, index, race));
             boolean hidden = hit.address().ip().isWildcard();
             race.start(
                     owner(hit),
@@ -78,8 +80,16 @@ final class PushConnections {
     /** Handles the GIV line of an inbound connection. Returns null if no push was requested from that servent. */
     ByteLink.@Nullable Handler onGiv(String givLine) {
         Matcher who = GIV_LINE.matcher(givLine);
-        ConnectionRace race = who.matches() ? waiting.get(who.group(1).toLowerCase(Locale.ROOT)) : null;
-        return race == null ? null : race.acceptPush();
+        if (!who.matches()) {
+            return null;
+        }
+        // A servent need not repeat the index, and its connection can carry any of its files.
+        long index = Long.parseLong(who.group(1));
+        return waiting.stream()
+                .filter(attempt -> attempt.servent().equalsIgnoreCase(who.group(2)))
+                .min(Comparator.comparing(attempt -> attempt.index() != index))
+                .map(attempt -> attempt.race().acceptPush())
+                .orElse(null);
     }
 
     /**
