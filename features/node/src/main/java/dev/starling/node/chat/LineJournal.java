@@ -2,6 +2,7 @@ package dev.starling.node.chat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.starling.net.FileProblems;
 import dev.starling.net.disk.FileSync;
 import dev.starling.net.disk.StagedFile;
 import dev.starling.node.profile.ProfileFiles;
@@ -228,12 +229,27 @@ final class LineJournal {
                     syncedHead = head;
                 }
             } catch (IOException e) {
-                // Lines that are reported as not stored must not be read later.
-                channel.truncate(end);
-                throw e;
+                throw bytes.position() == 0 ? e : rollBack(channel, e);
             }
         }
         applyLines(bytes.array());
+    }
+
+    /**
+     * Removes the lines of a failed append, also for the time after a power cut, and returns the failure to report. If the disk refuses,
+     * they must stay, because another process may read and acknowledge them as soon as the lock is released.
+     */
+    private IOException rollBack(FileChannel channel, IOException failure) {
+        try {
+            channel.truncate(end);
+            channel.force(true);
+            return failure;
+        } catch (IOException e) {
+            failure.addSuppressed(e);
+            return new IOException(
+                    FileProblems.text(failure) + "; the change could not be undone, so it may still take effect",
+                    failure);
+        }
     }
 
     /** Replaces the file atomically, and reads it again. */

@@ -177,7 +177,7 @@ public final class PrivateChat implements AutoCloseable {
      * Stores a message on the disk, from where it is delivered. It is not passed to {@link Listener#messages}.
      *
      * @param stored receives the message before any event about it
-     * @throws PeerException if it is not stored
+     * @throws PeerException if it is not stored, or if the disk has failed both to sync it and to remove it, which the exception then says
      */
     public void write(String text, Consumer<ChatMessage> stored) {
         link.requireContact();
