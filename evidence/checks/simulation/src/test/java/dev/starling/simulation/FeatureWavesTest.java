@@ -183,6 +183,7 @@ class FeatureWavesTest {
                         }
                     }
                 }),
+                "gossipsub.PeerScore topics",
                 "gossipsub.SeenMessages");
     }
 

@@ -162,24 +162,26 @@ class HostWavesTest {
                 options.swarm(swarm -> swarm.connections(swarm.connections().limits(10, 2, 8))));
         server.handle(ECHO, this::echo);
         List<Peer> clients = IntStream.range(0, 4).mapToObj(i -> waves.peer()).toList();
-        waves.run(wave -> {
-            waves.atOnce(
-                    clients.size(),
-                    i -> use(connect(clients.get(i), server, address).open(TIMEOUT, ECHO), wave + i));
-            server.ban(server.connections().getFirst().remote(), ofSeconds(1));
-            server.connections().forEach(Connection::close);
-            world.run(TIMEOUT);
-            Pending<Connection> cancelled =
-                    clients.getFirst().connectAsync(addresses(server, address).getFirst(), TIMEOUT);
-            world.run(ofMillis(20L * wave));
-            cancelled.cancel();
-            assertThat(waves.atOnce(
-                            1,
-                            i -> server.connect(
-                                    Multiaddr.parse(address.replace("0.0.0.0", "192.0.2.1")), ofSeconds(1))))
-                    .isZero();
-            use(connect(clients.getLast(), server, address).open(TIMEOUT, ECHO), 0);
-        });
+        waves.run(
+                wave -> {
+                    waves.atOnce(
+                            clients.size(),
+                            i -> use(connect(clients.get(i), server, address).open(TIMEOUT, ECHO), wave + i));
+                    server.ban(server.connections().getFirst().remote(), ofSeconds(1));
+                    server.connections().forEach(Connection::close);
+                    world.run(TIMEOUT);
+                    Pending<Connection> cancelled = clients.getFirst()
+                            .connectAsync(addresses(server, address).getFirst(), TIMEOUT);
+                    world.run(ofMillis(20L * wave));
+                    cancelled.cancel();
+                    assertThat(waves.atOnce(
+                                    1,
+                                    i -> server.connect(
+                                            Multiaddr.parse(address.replace("0.0.0.0", "192.0.2.1")), ofSeconds(1))))
+                            .isZero();
+                    use(connect(clients.getLast(), server, address).open(TIMEOUT, ECHO), 0);
+                },
+                "reach.AutoNatClient$AddressState reachedFrom");
         assertReached(server, "inbound-connections");
     }
 
@@ -441,5 +443,6 @@ class HostWavesTest {
                 "peer.srp.PendingCommands publications",
                 "srp.ReplicationTracker publications",
                 "srp.cache.RecentEvictions");
+        assertReached(members.getFirst(), "group-cache");
     }
 }

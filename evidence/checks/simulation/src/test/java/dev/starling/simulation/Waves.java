@@ -115,12 +115,12 @@ final class Waves {
             List<Long> totals = samples.stream()
                     .map(sample -> sample.getOrDefault(name, 0L))
                     .toList();
-            if (IntStream.range(1, totals.size()).allMatch(i -> totals.get(i) - totals.get(i - 1) >= PER_SAMPLE)
+            if (IntStream.range(1, totals.size()).allMatch(i -> totals.get(i) > totals.get(i - 1))
                     && Arrays.stream(caches).noneMatch(name::startsWith)) {
                 growing.put(name, totals);
             }
         }
-        assertThat(growing).as("the accounts that grow with each wave").isEmpty();
+        assertThat(growing).as("the accounts that grow with the waves").isEmpty();
         peers.stream().filter(world::contains).forEach(peer -> world.host(peer).disconnect(ofHours(1)));
         world.run(ofMinutes(2));
         Accounts.check(world, Stage.DISCONNECTED, List.of());
