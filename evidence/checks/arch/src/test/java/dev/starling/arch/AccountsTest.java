@@ -27,8 +27,9 @@ final class AccountsTest {
     private static final String LEDGER = "evidence/checks/simulation/accounts.txt";
     private static final String PREFIX = House.ROOT + ".";
 
-    /** The modules whose code runs on simulated peers. */
-    private static final Pattern SIMULATED = Pattern.compile("(protocols|runtime/host|features(?!/compute/))/.*");
+    /** The modules and packages whose code runs on simulated peers. */
+    private static final Pattern SIMULATED =
+            Pattern.compile("(protocols|runtime/host|runtime/sockets/.*/net/store|features(?!/compute/))/.*");
 
     private static final Set<String> NUMBERS =
             Set.of("int", "long", "int[]", "long[]", "AtomicInteger", "AtomicLong", "LongAdder", "Semaphore");

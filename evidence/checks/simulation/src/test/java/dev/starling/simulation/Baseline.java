@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
+import dev.starling.peer.Peer;
 import dev.starling.peer.PeerStatus;
+import dev.starling.peer.serving.Linger;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.simulation.accounts.Accounts;
 import dev.starling.simulation.accounts.Accounts.Stage;
@@ -13,11 +15,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.TestInfo;
 
-/** Checks that peers release their resources. Call it last, because it disconnects all nodes for good. */
+/** Checks that peers release their resources. Call it last, because it closes them. */
 final class Baseline {
+    /** The account of the claims with which streams and datagram sockets keep a path to their peer. */
+    static final String CLAIMS = "peer.liveness.PeerMonitor claims[!";
+
+    /** The accounts of a stream that stays open. */
+    static final List<String> OPEN_STREAM = List.of("peer.flow.OutgoingMessage", "peer.serving.InFlight");
+
     /** The accounts of a tunnel connection that stays open, as that of a chat does. */
     static final List<String> OPEN_TUNNEL = List.of(
+            CLAIMS,
             "net.tunnel.Exposure",
             "net.tunnel.Splices",
             "peer.flow.OutgoingMessage",
@@ -25,13 +36,14 @@ final class Baseline {
             "resumable.");
 
     private static final Duration RELEASE = Duration.ofMinutes(3);
+    private static final Duration FOREVER = Duration.ofDays(36_500);
     private static final Duration STEP = Duration.ofSeconds(5);
     private static final Pattern GAUGE = Pattern.compile(
             "resources\\.system\\.(streams\\.\\w+|memory|connections\\.in\\w*)|swarm\\.now\\.(peers|pending\\.in)");
 
     private Baseline() {}
 
-    /** Checks the {@link Accounts} while the connections are open and idle, and again when the nodes have noticed that they are alone. */
+    /** Checks the {@link Accounts} while the connections are open and idle, when the nodes have noticed that they are alone, and after closing. */
     static void check(Simulation simulation) {
         check(simulation, () -> {});
     }
@@ -60,6 +72,12 @@ final class Baseline {
     /** Also exempts the accounts whose names have these prefixes, because the test's programs never stop using them. */
     static void check(Simulation simulation, Runnable assertions, List<String> inUse) {
         Accounts.check(simulation.world(), Stage.IDLE, inUse);
+        checkDisconnected(simulation, assertions, inUse);
+        checkClosed(simulation);
+    }
+
+    /** Disconnects the nodes for the rest of the test, and checks the accounts. The peers stay open. */
+    static void checkDisconnected(Simulation simulation, Runnable assertions, List<String> inUse) {
         simulation.log("all nodes go offline, to check their resources");
         simulation.nodes().forEach(node -> node.host().disconnect(RELEASE.multipliedBy(2)));
         simulation.eventually("all resources are released", RELEASE, () -> {
@@ -81,11 +99,52 @@ final class Baseline {
         Accounts.check(simulation.world(), Stage.DISCONNECTED, inUse);
     }
 
-    /** Ends a scripted test, whose operations may still be running: recounts the accounts, closes the world and checks them again. */
+    /** Closes the peers, checks the accounts, and ends the programs. Their tasks are delayed meanwhile, because they do not expect the close. */
+    static void checkClosed(Simulation simulation) {
+        simulation.log("all peers close, to check their resources");
+        simulation.nodes().forEach(node -> node.host().delayTasks(FOREVER, FOREVER));
+        SimulatedWorld world = simulation.world();
+        List<Peer> peers = simulation.nodes().stream()
+                .flatMap(node -> node.peer().stream())
+                .toList();
+        Accounts.close(world, () -> {
+            // A peer leaves the world before it waits for the task of its store, so the test does not wait for close to
+            // return.
+            peers.forEach(peer -> world.spawn("close", Linger.disable(peer)::close));
+            assertThat(world.runUntil(() -> peers.stream().noneMatch(world::contains), RELEASE))
+                    .as("all peers have closed")
+                    .isTrue();
+        });
+        simulation.nodes().forEach(node -> node.kill(FOREVER));
+    }
+
+    /** Ends a scripted test: checks the accounts while the connections are open and idle, closes the world and checks them again. */
     static void close(SimulatedWorld world) {
+        close(world, List.of());
+    }
+
+    /** Also exempts the accounts whose names have these prefixes, because the test still uses them. */
+    static void close(SimulatedWorld world, List<String> inUse, String... alsoInUse) {
+        close(
+                world,
+                Stage.IDLE,
+                Stream.concat(inUse.stream(), Stream.of(alsoInUse)).toList());
+    }
+
+    /** Ends a test of a class whose slow tests have worlds that are too large to wait for. */
+    static void closeBusyIfSlow(SimulatedWorld world, TestInfo test) {
+        close(world, test.getTags().contains("slow") ? Stage.BUSY : Stage.IDLE, List.of());
+    }
+
+    /** Ends a scripted test whose operations are still running, or whose world is too large to wait for. Before the close, it only recounts the accounts. */
+    static void closeBusy(SimulatedWorld world) {
+        close(world, Stage.BUSY, List.of());
+    }
+
+    private static void close(SimulatedWorld world, Stage stage, List<String> inUse) {
         try (world) {
-            Accounts.check(world, Stage.BUSY, List.of());
-            Accounts.close(world);
+            Accounts.check(world, stage, inUse);
+            Accounts.close(world, world::close);
         }
     }
 }

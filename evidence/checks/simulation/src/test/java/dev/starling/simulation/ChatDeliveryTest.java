@@ -57,7 +57,7 @@ class ChatDeliveryTest {
 
     @AfterEach
     void closeWorld() {
-        Baseline.close(world);
+        Baseline.close(world, Baseline.OPEN_TUNNEL);
     }
 
     /** A profile, and what its chats and its service have reported. */

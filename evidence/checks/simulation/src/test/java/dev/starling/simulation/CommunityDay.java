@@ -30,7 +30,7 @@ class CommunityDay {
 
     @AfterEach
     void close() {
-        Baseline.close(world);
+        Baseline.closeBusy(world);
     }
 
     @Test

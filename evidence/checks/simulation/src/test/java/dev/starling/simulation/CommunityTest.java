@@ -16,7 +16,8 @@ class CommunityTest {
             CommunityRounds rounds = new CommunityRounds(world, 15, 3);
             rounds.run(0, ofMinutes(2));
             rounds.run(1, ofSeconds(30));
-            Baseline.close(world);
+            // The idle check would add minutes of virtual time, which are expensive with this many members.
+            Baseline.closeBusy(world);
         }
     }
 }

@@ -57,7 +57,7 @@ class ContactServicesTest {
 
     @AfterEach
     void closeWorld() {
-        Baseline.close(world);
+        Baseline.close(world, Baseline.OPEN_TUNNEL);
     }
 
     private Peer newPeer() {

@@ -28,6 +28,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 
 /** The traffic of a document follows its changes, and not its size or its history. */
 @Tag("large")
@@ -38,8 +39,8 @@ class DocumentCostTest {
     private Seed seed = Seed.start(world);
 
     @AfterEach
-    void close() {
-        Baseline.close(world);
+    void close(TestInfo test) {
+        Baseline.closeBusyIfSlow(world, test);
     }
 
     private Peer peer(NatKind nat, Consumer<PeerOptions> more) {

@@ -159,11 +159,13 @@ final class DocumentStepsTest {
                             .distinct())
                     .hasSize(1);
         });
-        Baseline.check(simulation);
+        Baseline.checkIdle(simulation);
+        Baseline.checkDisconnected(simulation, () -> {}, List.of());
         // The nodes are offline now, so the received edits can only come from the disk.
         ann.crash(ofSeconds(1));
         simulation.world().run(ofSeconds(2));
         assertThat(lines("ann")).containsAll(stored);
+        Baseline.checkClosed(simulation);
     }
 
     private OpenDocument open(Node node, Documents documents) {

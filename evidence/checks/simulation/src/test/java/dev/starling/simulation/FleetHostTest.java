@@ -125,7 +125,9 @@ final class FleetHostTest {
 
     @AfterEach
     void close() {
-        Baseline.close(world);
+        // The logins stay open with unread data, and a removed machine keeps trying to resume its own through the
+        // relay.
+        Baseline.close(world, Baseline.OPEN_TUNNEL, "peer.libp2p.buffer.ReceiveBuffer", "reach.RelayAssistedPunch");
     }
 
     private void add(String name, Machine machine) {

@@ -1,6 +1,7 @@
 package dev.starling.simulation;
 
 import static java.time.Duration.ofDays;
+import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -40,6 +41,7 @@ final class FleetStepsTest {
             Identity.generate(new SplittableRandom(1_001)).peerId();
 
     private final Map<Node, FleetState> applied = new HashMap<>();
+    private int exchanges;
 
     private static FleetFile fileOf(Node node) {
         return new FleetFile(new UserFolders(node.folder(), node.folder()));
@@ -103,7 +105,8 @@ final class FleetStepsTest {
         Node holder = scenario.node("holder", node -> {
             Transfers transfers = Transfers.on(scenario.openAlone(node));
             if (node.starts() == 1
-                    && scenario.attempt(
+                    && exchange(
+                            scenario,
                             "add",
                             () -> transfers.exchange(
                                     Enrollment.PURPOSE,
@@ -121,7 +124,8 @@ final class FleetStepsTest {
             Transfers transfers = Transfers.on(scenario.openAlone(node));
             Code typed = code.await(ofDays(1)).orElseThrow();
             if (node.starts() == 1
-                    && scenario.attempt(
+                    && exchange(
+                            scenario,
                             "join",
                             () -> transfers.exchange(
                                     Enrollment.PURPOSE,
@@ -145,7 +149,18 @@ final class FleetStepsTest {
                         .hasSize(1);
             }
         }
+        // The tasks of a crashed node unwind when time next passes.
+        simulation.world().run(ofMillis(1));
         // A side whose partner has failed waits for another attempt with the same code.
-        Baseline.check(simulation, () -> {}, succeeded.size() == 2 ? List.of() : List.of("transfer.", "wormhole."));
+        Baseline.check(simulation, () -> {}, exchanges == 0 ? List.of() : List.of("transfer.", "wormhole."));
+    }
+
+    private boolean exchange(Scenario scenario, String name, Scenario.Operation operation) {
+        exchanges++;
+        try {
+            return scenario.attempt(name, operation);
+        } finally {
+            exchanges--;
+        }
     }
 }

@@ -109,7 +109,7 @@ final class LargeFleetTest {
 
     @AfterEach
     void close() {
-        Baseline.close(world);
+        Baseline.closeBusy(world);
     }
 
     private void assertThatAll(String what, Duration within, Predicate<Machine> condition) {

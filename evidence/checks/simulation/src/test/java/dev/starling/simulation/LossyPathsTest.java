@@ -43,7 +43,7 @@ class LossyPathsTest {
                     .loss(conditions.loss())
                     .loopLag(ofMillis(conditions.lagMs()))) {
                 echoBetweenHomes(world, /* onlyTcp= */ seed % 2 == 0);
-                Baseline.close(world);
+                Baseline.closeBusy(world);
             } catch (PeerException e) {
                 failures.add("seed " + seed + " with " + conditions + ": " + e.getMessage());
             }

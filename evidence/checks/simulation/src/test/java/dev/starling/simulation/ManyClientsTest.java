@@ -23,6 +23,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -37,8 +38,8 @@ class ManyClientsTest {
     private final List<Peer> clients = new ArrayList<>();
 
     @AfterEach
-    void close() {
-        Baseline.close(world);
+    void close(TestInfo test) {
+        Baseline.closeBusyIfSlow(world, test);
     }
 
     private void log(PeerOptions options) {

@@ -28,6 +28,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 
 /** Overlays merge within two minutes after a partition, also if each part has more members than a mesh or a bucket holds. */
 @Tag("large")
@@ -41,8 +42,8 @@ class OverlayMergeTest {
     private final Map<String, Integer> receivers = new HashMap<>();
 
     @AfterEach
-    void close() {
-        Baseline.close(world);
+    void close(TestInfo test) {
+        Baseline.closeBusyIfSlow(world, test);
     }
 
     private void join(int count, Supplier<Peer> open) {

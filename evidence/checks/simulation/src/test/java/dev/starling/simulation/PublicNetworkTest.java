@@ -39,8 +39,10 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 
 /** A client in the model of the public IPFS network. The slow tests print the figures of docs/reference/public-network.md. */
 @Tag("large")
@@ -50,6 +52,12 @@ class PublicNetworkTest {
 
     private SimulatedWorld world;
     private PublicIpfsNetwork network;
+    private TestInfo test;
+
+    @BeforeEach
+    void remember(TestInfo current) {
+        test = current;
+    }
 
     private void open(long seed, PublicIpfsNetwork.Options options) {
         close();
@@ -64,7 +72,7 @@ class PublicNetworkTest {
     @AfterEach
     void close() {
         if (world != null) {
-            Baseline.close(world);
+            Baseline.closeBusyIfSlow(world, test);
         }
     }
 
@@ -136,6 +144,7 @@ class PublicNetworkTest {
         assertThat(counter(client, "swarm.dropped.evicted")).isPositive();
         assertThat(counter(client, "swarm.connects.too-many")).isZero();
         assertThat(held.connection().isOpen()).isTrue();
+        held.close();
     }
 
     @Test

@@ -49,7 +49,7 @@ class ReachedLimitsTest {
 
     @AfterEach
     void close() {
-        Baseline.close(world);
+        Baseline.close(world, Baseline.OPEN_STREAM);
     }
 
     private void log(PeerOptions options) {

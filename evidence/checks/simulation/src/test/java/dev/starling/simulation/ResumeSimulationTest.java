@@ -71,7 +71,12 @@ class ResumeSimulationTest {
         Baseline.check(
                 simulation,
                 () -> {},
-                List.of("resumable.", "peer.flow.", "peer.serving.InFlight", "peer.libp2p.StreamHandlerRunner"));
+                List.of(
+                        Baseline.CLAIMS,
+                        "resumable.",
+                        "peer.flow.",
+                        "peer.serving.InFlight",
+                        "peer.libp2p.StreamHandlerRunner"));
     }
 
     @SimulationTest(seeds = 4, faults = FaultKind.CLOCK_JUMP, regressions = "20270101057,none")

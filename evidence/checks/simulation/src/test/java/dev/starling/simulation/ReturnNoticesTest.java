@@ -36,7 +36,12 @@ class ReturnNoticesTest {
 
     @AfterEach
     void closeWorld() {
-        Baseline.close(world);
+        // Some clients still wait for a peer that has not returned.
+        Baseline.close(
+                world,
+                Baseline.OPEN_TUNNEL,
+                "peer.liveness.ReturnNotices waiting",
+                "peer.liveness.PeerMonitor attempts");
     }
 
     private Peer newPeer() {

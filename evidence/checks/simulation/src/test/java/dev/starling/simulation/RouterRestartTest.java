@@ -58,7 +58,7 @@ class RouterRestartTest {
             exchange(client.open(server.peerId(), ECHO));
 
             assertThat(world.elapsed().minus(restarted)).isLessThan(ofSeconds(3));
-            Baseline.close(world);
+            Baseline.close(world, resumable ? Baseline.OPEN_TUNNEL : Baseline.OPEN_STREAM);
         }
     }
 

@@ -37,7 +37,7 @@ class SeedOutageTest {
 
             // At worst, a dial has to time out, and the longest backoff follows.
             assertThat(peer.awaitReachable(ofSeconds(70))).isTrue();
-            Baseline.close(world);
+            Baseline.close(world, Baseline.OPEN_STREAM);
         }
     }
 }

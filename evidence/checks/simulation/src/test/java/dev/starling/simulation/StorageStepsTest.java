@@ -40,6 +40,7 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.ProtocolStore;
 import dev.starling.peer.journal.Journal;
 import dev.starling.reach.Ticket;
+import dev.starling.simulation.accounts.Accounts;
 import dev.starling.transfer.Listing;
 import dev.starling.transfer.Store;
 import dev.starling.transfer.StreamTransfer;
@@ -129,6 +130,7 @@ final class StorageStepsTest {
                 notes.writeBlob(kept);
                 awaitDurable(simulation, store);
             });
+            Accounts.recount(notes, "net.store.");
         });
         Node owner = simulation.nodes().getLast();
         owner.crash(ofDays(1));
@@ -235,9 +237,15 @@ final class StorageStepsTest {
                 ofSeconds(2),
                 ofMinutes(1),
                 () -> assertThat(scenario.completed()).isNotEmpty());
+        // After a restart, the check would wait for timeouts, and the disk would meanwhile write back what is not
+        // synced.
+        if (!scenario.hadRestart() && !scenario.had(FaultKind.CRASH_DURING_WRITE)) {
+            Baseline.checkIdle(simulation);
+        }
         desktop.crash(ofSeconds(1));
         assertThat(desktop.folder().resolve("a (2)")).doesNotExist();
         assertThat(Files.readString(desktop.folder().resolve("a"))).isEqualTo("x".repeat((int) listing.bytes()));
+        Baseline.checkClosed(simulation);
     }
 
     @EveryDiskStep
@@ -333,7 +341,11 @@ final class StorageStepsTest {
                     "read",
                     () -> assertThat(ipfs.block(IpfsPath.of(roots.getFirst())).toArray())
                             .isEqualTo(CONTENT));
+            // The power cut after the first run discards what a failed write has left in memory.
+            Accounts.recount(store, "ipfs.BlockStore");
         });
+        Baseline.checkIdle(simulation);
+        Baseline.checkClosed(simulation);
     }
 
     @EveryDiskStep

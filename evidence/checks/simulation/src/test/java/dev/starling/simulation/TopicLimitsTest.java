@@ -43,7 +43,8 @@ class TopicLimitsTest {
 
     @AfterEach
     void close() {
-        Baseline.close(world);
+        // The polls of a thousand topics take an hour, and a stalled validator keeps its queue.
+        Baseline.close(world, List.of("topics.RendezvousSession polls", "peer.host.Mailbox queue"));
     }
 
     private void configure(PeerOptions options) {

@@ -45,8 +45,9 @@ class TunnelSimulationTest {
         start(simulation, variety, users);
         variety.runWithFaults(ofSeconds(45));
         simulation.eventually("all tasks have a working connection", ofMinutes(2), () -> recovered.size() == users);
-        Baseline.check(simulation);
-        assertThat(Objects.requireNonNull(exposure).connections()).isZero();
+        Baseline.check(
+                simulation,
+                () -> assertThat(Objects.requireNonNull(exposure).connections()).isZero());
     }
 
     @SimulationTest(seeds = 2, regressions = "129")

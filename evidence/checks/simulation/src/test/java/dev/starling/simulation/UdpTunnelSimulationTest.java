@@ -92,10 +92,11 @@ class UdpTunnelSimulationTest {
         });
         exposure.close();
         forwardings.values().forEach(Forwarding::close);
-        Baseline.check(simulation);
-        sockets.forEach((node, local) -> assertThat(local.held())
-                .as("the readers and sockets of %s", node)
-                .isZero());
+        Baseline.check(
+                simulation,
+                () -> sockets.forEach((node, local) -> assertThat(local.held())
+                        .as("the readers and sockets of %s", node)
+                        .isZero()));
     }
 
     @EveryStep

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * Lists and checks the slots, credit, queued bytes, claims and pending entries of all programs that run in a simulated world.
@@ -17,14 +18,14 @@ import java.util.TreeMap;
  * a task's stack, a timer or the test refers to is not found.
  *
  * <p>No account can be forgotten. <b>Every mutable collection must become empty in an idle peer</b> unless {@code accounts.txt} says
- * otherwise, and the architecture tests require a line in that file for every number that the code both raises and lowers. A line consists
+ * otherwise or it is in a record that is not private, and the architecture tests require a line in that file for every number that the code both raises and lowers. A line consists
  * of a class name without {@code dev.starling}, a keyword, and {@linkplain Expression expressions}:
  *
  * <pre>
  * rpc.RpcServer          idle       calls                    zero when no operation is running
  * topics.MemberDialer    online     running                  the same, except in a peer that is trying to reconnect
  * swarm.ConnectionTable  connected  byLink byPeer            zero when the connections have ended
- * peer.flow.ByteBudget   open       usedBytes                zero when the peer is closed
+ * peer.flow.ByteBudget   open       usedBytes                zero when the peer is closed; only for what its heap budgets hold
  * kad.ValueStore         retained   values                   configuration, stored data or a bounded cache
  * kad.ValueStore         recount    bytes = values.bytes()   equal as long as the peer is open
  * mux.YamuxSender        unchecked  room                     not an account, such as a position or a countdown
@@ -46,10 +47,20 @@ public final class Accounts {
     private static final Ledger LEDGER = Ledger.read(Path.of("accounts.txt"));
     private static final Expression ROOTS = new Expression(
             "peers.peers.keySet() + handlers.alive[!process.crashed].body + placement.programs.keySet().resources");
+    private static final Expression OPEN_DRIVERS = new Expression("peers.peers.driver");
+
+    /** A process keeps the crash listener of each peer that it has opened, which is a lambda that captures the peer's driver. */
+    private static final Expression RESOURCES = new Expression("placement.programs.keySet().resources");
+
+    private static final Expression CAPTURED = new Expression("arg$1");
+    private static final Expression BUDGETS = new Expression("host.peer.streamHost.budgets");
     private static final boolean PRINTS = Boolean.getBoolean("starling.accounts.print");
 
     /** The seconds between the samples. They outlast the product's timeouts, and share no period with its timers. */
     private static final List<Double> PAUSES = List.of(0.7, 1.9, 4.9, 11.3, 19.7, 31.1, 61.3, 127.9);
+
+    /** The number of those pauses, 19 s in all, after which no idle timeout has expired yet. */
+    private static final int PROMPT_PAUSES = 4;
 
     private Accounts() {}
 
@@ -60,11 +71,27 @@ public final class Accounts {
      * @throws AssertionError with the accounts that stay wrong
      */
     public static void check(SimulatedWorld world, Stage stage, List<String> inUse) {
+        check(
+                world,
+                stage,
+                rule -> rule.recount() != null || inUse.stream().noneMatch(rule.name()::startsWith),
+                PAUSES);
+    }
+
+    /** Checks the accounts with these prefixes in an idle world, before an idle timeout can release what an operation has left behind. */
+    public static void checkPromptly(SimulatedWorld world, List<String> prefixes) {
+        check(
+                world,
+                Stage.IDLE,
+                rule -> prefixes.stream().anyMatch(rule.name()::startsWith),
+                PAUSES.subList(0, PROMPT_PAUSES));
+    }
+
+    private static void check(SimulatedWorld world, Stage stage, Predicate<Ledger.Rule> wanted, List<Double> pauses) {
         Heap heap = heapOf(world);
-        List<Imbalance> wrong = imbalances(heap, stage);
-        wrong.removeIf(one -> one.rule.recount() == null && inUse.stream().anyMatch(one.rule.name()::startsWith));
-        for (int i = 0; i < PAUSES.size() && !wrong.isEmpty(); i++) {
-            world.run(Duration.ofMillis(Math.round(PAUSES.get(i) * 1000)));
+        List<Imbalance> wrong = imbalances(heap, stage, wanted);
+        for (int i = 0; i < pauses.size() && !wrong.isEmpty(); i++) {
+            world.run(Duration.ofMillis(Math.round(pauses.get(i) * 1000)));
             // Most accounts settle by themselves. Only a new walk shows that an owner has been discarded.
             wrong.removeIf(one -> !one.rule.searchesHeap() && one.isSettled(heap));
             if (!wrong.isEmpty() && i % 2 == 1) {
@@ -75,11 +102,31 @@ public final class Accounts {
         report(stage, heap, wrong);
     }
 
-    /** Closes the world, and requires that its peers have returned what they share with the other peers of a real process. */
-    public static void close(SimulatedWorld world) {
-        Heap heap = heapOf(world);
-        world.close();
-        report(Stage.CLOSED, heap, imbalances(heap, Stage.CLOSED));
+    /** Recounts the accounts with a prefix that an object leads to. No time passes, so a program can call this between two operations. */
+    public static void recount(Object root, String prefix) {
+        Heap heap = new Heap(LEDGER, List.of(root));
+        report(
+                Stage.BUSY,
+                heap,
+                imbalances(heap, Stage.BUSY, rule -> rule.name().startsWith(prefix)));
+    }
+
+    /**
+     * Closes the peers with the given action, and requires that they have returned what they share with the other peers of a real process.
+     * This includes the peers that a running program has closed or drained earlier.
+     */
+    public static void close(SimulatedWorld world, Runnable close) {
+        Heap none = new Heap(LEDGER, List.of());
+        List<Object> drivers = OPEN_DRIVERS.values(world, none);
+        for (Object resource : RESOURCES.values(world, none)) {
+            if (resource.getClass().getName().contains(".SimulatedPeerDriver$$")) {
+                drivers.addAll(CAPTURED.values(resource, none));
+            }
+        }
+        List<Object> budgets = BUDGETS.values(drivers, none);
+        close.run();
+        Heap heap = new Heap(LEDGER, budgets);
+        report(Stage.CLOSED, heap, imbalances(heap, Stage.CLOSED, _ -> true));
     }
 
     /** Returns the total of each account that is in use, including those that are retained. */
@@ -97,9 +144,9 @@ public final class Accounts {
         return new Heap(LEDGER, ROOTS.values(world, new Heap(LEDGER, List.of())));
     }
 
-    private static List<Imbalance> imbalances(Heap heap, Stage stage) {
+    private static List<Imbalance> imbalances(Heap heap, Stage stage, Predicate<Ledger.Rule> wanted) {
         List<Imbalance> wrong = new ArrayList<>();
-        heap.forEachRule(rule -> rule.stages().contains(stage), (owner, rule) -> {
+        heap.forEachRule(rule -> rule.stages().contains(stage) && wanted.test(rule), (owner, rule) -> {
             long excess = rule.excess(owner, heap);
             if (excess != 0) {
                 wrong.add(new Imbalance(owner, rule, excess, rule.account().entries(owner, heap)));

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code name} reads a field, and {@code name()} calls a method that changes nothing. On a collection, an array or a map, they apply
  *       to each element or value. The exception is {@code keySet()}.
  *   <li>{@code *} takes the elements or values themselves, and a number replaces each of them.
+ *   <li>{@code NAME} keeps the enum constants with that name.
  *   <li>{@code halves()} adds the two counts that are packed into a {@code long}.
  *   <li>{@code [path]} keeps the elements for which the path is not zero, and {@code [!path]} keeps the others.
  *   <li>{@code Class<paths>} finds all reachable objects of that class from which the paths lead to this object.
@@ -96,6 +97,13 @@ final class Expression {
         if (Character.isDigit(name.charAt(0))) {
             Long constant = Long.valueOf(name);
             return onElements((value, heap, results) -> results.add(constant));
+        }
+        if (Character.isUpperCase(name.charAt(0))) {
+            return onElements((value, heap, results) -> {
+                if (((Enum<?>) value).name().equals(name)) {
+                    results.add(value);
+                }
+            });
         }
         return switch (name) {
             case "halves()" -> (value, heap, results) -> results.add((amountOf(value) >> 32) + (int) amountOf(value));

@@ -137,7 +137,9 @@ final class Ledger {
         Class<?> type = field.getType();
         String name = nameOf(owner);
         boolean isTable = name.startsWith("tables.") || SIZES.containsKey(owner.getSimpleName());
-        if (owner.isRecord() || owner.isHidden() || field.isSynthetic() || name.startsWith("sim.") || isTable) {
+        // A private record holds the state of its owner, whereas the others are messages and values.
+        boolean isValue = owner.isRecord() && !Modifier.isPrivate(owner.getModifiers());
+        if (isValue || owner.isHidden() || field.isSynthetic() || name.startsWith("sim.") || isTable) {
             return null;
         }
         String size = SIZES.get(type.getSimpleName());
