@@ -6,8 +6,10 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.encoding.Multiaddr;
+import dev.starling.junit.FaultKind;
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
+import dev.starling.junit.SimulationTest;
 import dev.starling.peer.DrainReport;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -16,6 +18,7 @@ import dev.starling.peer.Subscription;
 import dev.starling.rpc.RpcCodec;
 import dev.starling.rpc.RpcException;
 import dev.starling.rpc.RpcMethod;
+import dev.starling.simulation.accounts.Accounts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +28,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 
 /** The guarantees of docs/protocol/rpc.md, and those of cancelling and draining calls. */
 final class RpcStepsTest {
@@ -40,7 +44,9 @@ final class RpcStepsTest {
     private final Set<String> refused = new TreeSet<>();
     private final Set<String> failed = new TreeSet<>();
     private final Set<String> drained = new TreeSet<>();
+    private final Set<String> thrown = new TreeSet<>();
     private int requests;
+    private boolean nextHandlerThrows;
 
     @EveryStep
     void overlapping_calls_run_at_most_once_and_a_drain_finishes_or_reports_them(Simulation simulation) {
@@ -58,18 +64,30 @@ final class RpcStepsTest {
             assertThat(scenario.completed()).containsExactly("ann", "ben");
             assertThat(running).isEmpty();
         });
-        simulation.world().run(ofMinutes(1));
+        // A client that has restarted cannot cancel its calls, so only a timeout returns their slots.
+        simulation.world().run(scenario.hadRestart() ? ofMinutes(1) : ofSeconds(3));
+        nextHandlerThrows = false;
         IntStream.range(0, CALLS_MAX)
                 .mapToObj(number -> STORE.callAsync(
                         ann.peer().orElseThrow(), scenario.address(server), "last " + number, Scenario.TIMEOUT))
                 .toList()
                 .forEach(call -> assertThat(call.await(Scenario.TIMEOUT)).isPresent());
+        checkAccounts(simulation, scenario);
+    }
+
+    /** Only the calls of a node that has restarted may need a timeout to end. */
+    private static void checkAccounts(Simulation simulation, Scenario scenario) {
+        if (!scenario.hadRestart()) {
+            Accounts.checkPromptly(simulation.world(), List.of("rpc.", "peer.serving.InFlight"));
+        }
         Baseline.check(simulation);
     }
 
     private void serve(Scenario scenario, Node node) {
         Peer peer = scenario.openAlone(node);
         Subscription method = register(scenario, peer);
+        // Only the network's exceptions can be used, because any other exception of a handler fails the simulation.
+        node.cancelWith("throw in a handler", () -> nextHandlerThrows = true);
         node.cancelWith("close the method", () -> {
             method.close();
             register(scenario, peer);
@@ -106,6 +124,11 @@ final class RpcStepsTest {
             try {
                 call.interruptOnCancel();
                 scenario.work();
+                if (nextHandlerThrows) {
+                    nextHandlerThrows = false;
+                    thrown.add(request);
+                    throw new PeerException(PeerException.Code.TIMEOUT, "a nested call has failed");
+                }
                 stored.add(request);
                 return request;
             } finally {
@@ -122,10 +145,15 @@ final class RpcStepsTest {
             assertThat(call.await(Scenario.TIMEOUT.plusSeconds(2))).contains(request);
             assertThat(stored).contains(request);
         } catch (RpcException e) {
-            assertThat(e.code()).isEqualTo(RpcException.UNAVAILABLE);
-            refused.add(request);
+            if (thrown.contains(request)) {
+                assertThat(e.code()).isEqualTo(RpcException.INTERNAL);
+            } else {
+                assertThat(e.code()).isEqualTo(RpcException.UNAVAILABLE);
+                refused.add(request);
+            }
             throw new IOException(e);
         } catch (PeerException e) {
+            assertThat(thrown).as("the calls whose handler has thrown").doesNotContain(request);
             failed.add(request);
             throw e;
         }
@@ -160,11 +188,26 @@ final class RpcStepsTest {
         simulation.runWithFaults(ofSeconds(2));
         simulation.eventually(
                 "the handler has ended", scenario.hadRestart() ? ofMinutes(1) : ofSeconds(3), running::isEmpty);
-        Baseline.check(simulation);
+        checkAccounts(simulation, scenario);
     }
 
     @EveryStep
     void a_drain_that_reports_no_loss_has_delivered_the_response(Simulation simulation) {
+        drainDuringCall(simulation, /* resetsAtClient= */ false);
+    }
+
+    /** The server cannot know whether a client that resets its stream has read the response, so the report may be clean. */
+    @SimulationTest(
+            everyStep = true,
+            seeds = 2,
+            faults = {FaultKind.STREAM_RESET, FaultKind.CONNECTION_RESET})
+    @Tag("large")
+    @Tag("steps")
+    void a_drain_ends_although_its_client_resets_the_call(Simulation simulation) {
+        drainDuringCall(simulation, /* resetsAtClient= */ true);
+    }
+
+    private void drainDuringCall(Simulation simulation, boolean resetsAtClient) {
         Scenario scenario = new Scenario(simulation);
         List<DrainReport> reports = new ArrayList<>();
         Node server = scenario.node("server", node -> {
@@ -187,9 +230,18 @@ final class RpcStepsTest {
                         .isNotEmpty();
             }
         });
+        (resetsAtClient ? server : client).excludeFaults(FaultKind.STREAM_RESET, FaultKind.CONNECTION_RESET);
         scenario.warmUp()
                 .run(ofSeconds(2), ofSeconds(12), () -> assertThat(reports).isNotEmpty());
-        Baseline.check(simulation);
+        checkAccounts(simulation, scenario);
+        if (!resetsAtClient
+                && !scenario.hadRestart()
+                && !scenario.had(FaultKind.CANCELLATION)
+                && reports.getFirst().isClean()) {
+            assertThat(failed)
+                    .as("the calls whose response a clean drain has lost")
+                    .noneMatch(stored::contains);
+        }
         if (!scenario.mayFail()) {
             assertThat(reports).containsExactly(DrainReport.CLEAN);
             assertThat(failed).as("the failed calls of %s", client).noneMatch(begun::contains);

@@ -52,6 +52,7 @@ final class StreamStepsTest {
     private int handlers;
     private int served;
     private int opened;
+    private boolean nextHandlerThrows;
 
     @EveryStep
     void a_stream_delivers_everything_or_fails_however_it_ends(Simulation simulation) {
@@ -64,6 +65,7 @@ final class StreamStepsTest {
                 echo(scenario, stream);
             };
             Subscription subscription = peer.handle(ECHO, handler);
+            letHandlerThrow(node);
             node.cancelWith("drain the protocol", () -> {
                 subscription.drain(Scenario.WORK);
                 peer.handle(ECHO, handler);
@@ -112,7 +114,10 @@ final class StreamStepsTest {
     @EveryStep
     void an_http_body_arrives_whole_or_fails(Simulation simulation) {
         Scenario scenario = new Scenario(simulation);
-        Node server = scenario.node("server", node -> serveHttp(scenario, node, scenario.openAlone(node)));
+        Node server = scenario.node("server", node -> {
+            serveHttp(scenario, node, scenario.openAlone(node));
+            letHandlerThrow(node);
+        });
         runClients(simulation, scenario, node -> {
             PeerHttpClient client = PeerHttpClient.on(scenario.openAlone(node));
             long length = node.name().equals("ann") ? DATA.length : -1;
@@ -140,7 +145,7 @@ final class StreamStepsTest {
                         "/echo",
                         exchange -> counted(() -> {
                             assertThat(exchange.body().readAllBytes()).isEqualTo(DATA);
-                            writeInHalves(
+                            respond(
                                     scenario,
                                     exchange.respondStreaming(
                                             200, Long.parseLong(exchange.query().orElseThrow())));
@@ -198,6 +203,7 @@ final class StreamStepsTest {
                 "server",
                 node -> ResumableStreams.on(scenario.openAlone(node)).handle(ECHO, ofSeconds(30), stream -> {
                     node.cancelWith("reset", stream::reset);
+                    letHandlerThrow(node);
                     echo(scenario, stream);
                 }));
         runClients(simulation, scenario, node -> {
@@ -227,6 +233,7 @@ final class StreamStepsTest {
             Tunnels tunnels = Tunnels.on(scenario.openAlone(node)).resumeTimeout(Scenario.TIMEOUT);
             Runnable expose = () -> exposures.add(tunnels.serve("echo", stream -> echo(scenario, stream), _ -> true));
             expose.run();
+            letHandlerThrow(node);
             node.cancelWith("drain", () -> {
                 exposures.getLast().drain(Scenario.WORK);
                 expose.run();
@@ -242,11 +249,15 @@ final class StreamStepsTest {
                 exposures.getLast().allow(_ -> true);
             });
         });
-        runClients(simulation, scenario, node -> {
-            RemoteService service = Tunnels.on(scenario.openAlone(node)).service(scenario.address(server), "echo");
-            scenario.complete(node.name(), () -> exchange(scenario, node, service.open()));
-        });
-        assertThat(exposures.getLast().connections()).isZero();
+        runClients(
+                simulation,
+                scenario,
+                node -> {
+                    RemoteService service =
+                            Tunnels.on(scenario.openAlone(node)).service(scenario.address(server), "echo");
+                    scenario.complete(node.name(), () -> exchange(scenario, node, service.open()));
+                },
+                () -> assertThat(exposures.getLast().connections()).isZero());
     }
 
     @EveryStep
@@ -320,23 +331,47 @@ final class StreamStepsTest {
         simulation.runWithFaults(ofSeconds(3));
         simulation.world().run(ofSeconds(1));
         assertThat(handlers).isEqualTo(scenario.had(FaultKind.CANCELLATION) ? 0 : 1);
+        if (handlers == 0) {
+            Baseline.checkIdle(simulation);
+        }
+        Baseline.checkClosed(simulation);
     }
 
     private void runClients(Simulation simulation, Scenario scenario, Node.Program client) {
+        runClients(simulation, scenario, client, () -> {});
+    }
+
+    private void runClients(Simulation simulation, Scenario scenario, Node.Program client, Runnable released) {
         scenario.warmUp().node("ann", client);
         scenario.node("ben", client).excludeFaults(FaultKind.values());
         scenario.run(ofSeconds(3), DEADLINE, () -> {
             assertThat(scenario.completed()).containsExactly("ann", "ben");
             assertThat(handlers).as("the running handlers").isZero();
         });
-        Baseline.check(simulation);
+        Baseline.check(simulation, released);
     }
 
     private void echo(Scenario scenario, Stream stream) throws IOException {
         counted(() -> {
             assertThat(stream.readAll(DATA.length)).isEqualTo(DATA);
-            writeInHalves(scenario, stream.output());
+            respond(scenario, stream.output());
         });
+    }
+
+    /** The handler throws an exception of the network, because any other would fail the simulation. */
+    private void letHandlerThrow(Node server) {
+        server.cancelWith("throw in a handler", () -> nextHandlerThrows = true);
+    }
+
+    /** Writes the data, or throws after half of it, which the client must not take for the whole. */
+    private void respond(Scenario scenario, OutputStream out) throws IOException {
+        if (nextHandlerThrows) {
+            nextHandlerThrows = false;
+            out.write(DATA, 0, HALF);
+            out.flush();
+            throw new PeerException(PeerException.Code.TIMEOUT, "a nested call has failed");
+        }
+        writeInHalves(scenario, out);
     }
 
     private void counted(Scenario.Operation handler) throws IOException {
