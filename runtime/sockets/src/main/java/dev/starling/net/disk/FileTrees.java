@@ -27,7 +27,8 @@ public final class FileTrees {
         return attributes(path).filter(BasicFileAttributes::isRegularFile).isPresent();
     }
 
-    private static Optional<BasicFileAttributes> attributes(Path path, LinkOption... options) throws IOException {
+    /** Returns the attributes of a path, or empty if it does not exist. It throws on a disk error. */
+    public static Optional<BasicFileAttributes> attributes(Path path, LinkOption... options) throws IOException {
         try {
             return Optional.of(Files.readAttributes(path, BasicFileAttributes.class, options));
         } catch (FileSystemException e) {

@@ -10,13 +10,13 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * A file that is written under a {@link TemporaryPath}, synced, and only then given its name. After a failure, a kill or a power loss,
@@ -71,16 +71,18 @@ public final class StagedFile implements Closeable {
 
     /** Creates or replaces a file that the user manages. A symbolic link keeps pointing to its target, and a pipe or a device receives the content. */
     public static void replaceTarget(Path given, byte[] content, Access access) throws IOException {
-        if (isPipeOrDevice(given)) {
+        Path file = followLinks(given);
+        if (FileTrees.attributes(given).filter(StagedFile::isPipeOrDevice).isPresent()) {
             Files.write(given, content, StandardOpenOption.WRITE);
-            return;
+        } else {
+            replace(file, content, access);
         }
-        replace(followLinks(given), content, access);
     }
 
     /** Creates or replaces a file. A symbolic link is itself replaced, so that it cannot redirect the content to another file. */
     public static void replace(Path file, byte[] content, Access access) throws IOException {
-        boolean inherits = access == Access.DEFAULT && OwnerOnly.isPosix(file) && isRegularFile(file);
+        boolean inherits =
+                access == Access.DEFAULT && OwnerOnly.isPosix(file) && is(file, BasicFileAttributes::isRegularFile);
         try (StagedFile staged = new StagedFile(file, inherits ? Access.OWNER_ONLY : access)) {
             if (inherits) {
                 Files.setPosixFilePermissions(staged.temporary.path(), Files.getPosixFilePermissions(file));
@@ -93,27 +95,27 @@ public final class StagedFile implements Closeable {
     /** Returns whether the path is a pipe or a device, which is written to and not replaced. */
     public static boolean isPipeOrDevice(Path given) {
         try {
-            BasicFileAttributes attributes = Files.readAttributes(given, BasicFileAttributes.class);
-            return !attributes.isRegularFile() && !attributes.isDirectory();
+            return isPipeOrDevice(Files.readAttributes(given, BasicFileAttributes.class));
         } catch (IOException absentOrUnreadable) {
             return false;
         }
     }
 
-    /** Unlike {@code Files.isRegularFile}, this does not take an error for an absent file, whose successor would get wider permissions. */
-    private static boolean isRegularFile(Path file) throws IOException {
-        try {
-            return Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
-                    .isRegularFile();
-        } catch (NoSuchFileException absent) {
-            return false;
-        }
+    private static boolean isPipeOrDevice(BasicFileAttributes file) {
+        return !file.isRegularFile() && !file.isDirectory();
+    }
+
+    /** Tests a path without following a link. An error is not taken for absence, because a new file gets other permissions and replaces a link. */
+    private static boolean is(Path file, Predicate<BasicFileAttributes> kind) throws IOException {
+        return FileTrees.attributes(file, LinkOption.NOFOLLOW_LINKS)
+                .filter(kind)
+                .isPresent();
     }
 
     /** Follows symbolic links, even if the final target does not exist yet. */
     private static Path followLinks(Path given) throws IOException {
         Path file = given;
-        for (int links = 0; Files.isSymbolicLink(file); links++) {
+        for (int links = 0; is(file, BasicFileAttributes::isSymbolicLink); links++) {
             if (links == LINKS_MAX) {
                 throw new FileSystemException(
                         given.toString(), null, "it is a link that leads to itself; name another file");

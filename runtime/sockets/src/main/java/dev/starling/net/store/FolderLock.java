@@ -1,5 +1,6 @@
 package dev.starling.net.store;
 
+import dev.starling.net.disk.FileTrees;
 import dev.starling.net.disk.OwnerOnly;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.disk.VirtualDisk;
@@ -62,13 +63,15 @@ final class FolderLock implements AutoCloseable {
                 .fileKey();
     }
 
-    /** Tests whether the locked file is still in the folder. It is not if the folder was removed. */
-    boolean isIntact() {
-        try {
-            return Objects.equals(fileKey, currentKey());
-        } catch (IOException gone) {
-            return false;
-        }
+    /**
+     * Tests whether the locked file is still in the folder. It is not if the folder was removed.
+     *
+     * @throws IOException if that is unknown; a renewal would then open the same file again, which releases the lock
+     */
+    boolean isIntact() throws IOException {
+        return FileTrees.attributes(folder.resolve(NAME))
+                .filter(file -> Objects.equals(fileKey, file.fileKey()))
+                .isPresent();
     }
 
     /**
