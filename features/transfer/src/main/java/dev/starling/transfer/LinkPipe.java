@@ -1,5 +1,6 @@
 package dev.starling.transfer;
 
+import dev.starling.core.Env;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.concurrent.MessageQueue;
@@ -28,13 +29,17 @@ final class LinkPipe implements SocketPipe, LinkHandler {
      */
     private static final int TIMEOUT_STEPS = 6;
 
-    /** A half-closed link sends no keep-alives, so it would wait forever for the FIN of a machine that has crashed. */
+    /** A half-closed link sends no keep-alives, so it would wait forever for the FIN of a machine that has crashed. Progress restarts this time. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofMinutes(2);
 
     private final ProtocolHost host;
     private final Link link;
     private final String path;
     private final boolean relayed;
+
+    // These two fields are confined to the link's event loop.
+    private LinkLoop.@Nullable Timer closeTimer;
+    private boolean linkClosed;
 
     /** Guards the following fields. */
     private final Object lock = new Object();
@@ -250,11 +255,19 @@ final class LinkPipe implements SocketPipe, LinkHandler {
         synchronized (lock) {
             finished = true;
         }
-        LinkLoop loop = link.loop();
-        loop.execute(() -> {
-            link.finish();
-            loop.timer(link::abort).at(loop.nowNs() + CLOSE_TIMEOUT.toNanos());
+        link.loop().execute(() -> {
+            if (closeTimer == null && !linkClosed) {
+                closeTimer = link.loop().timer(link::abort);
+                restartCloseTimer();
+                link.finish();
+            }
         });
+    }
+
+    private void restartCloseTimer() {
+        if (closeTimer != null) {
+            closeTimer.at(linkClosed ? Env.NEVER : link.loop().nowNs() + CLOSE_TIMEOUT.toNanos());
+        }
     }
 
     @Override
@@ -304,6 +317,7 @@ final class LinkPipe implements SocketPipe, LinkHandler {
         synchronized (lock) {
             unsentBytes -= bytes;
         }
+        restartCloseTimer();
         changed();
     }
 
@@ -320,6 +334,8 @@ final class LinkPipe implements SocketPipe, LinkHandler {
         synchronized (lock) {
             closeReason = reason.isEmpty() ? code : reason;
         }
+        linkClosed = true;
+        restartCloseTimer();
         changed();
     }
 }
