@@ -251,6 +251,10 @@ final class NeighbourStreams implements OutboundStream.Listener, InboundStream.L
             if (streams.size() > INBOUND_MAX) {
                 streams.removeFirst().reset();
             }
+            OutboundStream opposite = outbound.get(peer);
+            if (opposite != null) {
+                opposite.neighbourFinished(false);
+            }
             if (up.containsKey(peer)) {
                 stream.resume();
             }
@@ -266,8 +270,11 @@ final class NeighbourStreams implements OutboundStream.Listener, InboundStream.L
     public void onFinished(InboundStream finished) {
         PeerId peer = finished.connection.remote();
         OutboundStream opposite = outbound.containsKey(peer) ? outbound.get(peer) : lost.get(peer, loop.nowNs());
-        if (opposite != null && opposite.connection.equals(finished.connection)) {
-            opposite.onNeighbourFinished();
+        // A neighbour that has opened a later stream has only moved to another connection.
+        List<InboundStream> streams = inboundOf(peer);
+        boolean hasMoved = streams.contains(finished) && !streams.getLast().equals(finished);
+        if (opposite != null && opposite.connection.equals(finished.connection) && !hasMoved) {
+            opposite.neighbourFinished(true);
         }
     }
 

@@ -135,8 +135,9 @@ final class OutboundStream implements StreamUse.Result<GossipVersion> {
         wake();
     }
 
-    void onNeighbourFinished() {
-        neighbourFinished = true;
+    /** Records whether the neighbour has finished its latest stream. */
+    void neighbourFinished(boolean finished) {
+        neighbourFinished = finished;
     }
 
     /** Returns whether the stream has failed although its neighbour has not left. QUIC gives an abort and a close the same code. */
