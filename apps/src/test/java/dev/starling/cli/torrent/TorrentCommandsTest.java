@@ -82,6 +82,27 @@ final class TorrentCommandsTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Symbolic links need a privilege on Windows.")
+    void an_unfinished_download_is_not_completed_through_a_linked_subfolder(@TempDir Path folder) throws Exception {
+        Path album = Files.createDirectories(folder.resolve("album/songs")).getParent();
+        Files.writeString(album.resolve("cover"), "c".repeat(1 << 20));
+        Files.writeString(album.resolve("songs/first"), "music");
+        String torrent = folder.resolve("album.torrent").toString();
+        assertThat(Cli.run("torrent", "create", album.toString(), "--output", torrent)
+                        .exitCode())
+                .isZero();
+        Path elsewhere = Files.move(album.resolve("songs"), folder.resolve("elsewhere"));
+        Files.delete(elsewhere.resolve("first"));
+        Files.createSymbolicLink(album.resolve("songs"), elsewhere);
+
+        Result refused = Cli.run(onLoopback("torrent", "get", torrent, "--output", folder.toString()));
+
+        assertThat(refused.exitCode()).isNotZero();
+        assertThat(refused.out() + refused.err()).contains("songs is a symbolic link");
+        assertThat(elsewhere).isEmptyDirectory();
+    }
+
+    @Test
     void a_tracker_may_be_pasted_and_name_a_container(@TempDir Path folder) throws Exception {
         String original = Files.writeString(folder.resolve("a"), "a").toString();
         Path torrent = folder.resolve("a.torrent");

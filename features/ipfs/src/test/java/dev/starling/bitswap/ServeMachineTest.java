@@ -117,6 +117,15 @@ class ServeMachineTest {
     }
 
     @Test
+    void a_block_that_is_added_just_after_a_job_has_looked_for_it_is_served() {
+        send(ANN, Kind.WANT_BLOCK, 1);
+        feed(new Input.Added(List.of(WantMachineTest.cid(1).hash())));
+        finish(ANN, 1, true, 0);
+
+        assertThat(finish(ANN, 1, false, 10)).containsExactly(1);
+    }
+
+    @Test
     void a_missing_block_is_served_when_it_is_added_unless_the_peer_has_left() {
         for (PeerId peer : List.of(ANN, BOB)) {
             send(peer, Kind.WANT_BLOCK, 1);

@@ -268,6 +268,17 @@ abstract class ShutdownAndCancellation {
     }
 
     @Test
+    void a_second_drain_with_a_later_deadline_does_not_prolong_the_wait() {
+        serve();
+        beginSlowCall();
+        Pending<DrainReport> first = spawn(() -> server.drain(ofMillis(300)));
+        eventually(server::isDraining);
+        Pending<DrainReport> second = spawn(() -> server.drain(Duration.ofSeconds(Long.MAX_VALUE)));
+        assertThat(get(first).cutOff()).hasSize(1);
+        get(second);
+    }
+
+    @Test
     void a_drain_reports_each_aborted_operation_once() {
         serve();
         ECHO.callAsync(client, address, "quick", LONG).await(LONG);

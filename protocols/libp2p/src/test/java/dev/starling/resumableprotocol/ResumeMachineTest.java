@@ -230,6 +230,16 @@ class ResumeMachineTest {
     }
 
     @Test
+    void a_close_frame_that_is_lost_with_its_carrier_is_repeated_on_the_next_one() {
+        open();
+        opener.feed(new ResumeInput.Abort(CloseReason.RESET));
+        assertThat(opener.poll(1, 65_000)).isTrue();
+        cut(1);
+        open();
+        assertThat(acceptor.ended).isEqualTo(CloseReason.RESET);
+    }
+
+    @Test
     void a_delayed_attempt_does_not_displace_a_later_one() {
         open();
         attach();

@@ -206,6 +206,20 @@ class JobMachineTest {
     }
 
     @Test
+    void a_unit_that_is_given_up_is_taken_from_its_other_workers() {
+        Bench bench = new Bench(WorkRules.DEFAULT, 2);
+        int unit = bench.ask(ANN);
+        int own = bench.ask(OWN);
+        assertThat(bench.machine.parts(unit)).contains(ANN);
+
+        List<OverlayOutput<WorkMessage, WorkEvent>> outputs =
+                bench.job.receive(OWN, new WorkMessage.Return(own, WorkMessage.Why.REFUSED));
+
+        assertThat(outputs).contains(new OverlayOutput.Send<>(ANN, new WorkMessage.Drop(unit)));
+        assertThat(bench.machine.parts(unit)).isEmpty();
+    }
+
+    @Test
     void a_unit_that_is_given_back_says_nothing_against_it() {
         Bench bench = new Bench(WorkRules.always(1), 1);
         for (int i = 0; i < 100; i++) {

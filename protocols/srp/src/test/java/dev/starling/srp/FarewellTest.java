@@ -27,6 +27,28 @@ class FarewellTest {
     }
 
     @Test
+    void a_peer_that_stops_delivers_all_messages_that_it_has_received() {
+        Lan lan = Lan.of(3, 2, SrpConfig.DEFAULT);
+        lan.run(15 * SECOND);
+        Lan.Node author = lan.nodes.get(2);
+        Lan.Node reader = lan.nodes.get(3);
+        author.sent.clear();
+        lan.filter = send -> false;
+        for (int i = 0; i < 20; i++) {
+            author.command(new SrpCommand.Publish(i, Lan.KEYS, null, Bytes.utf8("m" + i), null, 0, false));
+        }
+        lan.run(SECOND);
+
+        author.sent.stream()
+                .filter(send -> send.to().equals(reader.main))
+                .forEach(send -> lan.arrive(author.main, reader.main, send.data()));
+        assertThat(reader.delivered()).isEmpty();
+        reader.command(new SrpCommand.Stop());
+
+        assertThat(reader.delivered()).hasSize(20);
+    }
+
+    @Test
     void a_farewell_that_another_has_forged_costs_one_question() {
         Lan lan = Lan.of(2, 1, SrpConfig.DEFAULT);
         lan.run(15 * SECOND);

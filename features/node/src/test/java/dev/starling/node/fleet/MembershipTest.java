@@ -107,6 +107,18 @@ final class MembershipTest {
     }
 
     @Test
+    void a_forged_list_is_refused_whatever_its_version() {
+        Identity intruder = Identity.generate(random);
+        Member entry = new Member("intruder", ticket(intruder), false, false);
+        for (long version = 1; version <= three.version() + 1; version++) {
+            Signed forged = MemberList.sign(
+                            laptop, version, new TreeMap<>(Map.of(intruder.peerId(), entry)), FleetSeeds.NONE)
+                    .signed();
+            assertThatThrownBy(() -> three.merge(with(three, 2, forged))).hasMessageContaining("signature");
+        }
+    }
+
+    @Test
     void only_the_member_itself_can_confirm_and_only_what_it_knows() {
         Membership confirmed = lost.confirm(desktop).merge(three.confirm(nas));
         assertThat(confirmed.unconfirmed(laptop.peerId())).containsExactly("nas");

@@ -64,6 +64,7 @@ final class FaultyFolder implements LogFolder {
     private final TreeMap<String, Inode> entries = new TreeMap<>();
     private final TreeMap<String, Inode> durableEntries = new TreeMap<>();
     private final List<EntryChange> unforcedEntries = new ArrayList<>();
+    private Runnable beforeNextWrite = () -> {};
     private Mode mode = Mode.FINE;
     private long roomBytes;
     private double errorRate;
@@ -93,6 +94,11 @@ final class FaultyFolder implements LogFolder {
     /** After so many more operations that change anything, each one fails, until {@link #powerFailure()}. */
     void failAfter(long operations) {
         operationsLeft = operations;
+    }
+
+    /** Runs an action once, as another thread could while the next write is under way. */
+    void beforeNextWrite(Runnable action) {
+        beforeNextWrite = action;
     }
 
     boolean failed() {
@@ -193,6 +199,9 @@ final class FaultyFolder implements LogFolder {
     }
 
     private void mayWrite() throws IOException {
+        Runnable due = beforeNextWrite;
+        beforeNextWrite = () -> {};
+        due.run();
         if (mode == Mode.READ_ONLY) {
             throw new IOException("Read-only file system");
         }

@@ -63,6 +63,17 @@ class FileJournalTest {
     }
 
     @Test
+    void a_replacement_that_is_requested_during_a_write_removes_the_written_entries() throws IOException {
+        FileJournal journal = open(folder);
+        journal.append(FIRST);
+        folder.beforeNextWrite(() -> journal.replace(SNAPSHOT));
+        journal.write();
+        journal.write();
+
+        assertThat(open(folder).entries()).containsExactly(SNAPSHOT);
+    }
+
+    @Test
     void entries_survive_a_full_disk_and_are_written_once_there_is_space() throws IOException {
         FileJournal journal = open(folder);
         journal.append(FIRST);
