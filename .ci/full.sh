@@ -16,7 +16,7 @@ step endurance alone 600 evidence/system/endurance/run --connects 10000 --dials 
 step leaks alone 600 env LEAKS=paranoid evidence/system/endurance/run --connects 500 --dials 500 --transport ws --security tls
 
 # The gate has run the system tests, but two of them are larger with all seeds. The steps fresh-seeds run the simulation's module.
-tests=(evidence/test --isolated --all-seeds --tags 'slow | !system')
+tests=(evidence/test --isolated --check-tags --all-seeds --tags 'slow | !system')
 part library
 step protocols 110 1200 "${tests[@]}" protocols
 step runtime 90 1200 "${tests[@]}" runtime
@@ -29,7 +29,7 @@ step others 70 1200 "${tests[@]}" apps launcher dist evidence '!dev.starling.sim
 
 # JDK 21 lacks the foreign function API that DatagramBatcherTest needs.
 part java21
-tests=(evidence/test --isolated --java21 --tags '!slow')
+tests=(evidence/test --isolated --check-tags --java21 --tags '!slow')
 step runtime 90 1200 "${tests[@]}" runtime '!SmallDiskTest,!DatagramBatcherTest'
 step others 100 1200 "${tests[@]}" protocols features dist
 

@@ -16,7 +16,7 @@ step java idle 4200 evidence/checks/lint/run java
 step shell 100 900 evidence/checks/lint/run shell
 
 part junit
-tests=(.ci/german evidence/test --isolated --tags '(large | system) & !slow')
+tests=(.ci/german evidence/test --isolated --check-tags --tags '(large | system) & !slow')
 # system/crash in the full tier gives SmallDiskTest its disk.
 step runtime 70 1200 "${tests[@]}" runtime '!SmallDiskTest'
 step features 70 1200 "${tests[@]}" features

@@ -7,7 +7,7 @@ import java.util.Set;
 final class TagRule {
     private static final double UNTAGGED_CPU_SECONDS_MAX = 10;
     private static final double LARGE_CPU_SECONDS_MAX = 90;
-    private static final double SLOW_SECONDS_MIN = 1;
+    private static final double SLOW_SECONDS_MIN = 0.5;
 
     private TagRule() {}
 

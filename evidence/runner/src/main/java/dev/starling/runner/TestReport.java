@@ -22,6 +22,7 @@ import org.junit.platform.launcher.TestIdentifier;
 final class TestReport implements TestExecutionListener {
     private static final double LONG_TEST_SECONDS = 1;
     private static final boolean CHECKS_TAGS = Boolean.getBoolean("starling.test.check-tags");
+    private static final boolean HAS_ALL_SEEDS = "full".equals(System.getProperty("starling.test.tier"));
     private static final Pattern FRAMEWORK_FRAME =
             Pattern.compile("\\s+at (org\\.junit\\.|dev\\.starling\\.runner\\.TestRun\\.).*");
 
@@ -80,6 +81,8 @@ final class TestReport implements TestExecutionListener {
         if (CHECKS_TAGS && source instanceof MethodSource && !isInvocation(test)) {
             Set<String> tags = test.getTags().stream().map(TestTag::getName).collect(Collectors.toSet());
             TagRule.correction(tags, seconds, (cpuNs() - start.cpuNs()) / 1e9)
+                    // The other tags describe a test with the few seeds of its own tier.
+                    .filter(tag -> !HAS_ALL_SEEDS || tags.contains("slow"))
                     .ifPresent(tag -> fail(name(test) + " needs the tag " + tag + " (" + cost(start, seconds) + ")"));
         }
         if (source instanceof ClassSource) {

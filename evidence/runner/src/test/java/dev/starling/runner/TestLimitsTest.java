@@ -22,8 +22,8 @@ final class TestLimitsTest {
 
     @Test
     void a_tag_must_fit_the_measured_time() {
-        assertThat(TagRule.correction(Set.of("slow"), 3, 0.5)).contains("large");
-        assertThat(TagRule.correction(Set.of("slow", "system"), 30, 0.5)).isEmpty();
+        assertThat(TagRule.correction(Set.of("slow"), 3, 0.2)).contains("large");
+        assertThat(TagRule.correction(Set.of("slow", "system"), 30, 0.2)).isEmpty();
         assertThat(TagRule.correction(Set.of(), 20, 20)).contains("large");
         assertThat(TagRule.correction(Set.of("large"), 20, 20)).isEmpty();
         assertThat(TagRule.correction(Set.of("large"), 200, 200)).contains("slow");
