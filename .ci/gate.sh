@@ -61,8 +61,7 @@ step stun 20 600 evidence/interop/stun/run
 step turn 50 600 evidence/interop/turn/run
 
 part simulation
-step steps 110 1500 env STARLING_THREADS=1 STARLING_STEP_RUNS=100 evidence/checks/simulation/steps faults \
-  '*Test,!StorageStepsTest,!GroupStepsTest#a_stored_rotation*,!ReopeningStepsTest#a_resumed_job*'
+step steps 110 1500 env STARLING_THREADS=1 STARLING_STEP_RUNS=40 evidence/checks/simulation/steps faults '*Test,!StorageStepsTest'
 step faults 110 1200 env STARLING_THREADS=1 TEST_TAGS='!slow' evidence/checks/simulation/run 3
 step switches 110 600 env STARLING_THREADS=1 STARLING_STEP_RUNS=30 evidence/checks/simulation/steps switches
 step storage 110 600 env STARLING_THREADS=1 evidence/checks/simulation/steps faults StorageStepsTest

@@ -10,6 +10,10 @@ final class JobErrors {
     private JobErrors() {}
 
     static IllegalArgumentException noPeer(int number, Collection<Integer> there) {
+        if (!there.isEmpty() && number >= 0 && number < Collections.max(there)) {
+            return new IllegalArgumentException(
+                    "there is no peer " + number + "; it has stopped, so give the number of a running peer");
+        }
         return new IllegalArgumentException("there is no peer " + number + "; there are " + there.size() + " peers"
                 + (there.isEmpty()
                         ? ""
