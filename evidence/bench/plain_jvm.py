@@ -89,7 +89,8 @@ def start():
             for variant, jvm in variants.items():
                 row = rows[f'{name}, {variant}'] = java(*jvm, 'FirstResponse', kind, pem, address), WORK / name / variant
                 # This run warms up the server, and writes the recipe's class archive when it exits.
-                with running(*row) as (client, _):
+                training = ['-XX:+AutoCreateSharedArchive'] if variant == 'the recipe' else []
+                with running(java(jvm[0], jvm[1] + training, 'FirstResponse', kind, pem, address), row[1]) as (client, _):
                     client.wait(120)
         table(['first response, ms', 'CPU, ms'], rows, ROUNDS * STARTS_PER_ROUND, first_response)
 
@@ -111,7 +112,7 @@ def bulk():
         rows[f'{name}, no options'] = ROOT, [], *transport
         if name == 'QUIC':
             rows[f'{name}, native access'] = ROOT, NATIVE, *transport
-        rows[f'{name}, the recipe'] = ROOT, recipe(), *transport
+        rows[f'{name}, the recipe'] = ROOT, [option for option in recipe() if 'Shared' not in option], *transport
         rows[f'{name}, launcher'] = ROOT, LAUNCHER, *transport
     table(['first 32 MiB, MB/s', 'next 224 MiB', 'next 768 MiB', 'whole GiB', 'CPU, ms'], rows, ROUNDS, download)
 

@@ -7,6 +7,8 @@ import dev.starling.peer.Peer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -64,27 +66,44 @@ final class StartUpTest {
                 .noneMatch(line -> line.contains(".SrpContext "));
     }
 
-    /** The program is in BouncyCastle's jar, because the JVM would warn on stdout about each signed class that it cannot archive. */
     @Test
-    void the_options_of_the_guide_write_a_class_archive_without_warnings(@TempDir Path folder) throws Exception {
+    void the_options_of_the_guide_work_with_a_missing_a_new_and_a_damaged_archive(@TempDir Path folder)
+            throws Exception {
         String guide = Files.readString(Path.of("../../docs/how-to/use-the-library.md"));
         int start = guide.indexOf("# starling.args");
         Files.writeString(folder.resolve("starling.args"), guide.substring(start, guide.indexOf("```", start)));
+        Path archive = folder.resolve("application.jsa");
+
+        runWithRecipe(folder);
+        assertThat(archive).as("an ordinary run needs no writable folder").doesNotExist();
+
+        runWithRecipe(folder, "-XX:+AutoCreateSharedArchive");
+        byte[] content = Files.readAllBytes(archive);
+        runWithRecipe(folder);
+
+        Arrays.fill(content, content.length / 4, content.length, (byte) 0x55);
+        assertThat(archive.toFile().setWritable(true)).isTrue();
+        Files.write(archive, content);
+        runWithRecipe(folder);
+    }
+
+    /** The program is in BouncyCastle's jar, because the JVM would warn on stdout about each signed class that it cannot archive. */
+    private static void runWithRecipe(Path folder, String... moreOptions) throws Exception {
         Class<?> program = Class.forName("org.bouncycastle.LICENSE");
         Path jar = Path.of(
                 program.getProtectionDomain().getCodeSource().getLocation().toURI());
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "@starling.args",
-                        "-cp",
-                        jar.toString(),
-                        program.getName())
+        List<String> command = new ArrayList<>(
+                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "@starling.args"));
+        command.addAll(List.of(moreOptions));
+        command.addAll(List.of("-cp", jar.toString(), program.getName()));
+
+        Process process = new ProcessBuilder(command)
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .start();
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+
         assertThat(process.waitFor()).as(output).isZero();
-        assertThat(output).doesNotContainIgnoringCase("warning");
-        assertThat(folder.resolve("application.jsa")).isNotEmptyFile();
+        assertThat(output).doesNotContainIgnoringCase("warning").doesNotContainIgnoringCase("error");
     }
 }
