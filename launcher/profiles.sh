@@ -38,7 +38,7 @@ select_profile() { # select_profile ARGUMENT…
       case $arguments in
         # The cache `short` does not contain TLS over TCP or the WebSocket transport.
         *' --security tls '* | *'/ws'*) use streams standard short dial native-curves ;;
-        *) use short host short instant dial jdk-sockets ping ;;
+        *) use short host short instant dial jdk-sockets ;;
       esac
       ;;
     'host '*' --perf '* | 'host '*' --echo '*) use streams standard server streams ciphers native-curves ;;

@@ -5,6 +5,7 @@ import json
 import os
 import pathlib
 import random
+import re
 import resource
 import shutil
 import statistics
@@ -64,9 +65,9 @@ def ping():
 
 
 @contextlib.contextmanager
-def perf():
+def perf(listen):
     def once():
-        with serving('addrs', 'host', '--perf', '--listen', '/ip4/127.0.0.1/tcp/0') as addresses:
+        with serving('addrs', 'host', '--perf', '--listen', listen) as addresses:
             return run('perf', addresses[0], '--upload', f'{mebibytes}MiB', '--download', '0')
     yield once
 
@@ -100,7 +101,8 @@ WORKLOADS = {
     'version': (lambda: command('--version'), '--version', 10),
     'help': (lambda: command('--help'), '--help', 5),
     'ping': (ping, 'ping', 5),
-    'perf': (perf, 'perf', 1),
+    'perf': (lambda: perf('/ip4/127.0.0.1/tcp/0'), 'perf', 1),
+    'quic': (lambda: perf('/ip4/127.0.0.1/udp/0/quic-v1'), 'perf', 1),
     'send': (send, 'get', 1),
     'torrent': (torrent, 'torrent get', 1),
     'simulate': (lambda: command('simulate', 'flood', '--peers', '1000000', '--seed', '1'), 'simulate', 1),
@@ -189,7 +191,7 @@ def measure_caches(name, rounds):
 
 
 def measure(name, rounds, only):
-    variants = [None, *(paragraph for paragraph in paragraphs(WORKLOADS[name][1]) if only in paragraph[1])]
+    variants = [None, *(paragraph for paragraph in paragraphs(WORKLOADS[name][1]) if re.search(only, paragraph[1]))]
     samples, medians = sample(name, rounds, variants, without)
     wall, cpu = medians[None]
     times = [row[0] for row in samples[None]]
