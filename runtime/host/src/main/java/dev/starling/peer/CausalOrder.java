@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 
 /**
  * A reorder buffer that passes messages to a handler in causal order, so that each message comes after its predecessor
- * (docs/protocol/srp.md §3). Packets arrive in any order. While the peer requests a missing message, its successors
+ * (docs/protocol/srp.md §2). Packets arrive in any order. While the peer requests a missing message, its successors
  * wait in this buffer.
  *
  * <pre>{@code cluster.subscribe(CausalOrder.of(message -> show(message)));}</pre>

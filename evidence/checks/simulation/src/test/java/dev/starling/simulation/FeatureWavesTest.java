@@ -115,6 +115,8 @@ class FeatureWavesTest {
         });
         Multiaddr address = server.addresses().getFirst();
         List<String> requests = List.of("", "x".repeat(80_000), "x".repeat(120_000));
+        RpcMethod<byte[], byte[]> untyped = RpcMethod.of("/work/1", RpcCodec.bytes(), RpcCodec.bytes());
+        byte[] undecodable = Scenario.bytes(80_000, "not UTF-8");
         waves.run(wave -> {
             Pending<String> cancelled = method.callAsync(client, address, requests.get(1), TIMEOUT);
             world.at(world.elapsed().plusMillis(100L * wave), cancelled::cancel);
@@ -126,6 +128,8 @@ class FeatureWavesTest {
                             requests.get(i % 3),
                             i % 2 == wave % 2 ? TIMEOUT : ofMillis(500)));
             world.run(TIMEOUT);
+            assertThat(waves.atOnce(1, _ -> untyped.call(client, address, undecodable, TIMEOUT)))
+                    .isZero();
             assertThat(waves.atOnce(5, i -> method.call(client, address, "small", TIMEOUT)))
                     .isEqualTo(4);
         });

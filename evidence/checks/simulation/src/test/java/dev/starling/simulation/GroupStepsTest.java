@@ -68,6 +68,7 @@ final class GroupStepsTest {
         exchange.accept("later");
         assertThat(received).containsExactlyInAnyOrder("later" + padding, "{\"later\":1}");
         Baseline.checkIdle(simulation);
+        Baseline.checkClosed(simulation);
     }
 
     @SimulationTest(everyStep = true)
@@ -95,5 +96,6 @@ final class GroupStepsTest {
         scenario.warmUp()
                 .run(ofSeconds(2), ofMinutes(3), () -> assertThat(rotated).containsOnly(NEXT));
         Baseline.checkIdle(simulation);
+        Baseline.checkClosed(simulation);
     }
 }

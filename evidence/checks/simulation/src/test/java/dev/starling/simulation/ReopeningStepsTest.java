@@ -96,6 +96,7 @@ final class ReopeningStepsTest {
         contacts.add(owner, simulation.seedNode());
         scenario.run(ofSeconds(2), ofSeconds(30), () -> assertThat(ends).isGreaterThan(1));
         Baseline.checkIdle(simulation);
+        Baseline.checkClosed(simulation);
     }
 
     /** One seed has a folder of inputs, and one a file of lines. */
@@ -122,6 +123,7 @@ final class ReopeningStepsTest {
         });
         scenario.run(ofSeconds(2), ofMinutes(1), () -> assertThat(ends).isGreaterThan(1));
         Baseline.checkIdle(simulation);
+        Baseline.checkClosed(simulation);
         owner.crash(ofDays(1));
         List<String> results = new ArrayList<>();
         try (DirectoryStream<Path> files =

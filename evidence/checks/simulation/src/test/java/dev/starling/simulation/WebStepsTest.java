@@ -122,6 +122,7 @@ final class WebStepsTest {
             assertThat(client).matches(SampleFolder::isOn);
         });
         Baseline.checkIdle(simulation);
+        Baseline.checkClosed(simulation);
         // The invariant requires that an acknowledged download survives this.
         client.crash(ofDays(1));
     }
