@@ -15,6 +15,13 @@ part lint
 step java idle 4200 evidence/checks/lint/run java
 step shell 100 900 evidence/checks/lint/run shell
 
+part simulation
+step steps 110 1500 env STARLING_THREADS=1 STARLING_STEP_RUNS=40 evidence/checks/simulation/steps faults '*Test,!StorageStepsTest'
+step faults 110 1200 env STARLING_THREADS=1 TEST_TAGS='!slow' evidence/checks/simulation/run 3
+step switches 110 600 env STARLING_THREADS=1 STARLING_STEP_RUNS=30 evidence/checks/simulation/steps switches
+step storage 110 600 env STARLING_THREADS=1 evidence/checks/simulation/steps faults StorageStepsTest
+step writer 110 600 env STARLING_THREADS=1 evidence/checks/simulation/steps switches 'OwnTaskSwitches#*state_folder'
+
 part junit
 tests=(.ci/german evidence/test --isolated --check-tags --tags '(large | system) & !slow')
 # system/crash in the full tier gives SmallDiskTest its disk.
@@ -59,13 +66,6 @@ step rust-libp2p 60 600 evidence/interop/rust-libp2p/run
 step mdns 60 600 evidence/interop/libp2p/mdns/run
 step stun 20 600 evidence/interop/stun/run
 step turn 50 600 evidence/interop/turn/run
-
-part simulation
-step steps 110 1500 env STARLING_THREADS=1 STARLING_STEP_RUNS=40 evidence/checks/simulation/steps faults '*Test,!StorageStepsTest'
-step faults 110 1200 env STARLING_THREADS=1 TEST_TAGS='!slow' evidence/checks/simulation/run 3
-step switches 110 600 env STARLING_THREADS=1 STARLING_STEP_RUNS=30 evidence/checks/simulation/steps switches
-step storage 110 600 env STARLING_THREADS=1 evidence/checks/simulation/steps faults StorageStepsTest
-step writer 110 600 env STARLING_THREADS=1 evidence/checks/simulation/steps switches 'OwnTaskSwitches#*state_folder'
 
 part packages
 step java21 130 900 evidence/checks/java21/run
