@@ -44,12 +44,12 @@ step known-faults 180 900 evidence/checks/simulation/run 1000 ReintroducedFaults
 step snapshots 150 600 evidence/system/snapshots/run 1000
 
 # All steps would take more than an hour on two cores, so each day's seeds choose another sample.
-steps=(env "STARLING_FIRST_SEED=$COMMIT_SEED" STARLING_STEP_RUNS=300 evidence/checks/simulation/steps)
+sampled=(env "STARLING_FIRST_SEED=$COMMIT_SEED" STARLING_STEP_RUNS=300 evidence/checks/simulation/steps)
 part steps
-step connecting 190 2400 "${steps[@]}" faults 'Connect*Test,Message*Test,Stream*Test'
+step connecting 190 2400 "${sampled[@]}" faults 'Connect*Test,Message*Test,Stream*Test'
 
 part other-steps
-step faults 190 2400 "${steps[@]}" faults '*Test,!Connect*Test,!Message*Test,!Stream*Test'
+step faults 190 2400 "${sampled[@]}" faults '*Test,!Connect*Test,!Message*Test,!Stream*Test'
 
 part switches
 step all 110 2400 evidence/checks/simulation/steps switches
