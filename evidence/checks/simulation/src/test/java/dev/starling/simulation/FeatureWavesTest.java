@@ -102,7 +102,7 @@ class FeatureWavesTest {
 
     @Test
     void an_rpc_server_regains_its_calls() throws Exception {
-        RpcMethod<String, String> method = RpcMethod.of("/work/1", RpcCodec.text(), RpcCodec.text());
+        RpcMethod<String, String> method = RpcMethod.of("/task/1", RpcCodec.text(), RpcCodec.text());
         Peer server = waves.peer();
         Peer client = waves.peer();
         Peer denied = waves.peer();
@@ -115,7 +115,7 @@ class FeatureWavesTest {
         });
         Multiaddr address = server.addresses().getFirst();
         List<String> requests = List.of("", "x".repeat(80_000), "x".repeat(120_000));
-        RpcMethod<byte[], byte[]> untyped = RpcMethod.of("/work/1", RpcCodec.bytes(), RpcCodec.bytes());
+        RpcMethod<byte[], byte[]> untyped = RpcMethod.of("/task/1", RpcCodec.bytes(), RpcCodec.bytes());
         byte[] undecodable = Scenario.bytes(80_000, "not UTF-8");
         waves.run(wave -> {
             Pending<String> cancelled = method.callAsync(client, address, requests.get(1), TIMEOUT);
