@@ -14,7 +14,7 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
-/** The byte vectors of docs/protocol/srp.md §20, in {@code srp-vectors.json}. */
+/** The byte vectors in {@code srp-vectors.json}, for the formats of docs/protocol/srp.md. */
 final class Vectors {
     private static final Map<String, Object> ALL = load();
 
