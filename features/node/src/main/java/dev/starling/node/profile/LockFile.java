@@ -1,6 +1,7 @@
 package dev.starling.node.profile;
 
 import dev.starling.net.FileProblems;
+import dev.starling.net.disk.FileTrees;
 import dev.starling.net.disk.OwnerOnly;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -27,15 +29,28 @@ final class LockFile implements AutoCloseable {
     private final FileChannel channel;
     private final Optional<Object> identity;
 
-    private LockFile(Path file, FileChannel channel) {
+    private LockFile(Path file, FileChannel channel) throws IOException {
         this.file = file;
         this.channel = channel;
-        identity = ProfileFiles.identity(file);
+        identity = currentIdentity();
     }
 
-    /** Returns whether the locked file still has its name. The lock of a deleted file excludes no other process. */
+    /**
+     * Returns whether the locked file still has its name. The lock of a deleted file excludes no other process.
+     *
+     * @throws PeerException with {@code STORAGE} if that is unknown; a renewal would then release a lock that is still valid
+     */
     boolean isIntact() {
-        return channel.isOpen() && identity.isPresent() && identity.equals(ProfileFiles.identity(file));
+        try {
+            return channel.isOpen() && identity.isPresent() && identity.equals(currentIdentity());
+        } catch (IOException e) {
+            throw problem("cannot examine " + file + ": "
+                    + ProfileOwner.obstacle(file).orElseGet(() -> FileProblems.text(e)));
+        }
+    }
+
+    private Optional<Object> currentIdentity() throws IOException {
+        return FileTrees.attributes(file).map(attributes -> Objects.requireNonNullElse(attributes.fileKey(), file));
     }
 
     /** Takes the lock, or returns empty if it is held. */
@@ -49,8 +64,9 @@ final class LockFile implements AutoCloseable {
                         file, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), OwnerOnly.file(file));
                 try {
                     if (ProfileFiles.tryLock(channel)) {
+                        LockFile lock = new LockFile(file, channel);
                         HELD.add(file);
-                        return Optional.of(new LockFile(file, channel));
+                        return Optional.of(lock);
                     }
                     return Optional.empty();
                 } finally {
