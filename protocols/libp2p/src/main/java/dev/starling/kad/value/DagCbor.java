@@ -104,7 +104,8 @@ final class DagCbor {
 
     private static int readHead(CborReader in) {
         int major = in.readHead();
-        if (in.argument() < 0) {
+        // The highest bit of a float is its sign.
+        if (in.argument() < 0 && major != CborReader.SIMPLE) {
             throw new IllegalArgumentException("a number in the IPNS record exceeds 2^63-1");
         }
         return major;

@@ -104,6 +104,16 @@ final class IpnsRecordTest {
     }
 
     @Test
+    void an_unknown_field_may_hold_a_negative_float() {
+        String minusOnePointFive = "fbbff8000000000000";
+        for (String value : new String[] {minusOnePointFive, "81" + minusOnePointFive}) {
+            assertThat(DagCbor.read(Bytes.fromHex("a2" + "6161" + value + "616207"))
+                            .number("b"))
+                    .isEqualTo(7);
+        }
+    }
+
+    @Test
     void fields_of_version_1_have_to_agree_with_what_is_signed() {
         assertThat(IpnsRecord.open(SITE.peerId(), withVersion1(RECORD.value()))).isEqualTo(RECORD);
         assertThatIllegalArgumentException().isThrownBy(() -> IpnsRecord.open(SITE.peerId(), withVersion1("/other")));
