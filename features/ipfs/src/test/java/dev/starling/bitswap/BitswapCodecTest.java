@@ -60,6 +60,13 @@ class BitswapCodecTest {
     }
 
     @Test
+    void a_stream_that_ends_inside_a_length_fails() {
+        feed("80");
+        stream.handle(new LayerInput.EndBelow(), new TestEnv<>(0, outputs::add));
+        assertThat(outputs).singleElement().isInstanceOf(LayerOutput.Fail.class);
+    }
+
+    @Test
     void wants_are_encoded_for_each_version() {
         BitswapMessage have = BitswapMessage.request(List.of(new Entry(HELLO, Kind.WANT_HAVE, 1, true)));
         assertThat(encode(have, BitswapVersion.V1_2)).isEqualTo("300a2e0a2c0a24" + HELLO_HEX + "100120012801");

@@ -148,6 +148,9 @@ class LinkedDataTest extends SimulatedPeers {
         byte[] car = dag.car(metadata);
         Source.File truncated = Source.file(Arrays.copyOf(car, car.length - 1));
         assertFails(Code.PROTOCOL, "get a complete copy", () -> ipfs.importCar(truncated));
+        Source.File endsInLength =
+                Source.file(Bytes.concat(Bytes.wrap(car), Bytes.fromHex("80")).toArray());
+        assertFails(Code.PROTOCOL, "get a complete copy", () -> ipfs.importCar(endsInLength));
         assertFails(Code.PROTOCOL, "add it instead", () -> ipfs.importCar(Source.file(randomBytes(500))));
     }
 }

@@ -62,7 +62,7 @@ final class ResponseReaderTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"81808002", "0108", "020880", "024a05", "010b", "0100", "0109"})
+    @ValueSource(strings = {"81808002", "0108", "020880", "024a05", "010b", "0100", "0109", "03080480"})
     void an_answer_that_is_too_long_or_truncated_is_refused(String hex) {
         ByteBuffer wire = ByteBuffer.wrap(Bytes.fromHex(hex).shared());
         assertThatThrownBy(() -> new ResponseReader().read(wire)).isInstanceOf(IllegalArgumentException.class);
