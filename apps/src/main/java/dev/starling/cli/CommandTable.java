@@ -93,7 +93,11 @@ final class CommandTable {
                                     shell,
                                     arguments -> ConfigurationLoader.load("up", new UpCommand(shell), arguments))),
                     command("id", using(BOOTSTRAP, KEY), IdCommand::new),
-                    command("contacts", NONE, ContactsCommand::new),
+                    command(
+                            "contacts",
+                            NONE,
+                            shell -> new ContactsCommand(
+                                    shell, () -> CommandModel.tree(shell).getCommandSpec())),
                     command(
                             "config",
                             NONE,

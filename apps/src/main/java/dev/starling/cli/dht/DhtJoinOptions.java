@@ -1,7 +1,7 @@
 package dev.starling.cli.dht;
 
-import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.session.BootstrapOption;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
@@ -9,21 +9,17 @@ import dev.starling.dht.DhtOptions;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.listen.DualStack;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that select a DHT and its bootstrap peers. */
 public final class DhtJoinOptions {
-    @Option(
-            names = "--bootstrap",
-            paramLabel = "MULTIADDR",
-            converter = StreamAddressConverter.class,
-            order = 10,
-            description =
-                    "Address of a node through which to join the DHT, or /dnsaddr/NAME to read such addresses from DNS; may be repeated.")
-    private List<Multiaddr> bootstrap = new ArrayList<>();
+    @Mixin
+    private final BootstrapOption bootstrap = new BootstrapOption(
+            10,
+            "Address of a node through which to join the DHT, or /dnsaddr/NAME to read such addresses from DNS; may be repeated.");
 
     @Option(
             names = "--private",
@@ -34,7 +30,7 @@ public final class DhtJoinOptions {
     public DhtJoinOptions() {}
 
     public List<Multiaddr> bootstrap() {
-        return bootstrap;
+        return bootstrap.addresses();
     }
 
     /** Rejects options with which the DHT cannot be joined. */
@@ -44,11 +40,11 @@ public final class DhtJoinOptions {
 
     /** @param hasState whether a state folder may remember the nodes of an earlier run */
     public void check(CliCommand command, boolean hasState) {
-        if (bootstrap.isEmpty() && !hasState) {
+        if (bootstrap.addresses().isEmpty() && !hasState) {
             throw command.usage("missing option --bootstrap MULTIADDR: specify a DHT node, such as"
                     + " /dnsaddr/bootstrap.libp2p.io for the IPFS network");
         }
-        for (Multiaddr address : bootstrap) {
+        for (Multiaddr address : bootstrap.addresses()) {
             Optional<IpAddress> ip = address.endpoint().map(Endpoint::ip);
             if (!privateAddresses
                     && ip.filter(at -> at.isLoopback() || at.isPrivate()).isPresent()) {
@@ -58,7 +54,7 @@ public final class DhtJoinOptions {
     }
 
     public void apply(PeerOptions options) {
-        bootstrap.forEach(address -> options.bootstrap(address.toString()));
+        bootstrap.addresses().forEach(address -> options.bootstrap(address.toString()));
     }
 
     boolean allowsPrivateAddresses() {
@@ -73,8 +69,8 @@ public final class DhtJoinOptions {
      * Returns the default listen address: loopback if all bootstrap peers are on loopback, otherwise all interfaces.
      */
     public Endpoint listening() {
-        boolean here = !bootstrap.isEmpty()
-                && bootstrap.stream()
+        boolean here = !bootstrap.addresses().isEmpty()
+                && bootstrap.addresses().stream()
                         .allMatch(address -> address.endpoint()
                                 .filter(endpoint -> endpoint.ip().isLoopback())
                                 .isPresent());

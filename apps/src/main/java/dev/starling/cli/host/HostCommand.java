@@ -9,6 +9,7 @@ import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TlsFiles;
+import dev.starling.cli.session.BootstrapOption;
 import dev.starling.cli.session.DhtMode;
 import dev.starling.cli.session.DrainOptions;
 import dev.starling.cli.session.HostSession;
@@ -121,15 +122,11 @@ public final class HostCommand extends CliCommand {
     @Mixin
     private final WebRtcSettings webRtc = new WebRtcSettings();
 
-    @Option(
-            names = "--bootstrap",
-            paramLabel = "MULTIADDR",
-            converter = StreamAddressConverter.class,
-            order = 14,
-            description =
-                    "Address of a peer through which to join the network, or /dnsaddr/NAME to read such addresses from DNS. It is dialed at startup and whenever"
-                            + " there are few connections; may be repeated.")
-    private List<Multiaddr> bootstrap = new ArrayList<>();
+    @Mixin
+    private final BootstrapOption bootstrap = new BootstrapOption(
+            14,
+            "Address of a peer through which to join the network, or /dnsaddr/NAME to read such addresses from DNS. It is dialed at startup and whenever"
+                    + " there are few connections; may be repeated.");
 
     @Option(
             names = "--private",
@@ -178,8 +175,9 @@ public final class HostCommand extends CliCommand {
     @Override
     public int run(Console console) {
         checkValues();
-        boolean everywhere =
-                mdns || !router.mapPorts.isZero() || bootstrap.stream().anyMatch(address -> !isLoopback(address));
+        boolean everywhere = mdns
+                || !router.mapPorts.isZero()
+                || bootstrap.addresses().stream().anyMatch(address -> !isLoopback(address));
         boolean onlyLoopback = listen.isEmpty() ? !everywhere : listen.stream().allMatch(HostCommand::isLoopback);
         checkOptions(console);
         TlsFiles files = new TlsFiles(certificate, certificateKey, settings.trust);
@@ -192,7 +190,7 @@ public final class HostCommand extends CliCommand {
                                 o, everywhere ? DualStack.ALL_INTERFACES : DualStack.LOOPBACK, console::note);
                     }
                     announced.forEach(address -> o.announce(address.toString()));
-                    bootstrap.forEach(address -> o.bootstrap(address.toString()));
+                    bootstrap.addresses().forEach(address -> o.bootstrap(address.toString()));
                     o.mapPorts(router.mapPorts).onPortMapping(console::note);
                     o.mdns(mdns).dialMdnsPeers(mdns).onConnection(events::add);
                     o.protocol(new AddressWatch(events::reached));

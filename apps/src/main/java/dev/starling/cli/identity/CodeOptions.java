@@ -1,11 +1,11 @@
 package dev.starling.cli.identity;
 
-import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.OpenDefault;
+import dev.starling.cli.session.BootstrapOption;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.encoding.Multiaddr;
@@ -19,11 +19,11 @@ import dev.starling.transfer.address.MailboxUrl;
 import dev.starling.wormhole.Code;
 import java.net.URI;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options and the session with which two machines meet by a one-time code. */
@@ -43,17 +43,13 @@ final class CodeOptions {
                     "Server through which the two machines find each other (a magic-wormhole mailbox server), as ws://HOST:PORT/v1. Default: the server that 'starling init' configured, or magic-wormhole's public server.")
     private @Nullable String server;
 
-    @Option(
-            names = "--bootstrap",
-            paramLabel = "MULTIADDR",
-            converter = StreamAddressConverter.class,
-            order = 11,
-            description =
-                    "Address of a server ('starling seed' or a DHT node) through which the other machine can later find this one; may be repeated. Default: the server that 'starling init' configured.")
-    private List<Multiaddr> bootstrap = new ArrayList<>();
+    @Mixin
+    private final BootstrapOption bootstrap = new BootstrapOption(
+            11,
+            "Address of a server ('starling seed' or a DHT node) through which the other machine can later find this one; may be repeated. Default: the server that 'starling init' configured.");
 
     List<Multiaddr> bootstrap() {
-        return bootstrap;
+        return bootstrap.addresses();
     }
 
     /** Returns the mailbox server, or throws a usage error. */
@@ -120,7 +116,7 @@ final class CodeOptions {
 
     /** The side that prints the code stays with a mailbox server that is not at a seed, because the other side may not know the seeds. */
     private List<Multiaddr> fallbackSeeds(URI mailbox, boolean hasCode) {
-        List<Multiaddr> seeds = bootstrap.stream()
+        List<Multiaddr> seeds = bootstrap.addresses().stream()
                 .filter(seed -> !seed.has(MultiaddrProtocol.DNSADDR))
                 .toList();
         boolean atSeed =

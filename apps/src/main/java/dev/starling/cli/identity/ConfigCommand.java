@@ -1,6 +1,5 @@
 package dev.starling.cli.identity;
 
-import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -11,6 +10,7 @@ import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.profile.Configuration;
 import dev.starling.cli.profile.SharedKey;
 import dev.starling.cli.profile.Strictness;
+import dev.starling.cli.session.BootstrapOption;
 import dev.starling.cli.session.ProfileEdit;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.net.disk.StagedFile;
@@ -31,6 +31,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -83,14 +84,10 @@ public final class ConfigCommand extends CliCommand {
     @Option(names = "--unset", order = 1, description = "Remove KEY, which may be a table such as expose.web.")
     private boolean unset;
 
-    @Option(
-            names = "--bootstrap",
-            paramLabel = "MULTIADDR",
-            converter = StreamAddressConverter.class,
-            order = 10,
-            description =
-                    "Preview the settings that a command would use with this --bootstrap address; may be repeated. Nothing is saved.")
-    private List<Multiaddr> bootstrap = new ArrayList<>();
+    @Mixin
+    private final BootstrapOption bootstrap = new BootstrapOption(
+            10,
+            "Preview the settings that a command would use with this --bootstrap address; may be repeated. Nothing is saved.");
 
     @Option(
             names = "--key",
@@ -184,10 +181,10 @@ public final class ConfigCommand extends CliCommand {
             shared.fromEnvironment(shell().environment()).ifPresent(weakestFirst::add);
         }
         weakestFirst.addAll(commandVariables.get());
-        if (!bootstrap.isEmpty()) {
+        if (!bootstrap.addresses().isEmpty()) {
             weakestFirst.add(new Setting(
                     List.of("bootstrap"),
-                    bootstrap.stream().map(Multiaddr::toString).toList(),
+                    bootstrap.addresses().stream().map(Multiaddr::toString).toList(),
                     Source.FLAG,
                     "the flag --bootstrap"));
         }

@@ -17,8 +17,10 @@ import dev.starling.peer.PeerException;
 import dev.starling.reach.Ticket;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -35,14 +37,16 @@ import picocli.CommandLine.Parameters;
             "  starling contacts remove desktop"
         })
 public final class ContactsCommand extends ActionsCommand {
-    public ContactsCommand(Shell shell) {
+    /** @param program builds the model of all commands */
+    public ContactsCommand(Shell shell, Supplier<CommandSpec> program) {
         super(
                 shell,
                 new Commands(List.of(
                         new Commands.Entry("add", Add::new),
                         new Commands.Entry("list", Show::new),
-                        new Commands.Entry("rename", RenameContactCommand::new),
-                        new Commands.Entry("remove", Remove::new),
+                        new Commands.Entry(
+                                "rename", given -> new RenameContactCommand(given, new ContactKeys(program))),
+                        new Commands.Entry("remove", given -> new Remove(given, new ContactKeys(program))),
                         new Commands.Entry("ssh", SshCommand::new))),
                 "missing action: specify add, list, rename, remove or ssh");
     }
@@ -158,8 +162,11 @@ public final class ContactsCommand extends ActionsCommand {
         @Parameters(arity = "0..1", paramLabel = "NAME", description = "The name of the contact to remove.")
         private @Nullable String name;
 
-        Remove(Shell shell) {
+        private final ContactKeys keys;
+
+        Remove(Shell shell, ContactKeys keys) {
             super(shell);
+            this.keys = keys;
         }
 
         @Override
@@ -185,16 +192,14 @@ public final class ContactsCommand extends ActionsCommand {
                         + " now admits the machine of your fleet with that name; 'starling config' shows the rules");
                 return ExitCode.DONE;
             }
-            for (Setting setting : configuration().inFile()) {
-                if (!setting.valuesAfterRenaming(stored, "").equals(setting.values())) {
-                    boolean exposeTable = setting.key().equals("inbox-allow")
-                            || (setting.table().size() == 2
-                                    && setting.table().getFirst().equals("expose"));
-                    console.note(setting.origin() + " still names " + stored
-                            + (exposeTable
-                                    ? "; that entry now admits no peer, and causes a warning until you remove it"
-                                    : "; remove it there, or that command will not start"));
-                }
+            for (Setting setting : keys.naming(stored, configuration().inFile())) {
+                boolean exposeTable = setting.key().equals("inbox-allow")
+                        || (setting.table().size() == 2
+                                && setting.table().getFirst().equals("expose"));
+                console.note(setting.origin() + " still names " + stored
+                        + (exposeTable
+                                ? "; that entry now admits no peer, and causes a warning until you remove it"
+                                : "; remove it there, or that command will not start"));
             }
             return ExitCode.DONE;
         }

@@ -1,6 +1,5 @@
 package dev.starling.cli.identity;
 
-import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.ActionsCommand;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
@@ -11,6 +10,7 @@ import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Prompts;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
+import dev.starling.cli.session.BootstrapOption;
 import dev.starling.cli.session.LockoutGuard;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.node.fleet.Enrollment;
@@ -22,7 +22,6 @@ import dev.starling.node.profile.FleetFile;
 import dev.starling.node.profile.ProfileFiles;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.reach.Ticket;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +29,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code starling fleet} and its actions. */
@@ -77,14 +75,10 @@ public final class FleetCommand extends ActionsCommand {
         @Parameters(arity = "0..1", paramLabel = "NAME", description = "The name of this machine, such as desktop.")
         private @Nullable String name;
 
-        @Option(
-                names = "--bootstrap",
-                paramLabel = "MULTIADDR",
-                converter = StreamAddressConverter.class,
-                order = 11,
-                description =
-                        "Server ('starling seed' or a DHT node) through which the machines find each other; may be repeated. Default: the server that 'starling init' configured.")
-        private List<Multiaddr> bootstrap = new ArrayList<>();
+        @Mixin
+        private final BootstrapOption bootstrap = new BootstrapOption(
+                11,
+                "Server ('starling seed' or a DHT node) through which the machines find each other; may be repeated. Default: the server that 'starling init' configured.");
 
         Create(Shell shell) {
             super(shell);
@@ -96,7 +90,7 @@ public final class FleetCommand extends ActionsCommand {
                 throw usage("missing argument NAME: specify a name for this machine, such as desktop");
             }
             String stored = ContactsCommand.name(name, this);
-            Ticket own = OwnTicket.of(shell(), null, bootstrap, List.of());
+            Ticket own = OwnTicket.of(shell(), null, bootstrap.addresses(), List.of());
             FleetFile file = fileOf(this);
             if (ProfileFiles.mayExist(file.keyPath()) && !ProfileFiles.mayExist(file.path())) {
                 Prompts.warnBefore(

@@ -1,13 +1,13 @@
 package dev.starling.cli.identity;
 
 import dev.starling.cli.address.AnnouncedAddressConverter;
-import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
+import dev.starling.cli.session.BootstrapOption;
 import dev.starling.cli.terminal.QrCodeRenderer;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.reach.Ticket;
@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code starling id}. */
@@ -48,14 +49,10 @@ public final class IdCommand extends CliCommand {
             description = "Address of this peer to put into the ticket, such as a forwarded port; may be repeated.")
     private List<Multiaddr> announced = new ArrayList<>();
 
-    @Option(
-            names = "--bootstrap",
-            paramLabel = "MULTIADDR",
-            converter = StreamAddressConverter.class,
-            order = 11,
-            description =
-                    "Address of a server ('starling seed' or a DHT node) through which others can find this peer, to put into the ticket; may be repeated. Default: the server that 'starling init' configured.")
-    private List<Multiaddr> bootstrap = new ArrayList<>();
+    @Mixin
+    private final BootstrapOption bootstrap = new BootstrapOption(
+            11,
+            "Address of a server ('starling seed' or a DHT node) through which others can find this peer, to put into the ticket; may be repeated. Default: the server that 'starling init' configured.");
 
     @Option(
             names = "--key",
@@ -87,7 +84,7 @@ public final class IdCommand extends CliCommand {
     @Override
     public int run(Console console) {
         checkValues();
-        Ticket ticket = OwnTicket.of(shell(), key == null ? state : key, bootstrap, announced);
+        Ticket ticket = OwnTicket.of(shell(), key == null ? state : key, bootstrap.addresses(), announced);
         String text = ticket.toString();
         // A QR code stores capitals more compactly, and the case of a ticket does not matter.
         boolean withQr = (qr || shell().outIsTerminal()) && text.length() <= QR_CHARS_MAX;

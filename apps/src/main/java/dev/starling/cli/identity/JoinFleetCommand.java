@@ -5,6 +5,7 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.Shell;
+import dev.starling.cli.profile.OptionTraits;
 import dev.starling.cli.session.DhtMode;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
@@ -60,6 +61,7 @@ final class JoinFleetCommand extends CliCommand {
                     + " With --restore, also remove the member that has the name.")
     private boolean force;
 
+    @OptionTraits({})
     @Option(
             names = "--new-identity",
             order = 2,
@@ -67,6 +69,7 @@ final class JoinFleetCommand extends CliCommand {
                     "Give this machine a new identity when it has joined, because its disk is a copy or the fleet has removed it.")
     private boolean newIdentity;
 
+    @OptionTraits({})
     @Option(
             names = "--restore",
             paramLabel = "FILE",
@@ -74,9 +77,11 @@ final class JoinFleetCommand extends CliCommand {
             description = "Join with this backup of fleet.key instead of a code.")
     private @Nullable Path backup;
 
+    @OptionTraits({})
     @Option(names = "--name", paramLabel = "NAME", order = 4, description = "With --restore, the name of this machine.")
     private @Nullable String name;
 
+    @OptionTraits({})
     @Option(
             names = "--member",
             paramLabel = "PEER",

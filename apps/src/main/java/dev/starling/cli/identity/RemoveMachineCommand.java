@@ -1,6 +1,5 @@
 package dev.starling.cli.identity;
 
-import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -8,12 +7,12 @@ import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.profile.Strictness;
+import dev.starling.cli.session.BootstrapOption;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.cli.session.LockoutGuard;
 import dev.starling.cli.session.ProfileSession;
 import dev.starling.cli.session.TunnelHostOptions;
 import dev.starling.cli.status.Notices;
-import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.node.fleet.FleetState;
 import dev.starling.node.fleet.Member;
@@ -31,6 +30,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -58,14 +58,10 @@ final class RemoveMachineCommand extends CliCommand {
             description = "Time to wait for the confirmations, e.g. 30s. Default: 10s.")
     private Duration timeout = Duration.ofSeconds(10);
 
-    @Option(
-            names = "--bootstrap",
-            paramLabel = "MULTIADDR",
-            converter = StreamAddressConverter.class,
-            order = 11,
-            description =
-                    "Server ('starling seed' or a DHT node) through which the machines find each other; may be repeated. Default: the server that 'starling init' configured.")
-    private List<Multiaddr> bootstrap = new ArrayList<>();
+    @Mixin
+    private final BootstrapOption bootstrap = new BootstrapOption(
+            11,
+            "Server ('starling seed' or a DHT node) through which the machines find each other; may be repeated. Default: the server that 'starling init' configured.");
 
     RemoveMachineCommand(Shell shell) {
         super(shell);
@@ -160,8 +156,8 @@ final class RemoveMachineCommand extends CliCommand {
             Function<ProfileSession, List<String>> unconfirmed, List<String> notAwaited, Console console) {
         HostSettings settings = new HostSettings();
         settings.describe(this);
-        TunnelHostOptions network =
-                TunnelHostOptions.of(bootstrap, List.of(), /* mdns= */ false, /* privateAddresses= */ false);
+        TunnelHostOptions network = TunnelHostOptions.of(
+                bootstrap.addresses(), List.of(), /* mdns= */ false, /* privateAddresses= */ false);
         try (ProfileSession session = new ProfileSession(this, console, settings, network, RunningCommand.Rank.SHORT)) {
             session.connect();
             long beganNs = System.nanoTime();

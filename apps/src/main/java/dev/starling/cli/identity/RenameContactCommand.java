@@ -33,8 +33,11 @@ final class RenameContactCommand extends CliCommand {
     @Parameters(index = "1", arity = "0..1", paramLabel = "NEW", description = "The new name of the contact.")
     private @Nullable String newName;
 
-    RenameContactCommand(Shell shell) {
+    private final ContactKeys keys;
+
+    RenameContactCommand(Shell shell, ContactKeys keys) {
         super(shell);
+        this.keys = keys;
     }
 
     @Override
@@ -46,9 +49,8 @@ final class RenameContactCommand extends CliCommand {
         String to = ContactsCommand.name(newName, this);
         UserFolders folders = UserFolders.required(shell().environment());
         Contacts contacts = Contacts.read(folders);
-        for (Setting setting : configuration().content().settings()) {
-            if (contacts.named(to).isEmpty()
-                    && !setting.valuesAfterRenaming(to, from).equals(setting.values())) {
+        for (Setting setting : keys.naming(to, configuration().content().settings())) {
+            if (contacts.named(to).isEmpty()) {
                 throw new CommandFailed(setting.origin() + " already names " + to + ", so " + from
                         + " would gain that access; remove the name there first");
             }
@@ -74,8 +76,7 @@ final class RenameContactCommand extends CliCommand {
     private void renamePaired(UserFolders folders, String from, String to, Console console) {
         // The contact has both names while the rules change, so it never loses its access.
         ProfileEdit.edit(this, StagedFile.Access.DEFAULT, file -> {
-            for (Setting setting : file.settings()) {
-
+            for (Setting setting : keys.naming(from, file.settings())) {
                 List<String> values = setting.valuesAfterRenaming(from, to);
                 if (!values.equals(setting.values())) {
                     file.replaceValues(setting.path(), values);

@@ -1,6 +1,5 @@
 package dev.starling.cli.netcheck;
 
-import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.address.TurnServerAddress;
 import dev.starling.cli.address.UdpAddress;
 import dev.starling.cli.frame.CliCommand;
@@ -10,6 +9,7 @@ import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.seed.StunOptions;
+import dev.starling.cli.session.BootstrapOption;
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.nat.Lifetime;
@@ -25,6 +25,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code starling netcheck}. */
@@ -53,14 +54,10 @@ public final class NetcheckCommand extends CliCommand {
                     + " public address; may be repeated. Default port: 3478.")
     private List<UdpAddress> reflectors = new ArrayList<>();
 
-    @Option(
-            names = "--bootstrap",
-            paramLabel = "MULTIADDR",
-            order = 10,
-            converter = StreamAddressConverter.class,
-            description =
-                    "Address of a server that runs 'starling seed --relay', whose STUN service is then queried; may be repeated.")
-    private List<Multiaddr> seeds = new ArrayList<>();
+    @Mixin
+    private final BootstrapOption seeds = new BootstrapOption(
+            10,
+            "Address of a server that runs 'starling seed --relay', whose STUN service is then queried; may be repeated.");
 
     @Option(
             names = "--lifetime",
@@ -99,15 +96,15 @@ public final class NetcheckCommand extends CliCommand {
 
     @Override
     public int run(Console console) {
-        if (router && !lifetime && reflectors.isEmpty() && seeds.isEmpty() && turn == null) {
+        if (router && !lifetime && reflectors.isEmpty() && seeds.addresses().isEmpty() && turn == null) {
             return routerAlone(console);
         }
         List<Endpoint> endpoints = selectReflectors(console);
         try (NetcheckSession session = open(endpoints)) {
             NatReport report = session.runMachine(
                     new NatCheckMachine(endpoints, shell().worlds().ownAddresses()));
-            if (!report.udp() && session.reachesByTcp(seeds, /* stun= */ false)) {
-                List<Endpoint> named = session.reflectorsOf(seeds);
+            if (!report.udp() && session.reachesByTcp(seeds.addresses(), /* stun= */ false)) {
+                List<Endpoint> named = session.reflectorsOf(seeds.addresses());
                 if (named.isEmpty() || !endpoints.getFirst().ip().v4()) {
                     throw new CommandFailed(
                             "the seed answers over TCP, but names no port for STUN: either it runs without"
@@ -167,7 +164,7 @@ public final class NetcheckCommand extends CliCommand {
     }
 
     private List<Endpoint> selectReflectors(Console console) {
-        seeds.forEach(seed -> reflectors.add(reflectorOf(seed)));
+        seeds.addresses().forEach(seed -> reflectors.add(reflectorOf(seed)));
         if (reflectors.isEmpty() && turn != null) {
             // A TURN server also answers STUN.
             reflectors.add(turn.at());

@@ -39,7 +39,7 @@ final class AdmissionOptions {
     private static final int MAILBOXES_MAX = 20_000;
     private static final long BYTES_MIN = 1024;
 
-    @OptionTraits(OptionTrait.RESTRICTS_ACCESS)
+    @OptionTraits({OptionTrait.RESTRICTS_ACCESS, OptionTrait.NAMES_CONTACTS})
     @Option(
             names = "--relay-allow",
             paramLabel = "CLIENT",
@@ -65,6 +65,7 @@ final class AdmissionOptions {
                     "Maximum number of simultaneous connections through the relay. Default: 4096; maximum: 16384.")
     private @Nullable Integer relayCircuits;
 
+    @OptionTraits(OptionTrait.RELOADABLE)
     @Option(
             names = "--relay-max-reservations-per-ip",
             paramLabel = "N",
@@ -73,6 +74,7 @@ final class AdmissionOptions {
                     "Maximum number of registered peers at one IP address. Default: no limit; when the relay is full, the address with the most peers loses one.")
     private @Nullable Integer relayReservationsOfIp;
 
+    @OptionTraits(OptionTrait.RELOADABLE)
     @Option(
             names = "--relay-max-circuits-per-peer",
             paramLabel = "N",
@@ -177,6 +179,7 @@ final class AdmissionOptions {
             description = "Maximum number of simultaneous TURN allocations (relayed addresses). Default: 1000.")
     private @Nullable Integer turnAllocations;
 
+    @OptionTraits(OptionTrait.RELOADABLE)
     @Option(
             names = "--turn-max-allocations-per-user",
             paramLabel = "N",
@@ -317,21 +320,18 @@ final class AdmissionOptions {
 
     /** Returns the configuration key of each service's allow-list. */
     static List<String> allowListKeys() {
-        return options()
-                .filter(OptionTrait.RESTRICTS_ACCESS::isDeclaredBy)
-                .map(option -> option.longestName().substring("--".length()))
-                .toList();
+        return OptionTrait.RESTRICTS_ACCESS.keysOf(model());
     }
 
-    private static Stream<OptionSpec> options() {
-        return CommandSpec.forAnnotatedObject(new AdmissionOptions()).options().stream();
+    private static CommandSpec model() {
+        return CommandSpec.forAnnotatedObject(new AdmissionOptions());
     }
 
     /** Validates the options whose names begin with that of one service. */
     private record Checker(CliCommand command, String service) {
         boolean isEnabled(boolean enabled, boolean hasOption) {
             if (hasOption && !enabled) {
-                List<String> names = options()
+                List<String> names = model().options().stream()
                         .map(OptionSpec::longestName)
                         .filter(name -> name.startsWith(service + "-"))
                         .sorted()

@@ -45,6 +45,7 @@ final class RelayOptions {
             description = "UDP port on which --relay accepts QUIC, or off. Default: the port of --listen plus 1000.")
     private @Nullable Integer quic;
 
+    @OptionTraits({})
     @Option(
             names = "--relay-max-connections",
             paramLabel = "N",

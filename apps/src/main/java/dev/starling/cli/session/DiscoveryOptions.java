@@ -18,18 +18,15 @@ import dev.starling.peer.listen.DualStack;
 import dev.starling.topics.Gossip;
 import java.util.ArrayList;
 import java.util.List;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options by which a peer discovers other peers and is discovered by them. */
 public final class DiscoveryOptions {
-    @Option(
-            names = "--bootstrap",
-            paramLabel = "MULTIADDR",
-            converter = StreamAddressConverter.class,
-            order = 10,
-            description =
-                    "Address of a peer through which to find the others: any participant, or a server that runs 'starling seed --relay'; may be repeated.")
-    private List<Multiaddr> bootstrap = new ArrayList<>();
+    @Mixin
+    private final BootstrapOption bootstrap = new BootstrapOption(
+            10,
+            "Address of a peer through which to find the others: any participant, or a server that runs 'starling seed --relay'; may be repeated.");
 
     @Option(
             names = "--listen",
@@ -57,12 +54,12 @@ public final class DiscoveryOptions {
 
     /** Returns whether a bootstrap peer was given. */
     public boolean hasBootstrap() {
-        return !bootstrap.isEmpty();
+        return !bootstrap.addresses().isEmpty();
     }
 
     /** Whether no option lets this peer find others or be found from another machine. */
     public boolean isIsolated() {
-        return bootstrap.isEmpty() && listen.isEmpty() && !mdns;
+        return bootstrap.addresses().isEmpty() && listen.isEmpty() && !mdns;
     }
 
     /** Warns if bootstrap peers were given but there is no connection yet. */
@@ -79,7 +76,7 @@ public final class DiscoveryOptions {
                 && UserFolders.of(shell.environment())
                         .filter(UserFolders::hasIdentity)
                         .isPresent()) {
-            boolean nearby = privateAddresses || bootstrap.stream().allMatch(DiscoveryOptions::isLoopback);
+            boolean nearby = privateAddresses || bootstrap.addresses().stream().allMatch(DiscoveryOptions::isLoopback);
             DhtMode.CLIENT.join(peer, nearby);
             gossip.discovery(Dht.on(peer).topicDiscovery());
         }
@@ -105,7 +102,7 @@ public final class DiscoveryOptions {
 
     /** Configures listening and discovery, on this port unless {@code --listen} was given. */
     public void applyAt(int port, PeerOptions options) {
-        boolean here = !mdns && bootstrap.stream().allMatch(DiscoveryOptions::isLoopback);
+        boolean here = !mdns && bootstrap.addresses().stream().allMatch(DiscoveryOptions::isLoopback);
         applyAt(new Endpoint((here ? DualStack.LOOPBACK : DualStack.ALL_INTERFACES).ip(), port), options);
     }
 
@@ -126,7 +123,7 @@ public final class DiscoveryOptions {
             DualStack.listenOnTcp(options, otherwise);
         }
         listen.forEach(address -> options.listen(address.toString()));
-        bootstrap.forEach(address -> options.bootstrap(address.toString()));
+        bootstrap.addresses().forEach(address -> options.bootstrap(address.toString()));
         options.mdns(mdns).dialMdnsPeers(mdns);
     }
 

@@ -21,14 +21,10 @@ import picocli.CommandLine.Option;
 public final class TunnelHostOptions {
     private static final int SEND_BUFFER_BYTES = 1 << 20;
 
-    @Option(
-            names = "--bootstrap",
-            paramLabel = "MULTIADDR",
-            converter = StreamAddressConverter.class,
-            order = 10,
-            description =
-                    "Server ('starling seed' or a DHT node) through which the two sides find each other, as HOST:PORT or multiaddr; may be repeated. Default: the server that 'starling init' configured.")
-    private List<Multiaddr> bootstrap = new ArrayList<>();
+    @Mixin
+    private final BootstrapOption bootstrap = new BootstrapOption(
+            10,
+            "Server ('starling seed' or a DHT node) through which the two sides find each other, as HOST:PORT or multiaddr; may be repeated. Default: the server that 'starling init' configured.");
 
     @Option(
             names = "--listen",
@@ -64,7 +60,7 @@ public final class TunnelHostOptions {
     public static TunnelHostOptions of(
             List<Multiaddr> bootstrap, List<Multiaddr> listen, boolean mdns, boolean privateAddresses) {
         TunnelHostOptions options = new TunnelHostOptions();
-        options.bootstrap = bootstrap;
+        options.bootstrap.replace(bootstrap);
         options.listen = listen;
         options.mdns = mdns;
         options.privateAddresses = privateAddresses;
@@ -72,12 +68,12 @@ public final class TunnelHostOptions {
     }
 
     public List<Multiaddr> bootstrap() {
-        return bootstrap;
+        return bootstrap.addresses();
     }
 
     /** Replaces the bootstrap peers, before a session uses them. */
     public void bootstrap(List<Multiaddr> peers) {
-        bootstrap = peers;
+        bootstrap.replace(peers);
     }
 
     public List<Multiaddr> listen() {
@@ -172,12 +168,12 @@ public final class TunnelHostOptions {
     /** Returns what these options mean for a running host. */
     public NetworkSettings settings(List<String> security) {
         return new NetworkSettings(
-                bootstrap,
+                bootstrap.addresses(),
                 listen.isEmpty()
-                        ? defaultListeners(bootstrap)
+                        ? defaultListeners(bootstrap.addresses())
                         : new NetworkSettings.Listeners(listen, List.of(), /* chosen= */ true),
                 mdns,
-                isPrivate(bootstrap),
+                isPrivate(bootstrap.addresses()),
                 router.mapPorts,
                 security);
     }

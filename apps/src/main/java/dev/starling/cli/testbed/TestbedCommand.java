@@ -10,6 +10,7 @@ import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TextStyle;
+import dev.starling.cli.profile.OptionTraits;
 import dev.starling.peer.World;
 import dev.starling.testbed.JobTraces;
 import dev.starling.testbed.MainJob;
@@ -240,6 +241,7 @@ public final class TestbedCommand extends CliCommand {
     @Option(names = "--no-page", description = "Do not serve the web page.")
     private boolean noPage;
 
+    @OptionTraits({})
     @Option(
             names = "--no-browser",
             description =

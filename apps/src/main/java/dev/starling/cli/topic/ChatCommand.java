@@ -75,6 +75,7 @@ public final class ChatCommand extends CliCommand {
                     "The room's name; peers that give the same name and secret chat together. Required without --with.")
     private @Nullable String room;
 
+    @OptionTraits(OptionTrait.NAMES_CONTACTS)
     @Option(
             names = "--with",
             paramLabel = "CONTACT",

@@ -12,6 +12,7 @@ import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TerminalText;
+import dev.starling.cli.session.BootstrapOption;
 import dev.starling.cli.session.DrainOptions;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
@@ -70,14 +71,10 @@ public final class TopicCommand extends CliCommand {
             description = "The topic's name; peers that give the same name receive each other's messages. Required.")
     private @Nullable String name;
 
-    @Option(
-            names = "--bootstrap",
-            paramLabel = "MULTIADDR",
-            converter = StreamAddressConverter.class,
-            order = 10,
-            description =
-                    "Address of a peer through which to find the topic's members: any member, or a server that runs 'starling seed --relay' or 'starling host'; may be repeated.")
-    private List<Multiaddr> bootstrap = new ArrayList<>();
+    @Mixin
+    private final BootstrapOption bootstrap = new BootstrapOption(
+            10,
+            "Address of a peer through which to find the topic's members: any member, or a server that runs 'starling seed --relay' or 'starling host'; may be repeated.");
 
     @Option(
             names = "--listen",
@@ -129,7 +126,7 @@ public final class TopicCommand extends CliCommand {
                 topic.extendTo(successor, second);
                 reportFirstPeers(session, second, console);
             });
-            bootstrap.forEach(address -> warnIfUnreachable(session, address, console));
+            bootstrap.addresses().forEach(address -> warnIfUnreachable(session, address, console));
             Pending<Boolean> begun = session.world().pending();
             Subscription messages = first.subscribe(message -> {
                 begun.await(FOR_EVER);
@@ -163,7 +160,7 @@ public final class TopicCommand extends CliCommand {
     private Topic join(Peer peer, String topicName) {
         Gossip gossip = Gossip.on(peer);
         gossip.dialPrivateAddresses(privateAddresses);
-        if (!bootstrap.isEmpty()) {
+        if (!bootstrap.addresses().isEmpty()) {
             gossip.discovery(network(peer).topicDiscovery());
         }
         return gossip.topic(topicName, options -> options.messageBytesMax(MESSAGE_BYTES_MAX));
@@ -171,7 +168,7 @@ public final class TopicCommand extends CliCommand {
 
     /** Joins the bootstrap peers' DHT, if they have one, to discover the topic's other peers. */
     private Dht network(Peer peer) {
-        boolean nearby = privateAddresses || bootstrap.stream().allMatch(TopicCommand::isLoopback);
+        boolean nearby = privateAddresses || bootstrap.addresses().stream().allMatch(TopicCommand::isLoopback);
         // A short-lived peer should not be a DHT server.
         return Dht.on(peer, (nearby ? DhtOptions.anyLocalDht() : DhtOptions.publicIpfs()).mode(DhtOptions.Mode.CLIENT));
     }
@@ -189,12 +186,12 @@ public final class TopicCommand extends CliCommand {
     }
 
     private void apply(PeerOptions options) {
-        boolean here = !mdns && bootstrap.stream().allMatch(TopicCommand::isLoopback);
+        boolean here = !mdns && bootstrap.addresses().stream().allMatch(TopicCommand::isLoopback);
         if (listen.isEmpty()) {
             DualStack.listenOnTcp(options, here ? DualStack.LOOPBACK : DualStack.ALL_INTERFACES);
         }
         listen.forEach(address -> options.listen(address.toString()));
-        bootstrap.forEach(address -> options.bootstrap(address.toString()));
+        bootstrap.addresses().forEach(address -> options.bootstrap(address.toString()));
         options.mdns(mdns).dialMdnsPeers(mdns);
     }
 
@@ -218,7 +215,7 @@ public final class TopicCommand extends CliCommand {
     }
 
     private void begin(HostSession session, Topic topic, Console console) {
-        boolean expected = !bootstrap.isEmpty();
+        boolean expected = !bootstrap.addresses().isEmpty();
         boolean there = session.await("peers", () -> topic.awaitPeers(1, expected ? INITIAL_PEER_WAIT : Duration.ZERO));
         if (!expected) {
             console.note("others can join with  starling topic " + TerminalText.word(topic.name()) + " "

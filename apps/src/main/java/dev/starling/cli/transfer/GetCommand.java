@@ -12,6 +12,8 @@ import dev.starling.cli.frame.Prompts;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TerminalText;
+import dev.starling.cli.profile.OptionTrait;
+import dev.starling.cli.profile.OptionTraits;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.display.SizeText;
@@ -62,6 +64,7 @@ public final class GetCommand extends CliCommand {
                     + " as 7-crossover-clockwork. Default: prompt for it.")
     private @Nullable String code;
 
+    @OptionTraits(OptionTrait.NAMES_CONTACTS)
     @Option(
             names = "--from",
             paramLabel = "CONTACT",

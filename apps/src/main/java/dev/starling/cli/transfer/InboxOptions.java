@@ -5,6 +5,8 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.profile.Configuration;
+import dev.starling.cli.profile.OptionTrait;
+import dev.starling.cli.profile.OptionTraits;
 import dev.starling.cli.session.ProfileSession;
 import dev.starling.display.SizeText;
 import dev.starling.encoding.PeerId;
@@ -25,6 +27,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /** {@code starling up --inbox}. */
@@ -39,6 +42,7 @@ public final class InboxOptions {
                     + " Default: files are not received.")
     private @Nullable Path folder;
 
+    @OptionTraits(OptionTrait.RESTRICTS_INBOX)
     @Option(
             names = "--inbox-limit",
             paramLabel = "SIZE",
@@ -47,6 +51,7 @@ public final class InboxOptions {
             description = "Refuse files that would make the inbox larger than this. Default: 10GiB.")
     private long limitBytes = DEFAULT_LIMIT_BYTES;
 
+    @OptionTraits({OptionTrait.RESTRICTS_INBOX, OptionTrait.NAMES_CONTACTS})
     @Option(
             names = "--inbox-allow",
             paramLabel = "NAME",
@@ -57,6 +62,11 @@ public final class InboxOptions {
     private List<String> allowed = new ArrayList<>();
 
     public InboxOptions() {}
+
+    /** Returns the configuration keys without which the inbox would accept more. */
+    public static List<String> restrictingKeys() {
+        return OptionTrait.RESTRICTS_INBOX.keysOf(CommandSpec.forAnnotatedObject(new InboxOptions()));
+    }
 
     /** Returns the allow-list. An empty list in the configuration admits no peer. */
     public List<String> allowed(Configuration configuration) {

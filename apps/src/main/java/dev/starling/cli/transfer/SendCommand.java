@@ -8,6 +8,8 @@ import dev.starling.cli.frame.FileAccess;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
+import dev.starling.cli.profile.OptionTrait;
+import dev.starling.cli.profile.OptionTraits;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.node.profile.Contacts;
@@ -78,6 +80,7 @@ public final class SendCommand extends CliCommand {
             description = "Send this text instead of a file; - reads it from stdin.")
     private @Nullable String text;
 
+    @OptionTraits(OptionTrait.NAMES_CONTACTS)
     @Option(
             names = "--to",
             paramLabel = "CONTACT|COUNT",

@@ -1,13 +1,12 @@
 package dev.starling.cli.transfer;
 
-import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.OpenDefault;
 import dev.starling.cli.frame.Prompts;
 import dev.starling.cli.frame.Shell;
+import dev.starling.cli.session.BootstrapOption;
 import dev.starling.cli.session.HostSettings;
-import dev.starling.encoding.Multiaddr;
 import dev.starling.hostname.HostAndPort;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.listen.DualStack;
@@ -17,10 +16,10 @@ import dev.starling.transfer.address.MailboxUrl;
 import dev.starling.wormhole.transit.Hints;
 import java.net.URI;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -52,14 +51,10 @@ final class TransferServerOptions {
                             + RELAY_VARIABLE + ", or magic-wormhole's public relay.")
     private @Nullable String relay;
 
-    @Option(
-            names = "--bootstrap",
-            paramLabel = "MULTIADDR",
-            converter = StreamAddressConverter.class,
-            order = 12,
-            description =
-                    "Address of a libp2p relay that helps the two sides to connect through NATs, such as a server that runs 'starling seed --relay'; may be repeated.")
-    private List<Multiaddr> bootstrap = new ArrayList<>();
+    @Mixin
+    private final BootstrapOption bootstrap = new BootstrapOption(
+            12,
+            "Address of a libp2p relay that helps the two sides to connect through NATs, such as a server that runs 'starling seed --relay'; may be repeated.");
 
     @Option(
             names = "--no-listen",
@@ -89,7 +84,7 @@ final class TransferServerOptions {
 
     /** Returns the commands with which a receiver uses the same servers. */
     ReceiverCommands receiverCommands(CliCommand command) {
-        return new ReceiverCommands(mailboxServer(command), transitRelay(command), bootstrap);
+        return new ReceiverCommands(mailboxServer(command), transitRelay(command), bootstrap.addresses());
     }
 
     private Optional<URI> mailboxServer(CliCommand command) {
@@ -111,10 +106,10 @@ final class TransferServerOptions {
         if (!noListen) {
             DualStack.listenOnTcp(options, DualStack.ALL_INTERFACES);
         }
-        if (!bootstrap.isEmpty()) {
+        if (!bootstrap.addresses().isEmpty()) {
             HostSettings.listenOnQuic(options, console);
         }
-        bootstrap.forEach(address -> options.bootstrap(address.toString()));
+        bootstrap.addresses().forEach(address -> options.bootstrap(address.toString()));
     }
 
     /** Validates the server addresses. */

@@ -64,7 +64,7 @@ public final class ExposeCommand extends CliCommand {
                     "Name of the service, such as ssh, which peers pass to 'starling forward'. Its libp2p protocol id is /x/NAME.")
     private @Nullable String name;
 
-    @OptionTraits(OptionTrait.GRANTS_ACCESS)
+    @OptionTraits({OptionTrait.GRANTS_ACCESS, OptionTrait.NAMES_CONTACTS})
     @Option(
             names = "--allow",
             paramLabel = "PEER",
@@ -84,6 +84,7 @@ public final class ExposeCommand extends CliCommand {
     @Option(names = "--save", order = 5, description = "Store the tunnel for 'starling up', and exit.")
     private boolean save;
 
+    @OptionTraits({})
     @Option(
             names = "--add",
             order = 6,

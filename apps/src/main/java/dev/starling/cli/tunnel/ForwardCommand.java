@@ -5,6 +5,8 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.Shell;
+import dev.starling.cli.profile.OptionTrait;
+import dev.starling.cli.profile.OptionTraits;
 import dev.starling.cli.session.DrainOptions;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.cli.session.ProfileSession;
@@ -42,6 +44,7 @@ import picocli.CommandLine.TypeConversionException;
             "  starling forward desktop app --local unix:./app.sock"
         })
 public final class ForwardCommand extends CliCommand {
+    @OptionTraits(OptionTrait.NAMES_CONTACTS)
     @Parameters(
             index = "0",
             arity = "0..1",

@@ -38,7 +38,7 @@ record UpSettings(
                 .filter(mistake -> mistake.kind() != Mistake.Kind.REDUNDANT)
                 .filter(mistake -> configuration.skipped().contains(mistake)
                         || !mistake.table().equals(List.of("up")))
-                .anyMatch(mistake -> !Suggestions.near(mistake.key(), List.of("inbox-limit", "inbox-allow"))
+                .anyMatch(mistake -> !Suggestions.near(mistake.key(), InboxOptions.restrictingKeys())
                         .isEmpty());
     }
 

@@ -51,12 +51,8 @@ public record Setting(List<String> path, List<String> values, Source source, Str
         return new Setting(path, others, source, origin, folder);
     }
 
-    /** Returns the values with one contact's name replaced, if this key names contacts. */
+    /** Returns the values with one contact's name replaced. The key must be one that names contacts. */
     public List<String> valuesAfterRenaming(String name, String replacement) {
-        if (!List.of("allow", "inbox-allow", "relay-allow", "peer", "bootstrap", "to", "from", "with")
-                .contains(key())) {
-            return values;
-        }
         return values.stream()
                 .map(value -> Arrays.stream(value.split(",", -1))
                         .map(entry -> Contacts.isName(entry)
