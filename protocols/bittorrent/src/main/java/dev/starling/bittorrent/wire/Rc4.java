@@ -2,7 +2,7 @@ package dev.starling.bittorrent.wire;
 
 /**
  * The RC4 cipher for MSE. It is cryptographically broken and serves only for obfuscation. If a peer requires it, every byte of a torrent
- * passes through it, and the JDK's and BouncyCastle's versions reach only two thirds of this one's rate.
+ * passes through it, and the JDK's and BouncyCastle's versions reach at most three quarters of this one's rate.
  */
 final class Rc4 {
     private static final int SKIPPED = 1024;
