@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/** Explores all orders and losses of the messages of one snapshot among three fully connected processes. */
+/** Explores all orders and losses of the messages, and all crashes, in one snapshot among three fully connected processes. */
 class SnapshotExplorationTest {
     private static final List<String> NAMES = List.of("a", "b", "c");
     private static final List<Transfer> TRANSFERS =
@@ -48,6 +48,18 @@ class SnapshotExplorationTest {
         assertThatThrownBy(() -> explore("Chandy-Lamport", Processes::chandyLamport, Order.ANY, 1))
                 .hasMessageContaining("steps fails")
                 .hasMessageContaining("the messages in the snapshot");
+    }
+
+    @Test
+    void the_survivors_report_a_consistent_cut_whenever_a_process_crashes() {
+        for (String victim : List.of("b", "c")) {
+            assertThat(Explorer.explore(32, () -> new Triangle(Processes.chandyLamport(), Order.FIFO, 1).crash(victim))
+                            .exhausted())
+                    .isTrue();
+            assertThat(Explorer.explore(32, () -> new Triangle(Processes.laiYang(), Order.ANY, 1).crash(victim))
+                            .exhausted())
+                    .isTrue();
+        }
     }
 
     private static void explore(String name, Supplier<Processes> processes, Order order, int transfers) {
@@ -135,6 +147,45 @@ class SnapshotExplorationTest {
                 assertThat(messagesIn(initiator.report()))
                         .as("the messages in the snapshot")
                         .containsExactlyInAnyOrderElementsOf(sentBeforeCut);
+            }
+        }
+
+        /** Returns the same system, in which a process crashes in each state instead of all messages being lost. */
+        Explorer.Model crash(String victim) {
+            return new Explorer.Model() {
+                @Override
+                public List<Step> steps() {
+                    return Triangle.this.steps();
+                }
+
+                @Override
+                public void finishAndCheck() {
+                    if (!initiator.recorded.isEmpty()) {
+                        crashAndCheck(victim);
+                    }
+                }
+            };
+        }
+
+        private void crashAndCheck(String victim) {
+            List<String> survivors =
+                    NAMES.stream().filter(name -> !name.equals(victim)).toList();
+            processes.kill(victim);
+            for (String survivor : survivors) {
+                processes.line(victim, survivor).clear();
+                processes.closes(survivor, victim);
+            }
+            processes.settle();
+            assertThat(initiator.reports).as("the reports before any deadline").hasSize(1);
+            SnapshotReport report = initiator.report();
+            assertThat(report.processes())
+                    .extracting(process -> process.name().text())
+                    .containsAll(survivors);
+            assertThat(report.processes().size() + report.missing().size()).isEqualTo(NAMES.size());
+            assertThat(report.missing().values()).doesNotContain(SnapshotReport.Reason.LATE);
+            assertThat(messagesIn(report)).as("the messages in the snapshot").isSubsetOf(sentBeforeCut);
+            if (report.complete()) {
+                assertThat(messagesIn(report)).containsExactlyInAnyOrderElementsOf(sentBeforeCut);
             }
         }
 
