@@ -95,8 +95,19 @@ def start():
         table(['first response, ms', 'CPU, ms'], rows, ROUNDS * STARTS_PER_ROUND, first_response)
 
 
-def download(tree, options, security, listen):
-    command = java(library(tree), options, 'Download', security)
+def starling_download(tree, options, security, listen):
+    return java(library(tree), options, 'Download', security), listen
+
+
+def bare_packets(options, mode):
+    """Returns the row of the bound for QUIC: packets that the JDK's cipher protects, without a protocol."""
+    class_path = ':'.join([str(WORK / 'floor'), *library(ROOT)])
+    source = ROOT / 'evidence/bench/link-rows/PacketFloor.java'
+    subprocess.run([f'{os.environ["JAVA_HOME"]}/bin/javac', '-cp', class_path, '-d', WORK / 'floor', source], check=True)
+    return [os.environ['JAVA'], *options, '-cp', class_path, 'PacketFloor', mode, '1452'], 'send'
+
+
+def download(command, listen):
     cpu = cpu_seconds()
     with running([*command, listen], WORK / 'server') as (_, address):
         with running([*command, address, *map(str, MEBIBYTES)], WORK / 'client') as (client, first):
@@ -108,12 +119,14 @@ def download(tree, options, security, listen):
 def bulk():
     rows = {}
     for name, *transport in ('QUIC', 'tls', QUIC), ('TCP with TLS', 'tls', TCP), ('TCP with Noise', 'noise', TCP):
-        rows[f'{name}, {BASELINE.name}'] = BASELINE, [], *transport
-        rows[f'{name}, no options'] = ROOT, [], *transport
+        rows[f'{name}, {BASELINE.name}'] = starling_download(BASELINE, [], *transport)
+        rows[f'{name}, no options'] = starling_download(ROOT, [], *transport)
         if name == 'QUIC':
-            rows[f'{name}, native access'] = ROOT, NATIVE, *transport
-        rows[f'{name}, the recipe'] = ROOT, [option for option in recipe() if 'Shared' not in option], *transport
-        rows[f'{name}, launcher'] = ROOT, LAUNCHER, *transport
+            rows[f'{name}, native access'] = starling_download(ROOT, NATIVE, *transport)
+        rows[f'{name}, the recipe'] = starling_download(ROOT, [option for option in recipe() if 'Shared' not in option], *transport)
+        rows[f'{name}, launcher'] = starling_download(ROOT, LAUNCHER, *transport)
+    rows['bare packets, no options'] = bare_packets([], 'JDK')
+    rows['bare packets, native access'] = bare_packets(NATIVE, 'GRO')
     table(['first 32 MiB, MB/s', 'next 224 MiB', 'next 768 MiB', 'whole GiB', 'CPU, ms'], rows, ROUNDS, download)
 
 

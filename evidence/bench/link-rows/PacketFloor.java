@@ -21,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import javax.crypto.Cipher;
@@ -32,8 +33,9 @@ import javax.crypto.spec.SecretKeySpec;
  * batches on loopback, and removes the protection. The receiver acknowledges each batch. There are no frames, no loss
  * recovery and no application threads.
  *
- * <p>The arguments are a {@link Mode}, the packet size and the number of payload bytes. Both ends run in this process,
- * which prints the CPU seconds of the second of two transfers.
+ * <p>With a {@link Mode}, the packet size and the number of payload bytes as arguments, both ends run in this process, which
+ * prints the CPU seconds of the second of two transfers. For a new JVM at each end, the arguments are a mode, the packet size,
+ * and then either {@code send}, which prints a port, or that port and sizes in MiB, which prints the seconds that each takes.
  */
 final class PacketFloor {
     private static final int NUMBER_OFFSET = 9;
@@ -58,13 +60,39 @@ final class PacketFloor {
     }
 
     public static void main(String[] arguments) throws Exception {
-        Epoll.ensureAvailability();
         Mode mode = Mode.valueOf(arguments[0]);
         int packetBytes = Integer.parseInt(arguments[1]);
-        int batches = (int) (Long.parseLong(arguments[2]) / (packetBytes - HEADER_BYTES - TAG_BYTES) / BATCH_PACKETS);
+        if (arguments[2].equals("send")) {
+            System.out.println(new End(mode, 1, BATCH_PACKETS, packetBytes).socket.address().getPort());
+            Thread.sleep(Duration.ofMinutes(10));
+        } else if (arguments.length > 3) {
+            receive(mode, packetBytes, Integer.parseInt(arguments[2]), Arrays.copyOfRange(arguments, 3, arguments.length));
+        } else {
+            runBothEnds(mode, packetBytes, batches(Long.parseLong(arguments[2]), packetBytes));
+        }
+        System.exit(0);
+    }
+
+    private static int batches(long bytes, int packetBytes) {
+        return (int) (bytes / (packetBytes - HEADER_BYTES - TAG_BYTES) / BATCH_PACKETS);
+    }
+
+    private static void receive(Mode mode, int packetBytes, int port, String[] mebibytes) throws Exception {
+        End receiver = new End(mode, BATCH_PACKETS, 1, ACK_BYTES);
+        receiver.remote = new InetSocketAddress(LOOPBACK.getAddress(), port);
+        for (int i = 0; i < BATCHES_IN_FLIGHT; i++) {
+            receiver.send();
+        }
+        for (String size : mebibytes) {
+            long startNs = System.nanoTime();
+            receiver.await(batches(Long.parseLong(size) << 20, packetBytes));
+            System.out.println((System.nanoTime() - startNs) / 1e9);
+        }
+    }
+
+    private static void runBothEnds(Mode mode, int packetBytes, int batches) throws Exception {
         End sender = new End(mode, 1, BATCH_PACKETS, packetBytes);
         End receiver = new End(mode, BATCH_PACKETS, 1, ACK_BYTES);
-        sender.remote = receiver.socket.address();
         receiver.remote = sender.socket.address();
         for (int i = 0; i < BATCHES_IN_FLIGHT; i++) {
             receiver.send();
@@ -73,7 +101,6 @@ final class PacketFloor {
         Duration before = cpuTime();
         receiver.await(batches);
         System.out.println(cpuTime().minus(before).toMillis() / 1e3);
-        System.exit(0);
     }
 
     private static Duration cpuTime() {
@@ -106,6 +133,9 @@ final class PacketFloor {
             this.batchPackets = batchPackets;
             this.packetBytes = packetBytes;
             headerProtection.init(Cipher.ENCRYPT_MODE, key);
+            if (mode != Mode.JDK) {
+                Epoll.ensureAvailability();
+            }
             socket = mode == Mode.JDK ? new JdkSocket(this) : new EpollSocket(this, mode);
         }
 
@@ -130,7 +160,8 @@ final class PacketFloor {
             socket.send(batch.array(), batchPackets, packetBytes, remote);
         }
 
-        synchronized void receive(ByteBuffer datagram) throws GeneralSecurityException, IOException {
+        synchronized void receive(ByteBuffer datagram, InetSocketAddress from) throws GeneralSecurityException, IOException {
+            remote = from;
             int length = datagram.remaining();
             datagram.get(packet.array(), 0, length);
             toggleHeaderProtection(packet, 0);
@@ -171,8 +202,8 @@ final class PacketFloor {
                 ByteBuffer incoming = ByteBuffer.allocateDirect(BUFFER_BYTES);
                 try {
                     while (true) {
-                        channel.receive(incoming.clear());
-                        end.receive(incoming.flip());
+                        InetSocketAddress from = (InetSocketAddress) channel.receive(incoming.clear());
+                        end.receive(incoming.flip(), from);
                     }
                 } catch (GeneralSecurityException | IOException failure) {
                     throw new IllegalStateException(failure);
@@ -235,7 +266,7 @@ final class PacketFloor {
 
         @Override
         protected void channelRead0(ChannelHandlerContext context, DatagramPacket datagram) throws Exception {
-            end.receive(datagram.content().nioBuffer());
+            end.receive(datagram.content().nioBuffer(), datagram.sender());
         }
     }
 }
