@@ -80,6 +80,9 @@ async function scenario () {
     for (const seed of children) {
       const { cachePackets } = await seed.ask('status', {}, 'status')
       require(cachePackets === 0, `${seed.name} holds ${cachePackets} packets`)
+      // A seed that has refused packets reports its limit once, on two lines of stderr.
+      const warning = seed.errors.findIndex(error => error.message?.includes('evicted a packet from the cache'))
+      if (warning > 0) seed.errors.splice(warning - 1, 2)
       await leaves(seed)
     }
   })
