@@ -26,6 +26,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -218,6 +219,7 @@ final class RpcStepsTest {
             reports.add(peer.drain(ofSeconds(10)));
             assertThat(running).isEmpty();
         });
+        AtomicBoolean callEnded = new AtomicBoolean();
         Node client = scenario.node("client", node -> {
             Peer peer = scenario.openAlone(node);
             scenario.attempt("connect", () -> peer.connect(scenario.address(server)));
@@ -229,10 +231,16 @@ final class RpcStepsTest {
                         .as("the faults before %s", e)
                         .isNotEmpty();
             }
+            callEnded.set(true);
         });
         (resetsAtClient ? server : client).excludeFaults(FaultKind.STREAM_RESET, FaultKind.CONNECTION_RESET);
         scenario.warmUp()
                 .run(ofSeconds(2), ofSeconds(12), () -> assertThat(reports).isNotEmpty());
+        if (scenario.had(FaultKind.TASK_SWITCH)) {
+            // A client that is switched out may begin its call after the server has closed, and then dials until its
+            // timeout.
+            simulation.eventually("the call has ended", Scenario.TIMEOUT, callEnded::get);
+        }
         checkAccounts(simulation, scenario);
         if (!resetsAtClient
                 && !scenario.hadRestart()
