@@ -231,6 +231,7 @@ class ComputeCommandTest {
 
     @Test
     @Tag("slow")
+    @Tag("system")
     void a_job_whose_only_volunteer_pauses_says_so() throws IOException, InterruptedException {
         Cli.Running seed = new Cli().start("seed", "--listen", "127.0.0.1:0", "--relay", "--json");
         String at = (String) ((List<?>) Json.object(seed.firstLine()).get("relay")).getFirst();

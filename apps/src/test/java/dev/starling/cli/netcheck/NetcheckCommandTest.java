@@ -116,6 +116,7 @@ class NetcheckCommandTest {
 
     @Test
     @Tag("slow")
+    @Tag("system")
     void a_server_that_is_reached_by_tcp_alone_shows_that_udp_is_blocked() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             Result result = Cli.run("netcheck", "--json", "--reflector", "127.0.0.1:" + server.getLocalPort());

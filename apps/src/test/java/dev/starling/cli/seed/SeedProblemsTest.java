@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Timeout;
 
 @NullMarked
 @Tag("slow")
+@Tag("system")
 @Timeout(120)
 class SeedProblemsTest {
     @Test

@@ -206,6 +206,7 @@ class SharingCommandsTest {
 
     @Test
     @Tag("slow")
+    @Tag("system")
     void a_search_that_finds_nothing_fails() throws Exception {
         Running alone = new Cli().start("gnutella", "--listen", "127.0.0.1:0");
         Result nothing =

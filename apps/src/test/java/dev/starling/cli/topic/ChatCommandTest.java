@@ -82,6 +82,7 @@ class ChatCommandTest {
 
     @Test
     @Tag("slow")
+    @Tag("system")
     void a_secret_keeps_others_out() throws Exception {
         Path secret = Files.writeString(folder.resolve("secret"), "only we\n");
         Running ann = new Cli().start("chat", "den", "--secret-file", secret.toString(), "--json");
@@ -100,6 +101,7 @@ class ChatCommandTest {
 
     @Test
     @Tag("slow")
+    @Tag("system")
     void a_code_that_brings_something_else_than_was_shown_is_not_taken() throws Exception {
         Path given = Files.createDirectory(folder.resolve("given"));
         Files.writeString(given.resolve("profile"), "words");
@@ -208,6 +210,7 @@ class ChatCommandTest {
 
     @Test
     @Tag("slow")
+    @Tag("system")
     void the_first_person_at_a_seed_is_not_told_that_something_is_wrong() throws Exception {
         Running seed = new Cli().start("seed", "--listen", "127.0.0.1:0", "--relay", "--json");
         String at = (String) ((List<?>) Json.object(seed.firstLine()).get("relay")).getFirst();
@@ -219,6 +222,7 @@ class ChatCommandTest {
 
     @Test
     @Tag("slow")
+    @Tag("system")
     void lines_that_a_member_has_not_confirmed_are_not_called_lost() {
         try (RealWorld world = RealWorld.open()) {
             Peer slow = world.peer(options -> options.srp(false).listen("/ip4/127.0.0.1/tcp/0"));

@@ -88,6 +88,7 @@ class TopicCommandTest {
 
     @Test
     @Tag("slow")
+    @Tag("system")
     void whoever_names_a_peer_that_is_not_there_is_told_why() {
         Result alone = new Cli()
                 .reads("x\n")
@@ -157,6 +158,7 @@ class TopicCommandTest {
 
     @Test
     @Tag("slow")
+    @Tag("system")
     void two_who_know_nobody_but_a_host_find_each_other_in_its_kademlia_network() throws Exception {
         Running host = new Cli().start("host", "--listen", "/ip4/127.0.0.1/tcp/0", "--json");
         String known = host.until("\"listening\"").replaceAll("(?s).*\"(/ip4/127[^\"]+)\".*", "$1");

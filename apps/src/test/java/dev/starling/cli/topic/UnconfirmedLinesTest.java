@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Commands that are stopped with lines that no peer has received. */
 @Timeout(60)
-@Tag("slow")
+@Tag("system")
 class UnconfirmedLinesTest {
     private static String stopAfterNote(String command, String note) throws Exception {
         try (PipedOutputStream typing = new PipedOutputStream()) {

@@ -295,6 +295,7 @@ class SendCommandsTest {
 
     @Test
     @Tag("slow")
+    @Tag("system")
     void the_mailbox_server_is_dialed_again_without_an_explicit_timeout() throws IOException, InterruptedException {
         try (ServerSocket restarting = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             restarting.setSoTimeout(30_000);

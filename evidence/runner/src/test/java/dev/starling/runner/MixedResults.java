@@ -15,7 +15,7 @@ class MixedResults {
     void passes() {}
 
     @RepeatedTest(3)
-    @Tag("slow")
+    @Tag("more")
     void passes_three_times() {}
 
     @Test

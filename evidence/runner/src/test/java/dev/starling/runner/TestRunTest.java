@@ -21,8 +21,8 @@ class TestRunTest {
             MixedResults#passes+fails;                    '';     1 1 0
             MixedResults,!MixedResults#fails,!*#nested;   '';     4 0 2
             MixedResults#nested;                          '';     1 1 0
-            MixedResults;                                 slow;   3 0 0
-            MixedResults#passes*;                         !slow;  1 0 0
+            MixedResults;                                 more;   3 0 0
+            MixedResults#passes*;                         !more;  1 0 0
             """)
     void the_selected_tests_count_as_passed_failed_or_skipped(String patterns, String tags, String counts)
             throws Exception {

@@ -233,7 +233,7 @@ class RetrievalTest extends SimulatedPeers {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void a_download_fills_a_link_of_100_mbit_with_a_round_trip_of_80_ms() throws IOException {
         try (SimulatedWorld far = SimulatedWorld.seeded(1)
                 .latency(Duration.ofMillis(40), Duration.ofMillis(40))

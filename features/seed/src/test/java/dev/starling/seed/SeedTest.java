@@ -86,7 +86,7 @@ final class SeedTest {
         assertThat(received.await(TIMEOUT)).contains("hello");
     }
 
-    @Tag("slow")
+    @Tag("large")
     @Test
     void the_copies_of_a_document_find_each_other() {
         Seed seed = Seed.start(world);

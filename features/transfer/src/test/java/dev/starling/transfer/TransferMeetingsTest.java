@@ -98,7 +98,7 @@ class TransferMeetingsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void who_was_overtaken_is_told_so() {
         try (Sending sending = send();
                 Getting slow = get(sending.code())) {

@@ -155,7 +155,7 @@ class TransfersBehindRoutersTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void receivers_do_not_burden_the_relay_with_what_the_sender_can_give() {
         seed(false);
         pass(NatKind.OPEN, NatKind.SYM, NatKind.SYM, NatKind.SYM, NatKind.SYM, NatKind.SYM);
