@@ -7,6 +7,7 @@ import dev.starling.core.Bytes;
 import dev.starling.peer.Cluster;
 import dev.starling.peer.Message;
 import dev.starling.peer.Peer;
+import dev.starling.peer.Pending;
 import dev.starling.peer.PublishOptions;
 import dev.starling.peer.Subscription;
 import dev.starling.srp.ClusterKeys;
@@ -111,7 +112,18 @@ class OrderAndRotationTest {
                 .contains("small");
         assertThat(late.fetch(small).await(MOMENT).map(Message::text)).contains("small");
         assertThat(late.fetch(large).await(MOMENT).map(Message::text)).contains("large ".repeat(600));
-        assertThat(late.fetch(Bytes.fromHex("ab".repeat(32))).await(MOMENT)).isEmpty();
+        Pending<Message> missing = late.fetch(Bytes.fromHex("ab".repeat(32)));
+        assertThat(missing.await(MOMENT)).isEmpty();
+        missing.cancel();
+    }
+
+    @Test
+    void a_cancelled_fetch_can_be_repeated() {
+        Bytes id = say(ann, "wanted", PublishOptions.DEFAULT);
+        world.run(MOMENT);
+        Cluster late = peer(config -> config.repair(config.repair().none())).cluster(KEYS);
+        assertThat(late.fetch(id).cancel()).isTrue();
+        assertThat(late.fetch(id).await(MOMENT).map(Message::text)).contains("wanted");
     }
 
     @Test

@@ -176,8 +176,7 @@ final class JoinedCluster implements Cluster {
         Pending<Message> wanted;
         Pending<Message> evicted = null;
         synchronized (fetches) {
-            wanted = fetches.computeIfAbsent(
-                    packetId, id -> new Pending<>(peer.driver().waitPoint()));
+            wanted = fetches.computeIfAbsent(packetId, this::newFetch);
             if (fetches.size() > FETCHES_MAX) {
                 evicted = fetches.pollFirstEntry().getValue();
             }
@@ -193,6 +192,16 @@ final class JoinedCluster implements Cluster {
                 .filter(event -> event.clusterId().equals(keys.clusterId())
                         && event.subclusterId().equals(keys.subclusterId()))
                 .ifPresent(event -> fetched(messageOf(event))));
+        return wanted;
+    }
+
+    private Pending<Message> newFetch(Bytes packetId) {
+        Pending<Message> wanted = new Pending<>(peer.driver().waitPoint());
+        wanted.onCancel(() -> {
+            synchronized (fetches) {
+                fetches.remove(packetId, wanted);
+            }
+        });
         return wanted;
     }
 
