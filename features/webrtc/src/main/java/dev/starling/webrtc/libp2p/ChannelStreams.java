@@ -70,6 +70,9 @@ final class ChannelStreams implements Multiplexer {
     /** Whether the remote peer sends and obeys limits. */
     private boolean limited;
 
+    /** Whether an event of the session has set a deadline. The connection reads the deadlines only after an input. */
+    private boolean hasNewDeadline;
+
     private boolean begun;
     private boolean goingAway;
     private boolean remoteClosed;
@@ -85,7 +88,7 @@ final class ChannelStreams implements Multiplexer {
 
     /** Returns whether an input is needed to emit events or to make progress. */
     boolean needsPoll() {
-        return !events.isEmpty() || (!closed && (goingAway || !tokens.isEmpty()));
+        return !events.isEmpty() || (!closed && (goingAway || hasNewDeadline || !tokens.isEmpty()));
     }
 
     // ---- events of the session
@@ -239,6 +242,7 @@ final class ChannelStreams implements Multiplexer {
         } else if (!stream.channelClosed && (finished || stream.isAbandoned())) {
             // The time for FIN_ACK counts from when the FIN has left the queue; see expire().
             long deadlineNs = runner.loop().env().nowNs() + (finished ? FIN_ACK_TIMEOUT_NS : limits.lingerNs());
+            hasNewDeadline |= deadlineNs < lingering.getOrDefault(stream, Env.NEVER);
             lingering.merge(stream, deadlineNs, Math::min);
         }
     }
@@ -319,6 +323,7 @@ final class ChannelStreams implements Multiplexer {
             case MuxInput.GoAway(MuxCode code) -> goAway(code);
             case MuxInput.Tick() -> expire(env.nowNs());
         }
+        hasNewDeadline = false;
         openWaiting();
         if (goingAway && isDrained()) {
             close(MuxEnd.NORMAL, "no stream is left after going away");
