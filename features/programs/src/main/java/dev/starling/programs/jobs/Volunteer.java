@@ -46,6 +46,7 @@ public final class Volunteer implements AutoCloseable {
     private final Consumer<? super Employment> listener;
     private final UnitExecutor executor;
     private final Set<PeerId> serving = ConcurrentHashMap.newKeySet();
+    private final Set<WorkStream> streams = ConcurrentHashMap.newKeySet();
     private final Topic topic;
     private @Nullable Subscription membership;
     private @Nullable Subscription calls;
@@ -169,8 +170,9 @@ public final class Volunteer implements AutoCloseable {
     /** Serves one stream, and returns whether it had a job that ran to its end. */
     private boolean serve(PeerId submitter, Stream stream) {
         WorkStream frames = new WorkStream(host, stream);
+        streams.add(frames);
         try {
-            if (!(frames.read() instanceof WorkFrame.Begin begin)) {
+            if (closed || !(frames.read() instanceof WorkFrame.Begin begin)) {
                 return false;
             }
             RemoteJob job = job(submitter, begin, frames);
@@ -180,6 +182,7 @@ public final class Volunteer implements AutoCloseable {
             frames.reset();
             return false;
         } finally {
+            streams.remove(frames);
             frames.close();
         }
     }
@@ -383,7 +386,7 @@ public final class Volunteer implements AutoCloseable {
         }
     }
 
-    /** Returns all units to their submitters and kills the processes. */
+    /** Returns all units to their submitters, ends the streams to them, and kills the processes. */
     @Override
     public void close() {
         closed = true;
@@ -398,6 +401,7 @@ public final class Volunteer implements AutoCloseable {
         }
         topic.close();
         executor.close();
+        streams.forEach(WorkStream::close);
     }
 
     /** @deprecated Use {@link #runningUnits}. */
