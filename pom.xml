@@ -560,7 +560,11 @@
                not mind being interrupted. -->
           <forkedProcessTimeoutInSeconds>${surefire.timeout}</forkedProcessTimeoutInSeconds>
           <properties>
-            <configurationParameters>junit.jupiter.execution.timeout.thread.mode.default = SEPARATE_THREAD</configurationParameters>
+            <!-- The detected extension checks the accounts of each simulated world. -->
+            <configurationParameters>
+              junit.jupiter.execution.timeout.thread.mode.default = SEPARATE_THREAD
+              junit.jupiter.extensions.autodetection.enabled = true
+            </configurationParameters>
           </properties>
         </configuration>
       </plugin>

@@ -46,6 +46,7 @@
             <configuration>
               <includes>
                 <include>dev/starling/testing/**</include>
+                <include>META-INF/services/*</include>
               </includes>
             </configuration>
           </execution>

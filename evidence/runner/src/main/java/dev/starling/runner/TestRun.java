@@ -58,6 +58,8 @@ public final class TestRun {
                                 // As in the root POM, a timeout also ends a test that ignores interrupts.
                                 .configurationParameter(
                                         "junit.jupiter.execution.timeout.thread.mode.default", "SEPARATE_THREAD")
+                                // The detected extension checks the accounts of each simulated world.
+                                .configurationParameter("junit.jupiter.extensions.autodetection.enabled", "true")
                                 .build(),
                         report,
                         new TestDeadline(DEADLINE, text -> {

@@ -9,6 +9,7 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.Stream;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.testing.accounts.StillUses;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -60,6 +61,7 @@ class RoomTunnelsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
+    @StillUses(accounts = StillUses.OPEN_STREAM, reason = "streams carry the tunnelled connection")
     void the_members_in_between_carry_more_than_a_relay_would(int publicMembers) {
         MemberDialer dialer = chain(publicMembers);
         byte[] sent = new byte[300_000];
@@ -86,6 +88,7 @@ class RoomTunnelsTest {
     }
 
     @Test
+    @StillUses(accounts = StillUses.OPEN_STREAM, reason = "streams carry the tunnelled connection")
     void the_presence_of_a_chat_makes_its_peers_members() {
         Peer between = peer(false);
         List<ChatRoom> rooms = new ArrayList<>();

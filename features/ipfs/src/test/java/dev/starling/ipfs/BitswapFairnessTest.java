@@ -15,6 +15,7 @@ import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.problems.ProblemLog;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.sim.LinkModel;
+import dev.starling.testing.accounts.StillUses;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
@@ -75,6 +76,9 @@ class BitswapFairnessTest extends SimulatedPeers {
     }
 
     @Test
+    @StillUses(
+            accounts = {StillUses.OPEN_STREAM, "ipfs.exchange.Exchange inboundStreams", "bitswap.ServeMachine"},
+            reason = "the peers never read")
     void peers_that_never_read_do_not_pause_the_responses_to_others() throws IOException {
         serveWithSmallHeap();
         for (int count = 0; count < 8; count++) {
@@ -117,6 +121,9 @@ class BitswapFairnessTest extends SimulatedPeers {
     }
 
     @Test
+    @StillUses(
+            accounts = {StillUses.OPEN_STREAM, "ipfs.exchange.Exchange inboundStreams"},
+            reason = "a peer never reads")
     void a_single_stalled_stream_is_left_alone_while_there_is_enough_memory() throws IOException {
         serveWithSmallHeap();
         startPeerThatNeverReads();

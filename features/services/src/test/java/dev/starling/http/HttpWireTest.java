@@ -7,6 +7,7 @@ import dev.starling.peer.PeerException.Code;
 import dev.starling.peer.Stream;
 import dev.starling.peer.Subscription;
 import dev.starling.services.TwoPeers;
+import dev.starling.testing.accounts.StillUses;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -180,6 +181,7 @@ class HttpWireTest extends TwoPeers {
     }
 
     @Test
+    @StillUses(accounts = "peer.serving.InFlight running[thread]", reason = "the handler sleeps")
     void the_client_gives_up_on_a_server_that_neither_reads_nor_responds() {
         server.handle("/http/1.1", stream -> world.sleep(Duration.ofMinutes(10)));
         PeerHttpRequest request = PeerHttpRequest.to(address, "/");

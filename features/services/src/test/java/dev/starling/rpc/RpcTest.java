@@ -205,7 +205,8 @@ class RpcTest extends TwoPeers {
         TEXT.serve(server, caller -> true, (request, call) -> "x".repeat(1_000_000));
         ByteBudget budget = HeapBudgets.of(ProtocolHost.of(server)).get(HeapBudgets.Use.BACKLOGS);
         ByteBudget buffers = HeapBudgets.of(ProtocolHost.of(server)).get(HeapBudgets.Use.BUFFERS);
-        buffers.lease().resize(buffers.limitBytes() - buffers.usedBytes());
+        ByteBudget.Lease allBuffers = buffers.lease();
+        allBuffers.resize(buffers.limitBytes() - buffers.usedBytes());
         Stream stream = client.open(address, TEXT.protocol);
         RpcFrames.writeRequest(stream, TIMEOUT, new byte[0]);
         world.run(Duration.ofSeconds(1));
@@ -218,5 +219,6 @@ class RpcTest extends TwoPeers {
 
         assertThat(budget.usedBytes()).isBetween(1L, 1_000_000L);
         assertThat(stream.readAll(1_000_000).length).isGreaterThan(800_000);
+        allBuffers.close();
     }
 }

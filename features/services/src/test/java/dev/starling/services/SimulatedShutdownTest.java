@@ -22,6 +22,7 @@ import dev.starling.reach.RelayService;
 import dev.starling.relay.RelayLimits;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.testing.accounts.StillUses;
 import dev.starling.topics.Gossip;
 import dev.starling.topics.Topic;
 import java.time.Duration;
@@ -189,6 +190,7 @@ class SimulatedShutdownTest {
             Pending<String> call = beginSlowCall();
             simulation.crash(client);
             assertFails(Code.CLOSED, () -> get(call));
+            release.complete(true);
         }
     }
 
@@ -198,6 +200,7 @@ class SimulatedShutdownTest {
     }
 
     @Test
+    @StillUses(accounts = StillUses.UNREAD_DATA, reason = "the client does not read")
     void a_drain_reports_the_data_of_a_connection_that_ends_while_it_waits() {
         try (SimulatedWorld world = SimulatedWorld.seeded(8)) {
             Peer server = world.peer(options -> options.srp(false).listen(TCP));

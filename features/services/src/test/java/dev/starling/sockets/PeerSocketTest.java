@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.peer.Pending;
 import dev.starling.services.TwoPeers;
+import dev.starling.testing.accounts.StillUses;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+@StillUses(accounts = StillUses.OPEN_STREAM, reason = "the sockets of the fixture stay open")
 class PeerSocketTest extends TwoPeers {
     private static final InetSocketAddress ANY = InetSocketAddress.createUnresolved("ignored.invalid", 80);
     private static final Duration SECOND = Duration.ofSeconds(1);
@@ -85,6 +87,7 @@ class PeerSocketTest extends TwoPeers {
     }
 
     @Test
+    @StillUses(accounts = "sockets.StreamServerSocket queue", reason = "the socket is never accepted")
     void an_unconnected_socket_takes_options_and_connects_once() throws IOException {
         Socket socket = sockets.createSocket();
         socket.setKeepAlive(true);

@@ -15,6 +15,7 @@ import dev.starling.sim.NatKind;
 import dev.starling.sim.SimNode;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.testing.Tier;
+import dev.starling.testing.accounts.StillUses;
 import dev.starling.turn.TurnLimits;
 import dev.starling.turn.TurnServerMachine;
 import dev.starling.turn.TurnUsers;
@@ -300,22 +301,27 @@ final class DataChannelsTest {
     @Test
     void an_unread_channel_fails_at_the_memory_limit() {
         DataChannel unread = sendUnread(100);
-        answerersBudget().lease().resize(answerersBudget().limitBytes() - 1_500_000);
+        ByteBudget.Lease ballast = answerersBudget().lease();
+        ballast.resize(answerersBudget().limitBytes() - 1_500_000);
         assertANewChannelWorks();
 
         assertFails(PeerException.Code.RESET, "memory limit", unread::receive);
         assertThat(peers.getLast().status().counters()).containsEntry("host.webrtc-channel-evicted", 1L);
+        ballast.close();
     }
 
     @Test
+    @StillUses(accounts = "webrtc.ChannelTable unaccepted", reason = "the idle channel is never accepted")
     void a_channel_that_is_read_slowly_does_not_fail_at_the_memory_limit() {
         DataChannel slow = sendUnread(60);
         DataChannel idle = answerer.open("control", ChannelOptions.RELIABLE);
-        answerersBudget().lease().resize(answerersBudget().limitBytes() - 500_000);
+        ByteBudget.Lease ballast = answerersBudget().lease();
+        ballast.resize(answerersBudget().limitBytes() - 500_000);
         for (int i = 0; i < 60; i++) {
             assertThat(slow.receive(SOON)).isPresent();
             assertFails(PeerException.Code.TIMEOUT, "no message", () -> idle.receive(Duration.ofSeconds(2)));
         }
+        ballast.close();
     }
 
     private ByteBudget answerersBudget() {

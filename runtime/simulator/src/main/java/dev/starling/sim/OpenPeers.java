@@ -4,6 +4,7 @@ import dev.starling.identity.Identity;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
+import dev.starling.peer.World;
 import dev.starling.peer.flow.DefaultResourceLimits;
 import dev.starling.peer.flow.DefaultSwarmConfig;
 import dev.starling.peer.flow.HeapBudgets;
@@ -17,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Opens the peers of a world on their hosts, and tracks them until they close or crash. */
 final class OpenPeers {
@@ -27,12 +29,17 @@ final class OpenPeers {
         }
     }
 
+    /** Returns the executor of a new world's close. Starling's own tests replace it by reflection, to check each world for leaks. */
+    static volatile Function<World, Consumer<Runnable>> closerOfWorld = world -> Runnable::run;
+
+    private final Consumer<Runnable> closer;
     private final Simulator simulator;
     private final HandlerScheduler handlers;
     private final Map<Peer, OpenPeer> peers = new LinkedHashMap<>();
     private final List<Consumer<Peer>> peerListeners = new ArrayList<>();
 
-    OpenPeers(Simulator simulator, HandlerScheduler handlers) {
+    OpenPeers(World world, Simulator simulator, HandlerScheduler handlers) {
+        closer = closerOfWorld.apply(world);
         this.simulator = simulator;
         this.handlers = handlers;
     }
@@ -109,9 +116,9 @@ final class OpenPeers {
 
     /** Closes all peers after one shared wait for their undelivered data, and then unwinds the handlers. */
     void closeAll() {
-        Linger.thenClose(all(), () -> {
+        closer.accept(() -> Linger.thenClose(all(), () -> {
             all().forEach(Peer::close);
             handlers.close();
-        });
+        }));
     }
 }

@@ -71,7 +71,7 @@ public final class SimulatedWorld implements World {
         handlers = new HandlerScheduler(simulator.time(), WATCHDOG);
         identities = simulator.random("identities", 0);
         random = simulator.random("application", 0);
-        peers = new OpenPeers(simulator, handlers);
+        peers = new OpenPeers(this, simulator, handlers);
         placement = new PeerPlacement(this, simulator, handlers);
     }
 

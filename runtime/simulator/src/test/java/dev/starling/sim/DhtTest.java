@@ -20,6 +20,7 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.Stream;
+import dev.starling.testing.accounts.StillUses;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,6 +80,7 @@ final class DhtTest {
     }
 
     @Test
+    @StillUses(accounts = StillUses.OPEN_STREAM, reason = "the stream stays open")
     void a_peer_is_reached_by_nothing_but_its_id() {
         network(12);
         Peer wanted = joining();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.peer.Peer;
 import dev.starling.peer.Pending;
+import dev.starling.testing.accounts.StillUses;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -33,6 +34,9 @@ class ForeignThreadsTest {
     }
 
     @Test
+    @StillUses(
+            accounts = {"srp.Publisher", "srp.ReplicationTracker"},
+            reason = "the message waits for a neighbour")
     void a_timer_that_publishes_between_two_runs_is_named() {
         var group = world.peer(options -> {}).joinGroup("birds");
         onThread("timer", () -> group.publish("hello"));

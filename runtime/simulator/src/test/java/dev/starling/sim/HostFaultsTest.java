@@ -6,6 +6,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
+import dev.starling.testing.accounts.StillUses;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,6 +96,7 @@ class HostFaultsTest {
     }
 
     @Test
+    @StillUses(accounts = StillUses.OPEN_STREAM, reason = "the stream stays open")
     void data_that_is_written_during_a_short_outage_arrives_after_it() {
         Stream stream = openLoggedStream();
         laptop.disconnect(SECOND.dividedBy(4));

@@ -9,6 +9,7 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.Stream;
 import dev.starling.reach.RelayService;
 import dev.starling.relay.RelayLimits;
+import dev.starling.testing.accounts.StillUses;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -112,6 +113,9 @@ final class OutboundOnlyTest {
     }
 
     @Test
+    @StillUses(
+            accounts = {StillUses.OPEN_STREAM, StillUses.UNREAD_DATA},
+            reason = "the echo is never read")
     void a_silent_path_brings_back_the_relay_and_the_bootstrap_peer_at_once() {
         Peer server = server(NatKind.PRC);
         Peer caller = releasedCallerOf(server);

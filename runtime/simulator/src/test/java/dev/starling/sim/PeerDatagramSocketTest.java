@@ -21,6 +21,7 @@ import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.reach.RelayService;
 import dev.starling.relay.CircuitLimit;
 import dev.starling.relay.RelayLimits;
+import dev.starling.testing.accounts.StillUses;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -189,6 +190,9 @@ class PeerDatagramSocketTest {
     }
 
     @Test
+    @StillUses(
+            accounts = {StillUses.OPEN_STREAM, StillUses.UNREAD_DATA, StillUses.BLOCKED_WRITE, "quic.stream."},
+            reason = "the download has no end")
     void datagrams_leave_a_connection_that_a_download_fills_for_a_second_one_through_the_same_nats() {
         world.bandwidth(8_000_000, 64_000);
         Peer relay = relay();
@@ -356,6 +360,7 @@ class PeerDatagramSocketTest {
     }
 
     @Test
+    @StillUses(accounts = "datagramprotocol.DatagramQueue", reason = "only one datagram is read")
     void datagrams_resume_soon_after_an_outage_that_outlasts_the_connection() {
         try (SimulatedWorld network = SimulatedWorld.seeded(7).strict()) {
             Peer server = network.peer(options -> options.srp(false).listen(QUIC));

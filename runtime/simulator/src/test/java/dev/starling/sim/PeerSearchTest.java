@@ -15,6 +15,7 @@ import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.reach.RelayService;
 import dev.starling.relay.CircuitLimit;
 import dev.starling.relay.RelayLimits;
+import dev.starling.testing.accounts.StillUses;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -57,6 +58,7 @@ final class PeerSearchTest {
     }
 
     @Test
+    @StillUses(accounts = StillUses.OPEN_STREAM, reason = "the stream stays open")
     void by_a_relay_that_both_know_even_before_one_is_connected_with_it() {
         Peer one = reachable();
         one.handle("/echo/1", stream -> stream.write(stream.readAll(100)));

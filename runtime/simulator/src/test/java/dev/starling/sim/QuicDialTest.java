@@ -17,6 +17,7 @@ import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.testing.accounts.StillUses;
 import dev.starling.util.CloseCode;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -70,6 +71,7 @@ final class QuicDialTest {
     }
 
     @Test
+    @StillUses(accounts = "quic.stream.", reason = "no connection reads the dialed link")
     void the_last_flight_of_an_unused_link_is_held_for_one_second() {
         links.dial(address, dial, dial);
         run(1000);
@@ -143,6 +145,7 @@ final class QuicDialTest {
     }
 
     @Test
+    @StillUses(accounts = "quic.stream.", reason = "no connection reads the dialed link")
     void an_anonymous_dial_reveals_neither_the_peer_id_nor_the_listening_port() {
         links.dialUnnamed(address, dial, dial);
         run(1500);
@@ -151,6 +154,7 @@ final class QuicDialTest {
     }
 
     @Test
+    @StillUses(accounts = "quic.stream.", reason = "no connection reads the dialed link")
     void neither_an_anonymous_dial_nor_one_from_a_chosen_port_shares_its_socket() {
         links.dialFromPort(5000, address, dial, dial);
         links.dialFromAnyPort(address, dial, dial);

@@ -18,6 +18,7 @@ import dev.starling.peer.protocol.StreamUse;
 import dev.starling.reach.RelayService;
 import dev.starling.relay.CircuitLimit;
 import dev.starling.relay.RelayLimits;
+import dev.starling.testing.accounts.StillUses;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -112,6 +113,7 @@ final class RelayLimitTest {
     }
 
     @Test
+    @StillUses(accounts = StillUses.OPEN_STREAM, reason = "the stream stays open")
     void both_are_warned_at_three_quarters_of_the_bytes() {
         Pair pair = pair(new CircuitLimit(0, 100_000));
         RelayLimit limit = pair.back.limit().orElseThrow();

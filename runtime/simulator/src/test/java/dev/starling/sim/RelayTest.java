@@ -16,6 +16,7 @@ import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.reach.RelayService;
 import dev.starling.relay.CircuitLimit;
 import dev.starling.relay.RelayLimits;
+import dev.starling.testing.accounts.StillUses;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -183,6 +184,15 @@ final class RelayTest {
     }
 
     @Test
+    @StillUses(
+            accounts = {
+                StillUses.OPEN_STREAM,
+                StillUses.UNREAD_DATA,
+                StillUses.BLOCKED_WRITE,
+                "mux.YamuxSendBuffer",
+                "peer.libp2p.resources.StreamMemory"
+            },
+            reason = "four streams are never read")
     void stalled_readers_block_only_their_own_streams_of_a_circuit() {
         Peer relay = relay(FREE);
         Peer one = atHome(relay);

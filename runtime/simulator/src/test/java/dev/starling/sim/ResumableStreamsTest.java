@@ -23,6 +23,7 @@ import dev.starling.resumable.ResumableStreams;
 import dev.starling.resumableprotocol.CloseReason;
 import dev.starling.resumableprotocol.ResumeCodec;
 import dev.starling.resumableprotocol.ResumeFrame;
+import dev.starling.testing.accounts.StillUses;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,6 +35,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@StillUses(
+        accounts = {StillUses.OPEN_STREAM, StillUses.UNREAD_DATA, "resumable.", "peer.liveness.PeerMonitor claims"},
+        reason = "the streams stay open, and their handlers sleep for hours")
 class ResumableStreamsTest {
     private static final String PROTOCOL = "/session/1";
     private static final Duration SOON = ofSeconds(20);

@@ -15,6 +15,7 @@ import dev.starling.reach.RelayService;
 import dev.starling.relay.CircuitLimit;
 import dev.starling.relay.RelayLimits;
 import dev.starling.rendezvous.RendezvousLimits;
+import dev.starling.testing.accounts.StillUses;
 import dev.starling.topics.Gossip;
 import dev.starling.topics.RendezvousPoint;
 import dev.starling.topics.Sent;
@@ -129,6 +130,7 @@ class TopicsTest {
 
     @Test
     @Tag("slow")
+    @StillUses(accounts = "peer.host.Mailbox", reason = "the reader needs a minute for each message")
     void a_slow_reader_loses_messages_and_is_told_how_many() {
         Peer one = open();
         Peer two = open(one);
@@ -269,6 +271,15 @@ class TopicsTest {
     }
 
     @Test
+    @StillUses(
+            accounts = {
+                StillUses.OPEN_STREAM,
+                StillUses.UNREAD_DATA,
+                "topics.DeliveryConfirmation",
+                "topics.PublishTracker",
+                "topics.UnconfirmedFrames"
+            },
+            reason = "the neighbour never reads")
     void a_neighbour_that_answers_pings_but_does_not_read_confirms_nothing() {
         Peer writer = open();
         Peer deaf = open();

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /** Keeps the list of accounts, which the simulation tests check, in step with the product's counters. */
 @Tag("large")
 final class AccountsTest {
-    private static final String LEDGER = "evidence/checks/simulation/accounts.txt";
+    private static final String LEDGER = "protocols/core/src/test/resources/dev/starling/testing/accounts/accounts.txt";
     private static final String PREFIX = House.ROOT + ".";
 
     /** The modules and packages whose code runs on simulated peers. */

@@ -4,12 +4,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.peer.Stream;
 import dev.starling.testing.Tier;
+import dev.starling.testing.accounts.StillUses;
 import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the cases in the simulator. The script {@code run} checks the same outcomes on the kernel's network. */
+@StillUses(
+        accounts = {
+            StillUses.OPEN_STREAM,
+            StillUses.UNREAD_DATA,
+            StillUses.BLOCKED_WRITE,
+            "resumable.",
+            "peer.liveness.PeerMonitor claims",
+            "quic.stream.ChunkPool",
+            "datagramprotocol.DatagramQueue",
+            "srp.Publisher",
+            "srp.ReplicationTracker"
+        },
+        reason = "a case ends as soon as it has its outcome, with open streams and unread data")
 final class ConformanceTest {
     @ParameterizedTest
     @MethodSource("dev.starling.conformance.Case#all")

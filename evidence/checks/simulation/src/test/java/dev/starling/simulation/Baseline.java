@@ -8,8 +8,8 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerStatus;
 import dev.starling.peer.serving.Linger;
 import dev.starling.sim.SimulatedWorld;
-import dev.starling.simulation.accounts.Accounts;
-import dev.starling.simulation.accounts.Accounts.Stage;
+import dev.starling.testing.accounts.Accounts;
+import dev.starling.testing.accounts.Accounts.Stage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +50,12 @@ final class Baseline {
 
     /** Checks the accounts without disconnecting the nodes. */
     static void checkIdle(Simulation simulation) {
-        Accounts.check(simulation.world(), Stage.IDLE, List.of());
+        checkIdle(simulation, List.of());
+    }
+
+    /** Also exempts the accounts whose names have these prefixes. */
+    static void checkIdle(Simulation simulation, List<String> inUse) {
+        Accounts.check(simulation.world(), Stage.IDLE, inUse);
     }
 
     /** Also requires that no SRP link to another member is left. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.net.files.DownloadFolder;
 import dev.starling.sim.SimulatedHost;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.testing.accounts.Accounts;
 import dev.starling.transfer.Listing;
 import dev.starling.transfer.Store;
 import java.nio.file.Path;
@@ -73,6 +74,7 @@ class DownloadPowerCutTest {
             assertThat(target)
                     .as("the download with seed %d and a power cut after %d operations", seed, operations)
                     .hasBinaryContent(CONTENT);
+            Accounts.checkIdle(store);
             return !crashed.get();
         }
     }

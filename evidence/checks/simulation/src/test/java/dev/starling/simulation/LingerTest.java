@@ -11,6 +11,7 @@ import dev.starling.peer.PeerGroup;
 import dev.starling.seed.Seed;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.testing.accounts.EndsBusy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -133,6 +134,7 @@ class LingerTest {
     }
 
     @Test
+    @EndsBusy("it measures the wait of a close with undelivered data")
     void all_peers_of_a_world_share_one_wait() {
         List<Peer> writers = List.of(peer(NatKind.PRC), peer(NatKind.PRC), peer(NatKind.PRC));
         world.crash(seed.peer());

@@ -3,7 +3,7 @@ package dev.starling.simulation;
 import dev.starling.junit.FaultKind;
 import dev.starling.junit.Simulation;
 import dev.starling.junit.SimulationTest;
-import dev.starling.simulation.accounts.Accounts;
+import dev.starling.testing.accounts.Accounts;
 import java.io.IOException;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;

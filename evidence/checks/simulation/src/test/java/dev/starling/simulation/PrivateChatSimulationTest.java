@@ -187,6 +187,8 @@ class PrivateChatSimulationTest {
                 "the reader has the message",
                 ofSeconds(10),
                 () -> users.get(ben).hasEverything());
+        Baseline.checkIdle(simulation, Baseline.OPEN_TUNNEL);
+        Baseline.checkClosed(simulation);
     }
 
     /** Opens and closes the chat during the faults, beside the background service in some seeds. */

@@ -18,7 +18,7 @@ import dev.starling.peer.Subscription;
 import dev.starling.rpc.RpcCodec;
 import dev.starling.rpc.RpcException;
 import dev.starling.rpc.RpcMethod;
-import dev.starling.simulation.accounts.Accounts;
+import dev.starling.testing.accounts.Accounts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -11,6 +11,7 @@ import dev.starling.net.disk.FileSync;
 import dev.starling.peer.PeerStore;
 import dev.starling.sim.SimulatedHost;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.testing.accounts.Accounts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -23,12 +24,15 @@ import org.junit.jupiter.api.Test;
 class StatePowerCutTest {
     private static final Bytes RECORD = Bytes.utf8("a record");
 
+    /** The folders that the running program has opened. */
+    private final List<StateFolder> opened = new ArrayList<>();
+
     private interface Program {
         void run(SimulatedWorld world, Path folder) throws IOException;
     }
 
     /** Runs the programs in order on one host, and cuts the power after each. Each must end within a second. */
-    private static void runWithPowerCuts(Program... programs) {
+    private void runWithPowerCuts(Program... programs) {
         for (int seed = 1; seed <= 8; seed++) {
             try (SimulatedWorld world = SimulatedWorld.seeded(seed)) {
                 SimulatedHost host = world.newHost("desktop");
@@ -44,6 +48,8 @@ class StatePowerCutTest {
                         }
                     });
                     world.run(ofSeconds(1));
+                    Accounts.checkIdle(opened);
+                    opened.clear();
                     host.crash();
                 }
                 assertThat(ended)
@@ -54,8 +60,13 @@ class StatePowerCutTest {
         }
     }
 
-    private static void assertRecordIsStored(Path folder) {
-        try (StateFolder state = StateFolder.open(folder)) {
+    private StateFolder open(Path folder) {
+        opened.add(StateFolder.open(folder));
+        return opened.getLast();
+    }
+
+    private void assertRecordIsStored(Path folder) {
+        try (StateFolder state = open(folder)) {
             assertThat(state.store().protocolStore("notes").records()).containsExactly(RECORD);
         }
     }
@@ -66,7 +77,7 @@ class StatePowerCutTest {
                 (world, folder) -> {
                     FileSync.createFolders(folder.resolve("shelves"));
                     Files.createDirectory(folder.resolve("shelves/notes"));
-                    StateFolder.open(folder).store().protocolStore("notes").add(RECORD);
+                    open(folder).store().protocolStore("notes").add(RECORD);
                 },
                 (world, folder) -> assertRecordIsStored(folder));
     }
@@ -74,7 +85,7 @@ class StatePowerCutTest {
     @Test
     void closing_returns_only_when_the_last_record_is_stored() {
         runWithPowerCuts((world, folder) -> {
-            try (StateFolder state = StateFolder.open(folder)) {
+            try (StateFolder state = open(folder)) {
                 state.store().protocolStore("notes").add(RECORD);
             }
             assertRecordIsStored(folder);
@@ -85,13 +96,12 @@ class StatePowerCutTest {
     void an_idle_store_writes_the_known_peers_without_a_request() {
         runWithPowerCuts(
                 (world, folder) -> {
-                    PeerStore store = StateFolder.open(folder).store();
+                    PeerStore store = open(folder).store();
                     world.sleep(ofMillis(500));
                     store.peers(List.of(), 17);
                 },
-                (world, folder) -> assertThat(
-                                StateFolder.open(folder).store().load().clock())
-                        .isEqualTo(17));
+                (world, folder) ->
+                        assertThat(open(folder).store().load().clock()).isEqualTo(17));
     }
 
     @Test

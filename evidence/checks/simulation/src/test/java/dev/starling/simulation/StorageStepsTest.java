@@ -40,7 +40,7 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.ProtocolStore;
 import dev.starling.peer.journal.Journal;
 import dev.starling.reach.Ticket;
-import dev.starling.simulation.accounts.Accounts;
+import dev.starling.testing.accounts.Accounts;
 import dev.starling.transfer.Listing;
 import dev.starling.transfer.Store;
 import dev.starling.transfer.StreamTransfer;
@@ -105,6 +105,7 @@ final class StorageStepsTest {
                 node -> scenario.twiceAtMost("load", () -> {
                     try (StateFolder folder = StateFolder.open(node.folder().resolve("state/peer"), _ -> {})) {
                         identities.add(folder.storedIdentity().peerId());
+                        Accounts.checkIdle(folder);
                     }
                 }));
         assertThat(identities).hasSize(1);
@@ -130,7 +131,7 @@ final class StorageStepsTest {
                 notes.writeBlob(kept);
                 awaitDurable(simulation, store);
             });
-            Accounts.recount(notes, "net.store.");
+            Accounts.checkIdle(folder, notes);
         });
         Node owner = simulation.nodes().getLast();
         owner.crash(ofDays(1));
@@ -159,6 +160,7 @@ final class StorageStepsTest {
                 scenario.work();
             }
             awaitDurable(simulation, store);
+            Accounts.checkIdle(folder, notes);
             ends++;
             node.crash(ofDays(1));
         });
@@ -201,6 +203,7 @@ final class StorageStepsTest {
                 }
                 assertThat(Files.readAllBytes(target)).isEqualTo(CONTENT);
             });
+            Accounts.checkIdle(store);
         });
     }
 
@@ -266,6 +269,7 @@ final class StorageStepsTest {
                     assertThat(part.present().stream()).containsExactly(0);
                 }
             });
+            Accounts.checkIdle(store);
         });
     }
 
@@ -287,6 +291,7 @@ final class StorageStepsTest {
         }
         units.add(FolderUnits.of(owner.folder().resolve("in"), owner.folder().resolve("out")));
         simulation.runWithFaults(ofSeconds(1));
+        Accounts.checkIdle(units);
     }
 
     @EveryDiskStep
@@ -316,6 +321,7 @@ final class StorageStepsTest {
             Contacts contacts = scenario.get("read", () -> Contacts.read(folders));
             assertThat(contacts.named("owner-pc")).isEmpty();
             assertThat(contacts.named("seed-pc")).isPresent();
+            Accounts.checkIdle(contacts);
         });
     }
 
@@ -370,6 +376,7 @@ final class StorageStepsTest {
                 scenario.twiceAtMost("repair", () -> file.repair(FleetState.NONE));
             }
             assertThat(scenario.get("read", file::read).revoked()).containsExactly(stolen);
+            Accounts.checkIdle(file);
         });
     }
 
@@ -385,8 +392,9 @@ final class StorageStepsTest {
                     file.write(StagedFile.Access.OWNER_ONLY);
                 });
             }
-            assertThat(scenario.get("read", () -> TomlFile.read(path)).settings())
-                    .hasSize(2);
+            TomlFile stored = scenario.get("read", () -> TomlFile.read(path));
+            assertThat(stored.settings()).hasSize(2);
+            Accounts.checkIdle(stored);
         });
     }
 }

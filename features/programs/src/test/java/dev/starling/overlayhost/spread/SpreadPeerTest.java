@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.overlayhost.TrafficCounter;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.testing.accounts.StillUses;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
+@StillUses(accounts = StillUses.OPEN_STREAM, reason = "neighbours keep their streams open")
 class SpreadPeerTest {
     /** Silence would tell as well, after six seconds; a socket that closes tells within a round trip. */
     @Test

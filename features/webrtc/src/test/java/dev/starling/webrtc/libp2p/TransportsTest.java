@@ -24,6 +24,7 @@ import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.sim.Simulator;
 import dev.starling.testing.Tier;
+import dev.starling.testing.accounts.StillUses;
 import dev.starling.webrtc.WebRtc;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -212,6 +213,7 @@ final class TransportsTest {
     }
 
     @Test
+    @StillUses(accounts = StillUses.OPEN_STREAM, reason = "the first stream stays open")
     void a_relayed_address_with_webrtc_leads_to_a_connection_without_the_relay() {
         Peer relay = world.peer(options ->
                 options.srp(false).listen("/ip4/0.0.0.0/tcp/4001").protocol(new RelayService(RelayLimits.DEFAULT)));

@@ -1,13 +1,13 @@
-package dev.starling.simulation.accounts;
+package dev.starling.testing.accounts;
 
-import dev.starling.sim.SimulatedWorld;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.WeakHashMap;
 import java.util.function.Predicate;
 
 /**
@@ -15,7 +15,8 @@ import java.util.function.Predicate;
  *
  * <p>An account is a field of a product class. This class finds the accounts by following references from the world's open peers, tasks
  * and sockets. The product therefore registers nothing and pays nothing, and reading the accounts changes no schedule. An object that only
- * a task's stack, a timer or the test refers to is not found.
+ * a task's stack, a timer or the test refers to is not found. A world is a {@code SimulatedWorld}, which this module cannot name.
+ * {@link AccountsExtension} applies the checks to every test.
  *
  * <p>No account can be forgotten. <b>Every mutable collection must become empty in an idle peer</b> unless {@code accounts.txt} says
  * otherwise or it is in a record that is not private, and the architecture tests require a line in that file for every number that the code both raises and lowers. A line consists
@@ -44,7 +45,7 @@ public final class Accounts {
         CLOSED
     }
 
-    private static final Ledger LEDGER = Ledger.read(Path.of("accounts.txt"));
+    private static final Ledger LEDGER = Ledger.read("accounts.txt");
     private static final Expression ROOTS = new Expression(
             "peers.peers.keySet() + handlers.alive[!process.crashed].body + placement.programs.keySet().resources");
     private static final Expression OPEN_DRIVERS = new Expression("peers.peers.driver");
@@ -62,6 +63,10 @@ public final class Accounts {
     /** The number of those pauses, 19 s in all, after which no idle timeout has expired yet. */
     private static final int PROMPT_PAUSES = 4;
 
+    private static final Expression IS_DRIVEN = new Expression("simulator.time().context()[!isIdle()]");
+    private static final Set<AutoCloseable> CLOSED =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
     private Accounts() {}
 
     /**
@@ -70,7 +75,7 @@ public final class Accounts {
      * @param inUse the prefixes of the names of accounts that the test still uses at this stage; their recounts are still checked
      * @throws AssertionError with the accounts that stay wrong
      */
-    public static void check(SimulatedWorld world, Stage stage, List<String> inUse) {
+    public static void check(AutoCloseable world, Stage stage, List<String> inUse) {
         check(
                 world,
                 stage,
@@ -79,7 +84,7 @@ public final class Accounts {
     }
 
     /** Checks the accounts with these prefixes in an idle world, before an idle timeout can release what an operation has left behind. */
-    public static void checkPromptly(SimulatedWorld world, List<String> prefixes) {
+    public static void checkPromptly(AutoCloseable world, List<String> prefixes) {
         check(
                 world,
                 Stage.IDLE,
@@ -87,11 +92,11 @@ public final class Accounts {
                 PAUSES.subList(0, PROMPT_PAUSES));
     }
 
-    private static void check(SimulatedWorld world, Stage stage, Predicate<Ledger.Rule> wanted, List<Double> pauses) {
+    private static void check(AutoCloseable world, Stage stage, Predicate<Ledger.Rule> wanted, List<Double> pauses) {
         Heap heap = heapOf(world);
         List<Imbalance> wrong = imbalances(heap, stage, wanted);
         for (int i = 0; i < pauses.size() && !wrong.isEmpty(); i++) {
-            world.run(Duration.ofMillis(Math.round(pauses.get(i) * 1000)));
+            run(world, Duration.ofMillis(Math.round(pauses.get(i) * 1000)));
             // Most accounts settle by themselves. Only a new walk shows that an owner has been discarded.
             wrong.removeIf(one -> !one.rule.searchesHeap() && one.isSettled(heap));
             if (!wrong.isEmpty() && i % 2 == 1) {
@@ -100,6 +105,34 @@ public final class Accounts {
             }
         }
         report(stage, heap, wrong);
+    }
+
+    private static void run(AutoCloseable world, Duration duration) {
+        try {
+            world.getClass().getMethod("run", Duration.class).invoke(world, duration);
+        } catch (ReflectiveOperationException e) {
+            switch (e.getCause()) {
+                case RuntimeException failure -> throw failure;
+                case Error failure -> throw failure;
+                case null, default -> throw new IllegalStateException("cannot run " + world, e);
+            }
+        }
+    }
+
+    /** Returns whether a world is running, so that the caller cannot let time pass. */
+    static boolean isDriven(AutoCloseable world) {
+        return IS_DRIVEN.sum(world, new Heap(LEDGER, List.of())) != 0;
+    }
+
+    /** Returns whether the close of a world is already being checked, or has been. */
+    static boolean isClosed(AutoCloseable world) {
+        return CLOSED.contains(world);
+    }
+
+    /** Checks the accounts that some objects lead to, when their operations have ended. No time passes. */
+    public static void checkIdle(Object... roots) {
+        Heap heap = new Heap(LEDGER, List.of(roots));
+        report(Stage.IDLE, heap, imbalances(heap, Stage.IDLE, rule -> true));
     }
 
     /** Recounts the accounts with a prefix that an object leads to. No time passes, so a program can call this between two operations. */
@@ -115,7 +148,15 @@ public final class Accounts {
      * Closes the peers with the given action, and requires that they have returned what they share with the other peers of a real process.
      * This includes the peers that a running program has closed or drained earlier.
      */
-    public static void close(SimulatedWorld world, Runnable close) {
+    public static void close(AutoCloseable world, Runnable close) {
+        Runnable checkClosed = prepareClose(world);
+        close.run();
+        checkClosed.run();
+    }
+
+    /** Finds the budgets of the peers while they are open, and returns the check to run after the close. */
+    static Runnable prepareClose(AutoCloseable world) {
+        CLOSED.add(world);
         Heap none = new Heap(LEDGER, List.of());
         List<Object> drivers = OPEN_DRIVERS.values(world, none);
         for (Object resource : RESOURCES.values(world, none)) {
@@ -124,13 +165,14 @@ public final class Accounts {
             }
         }
         List<Object> budgets = BUDGETS.values(drivers, none);
-        close.run();
-        Heap heap = new Heap(LEDGER, budgets);
-        report(Stage.CLOSED, heap, imbalances(heap, Stage.CLOSED, _ -> true));
+        return () -> {
+            Heap heap = new Heap(LEDGER, budgets);
+            report(Stage.CLOSED, heap, imbalances(heap, Stage.CLOSED, rule -> true));
+        };
     }
 
     /** Returns the total of each account that is in use, including those that are retained. */
-    public static SortedMap<String, Long> list(SimulatedWorld world) {
+    public static SortedMap<String, Long> list(AutoCloseable world) {
         Heap heap = heapOf(world);
         SortedMap<String, Long> totals = new TreeMap<>();
         heap.forEachRule(
@@ -140,7 +182,7 @@ public final class Accounts {
         return totals;
     }
 
-    private static Heap heapOf(SimulatedWorld world) {
+    private static Heap heapOf(AutoCloseable world) {
         return new Heap(LEDGER, ROOTS.values(world, new Heap(LEDGER, List.of())));
     }
 
@@ -156,6 +198,7 @@ public final class Accounts {
     }
 
     private static void report(Stage stage, Heap heap, List<Imbalance> wrong) {
+        AccountsExtension.noteCheck();
         List<String> lines = wrong.stream()
                 .map(one -> stage + " " + one.describe(heap))
                 .distinct()

@@ -1,4 +1,4 @@
-package dev.starling.simulation.accounts;
+package dev.starling.testing.accounts;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code NAME} keeps the enum constants with that name.
  *   <li>{@code halves()} adds the two counts that are packed into a {@code long}.
  *   <li>{@code [path]} keeps the elements for which the path is not zero, and {@code [!path]} keeps the others.
- *   <li>{@code Class<paths>} finds all reachable objects of that class from which the paths lead to this object.
+ *   <li>{@code Class<paths>} finds all reachable objects of that class from which the paths lead to this object. Write {@code
+ *       package/Class} if the name is ambiguous.
  * </ul>
  *
  * <p>At the end of a path, a number counts as itself, an int array as its sum, a collection or a byte array as its size, null and false as 0, and anything else as
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Expression {
     private static final Pattern STEP = Pattern.compile(
-            "(?<plus> \\+ )|\\[(?<not>!?)(?<filter>[^]]+)]|\\.?(?<name>[\\w$]+(?:\\(\\))?|\\*)(?:<(?<reference>[^>]+)>)?");
+            "(?<plus> \\+ )|\\[(?<not>!?)(?<filter>[^]]+)]|\\.?(?<name>[\\w$/]+(?:\\(\\))?|\\*)(?:<(?<reference>[^>]+)>)?");
 
     private interface Step {
         void apply(Object value, Heap heap, List<Object> results);
@@ -91,7 +92,7 @@ final class Expression {
         String name = step.group("name");
         if (step.group("reference") != null) {
             Expression reference = new Expression(step.group("reference"));
-            String suffix = "." + name;
+            String suffix = "." + name.replace('/', '.');
             return onElements((value, heap, results) -> results.addAll(heap.referrers(suffix, reference, value)));
         }
         if (Character.isDigit(name.charAt(0))) {

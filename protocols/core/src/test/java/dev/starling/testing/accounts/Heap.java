@@ -1,4 +1,4 @@
-package dev.starling.simulation.accounts;
+package dev.starling.testing.accounts;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;

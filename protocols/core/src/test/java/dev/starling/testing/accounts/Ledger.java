@@ -1,12 +1,14 @@
-package dev.starling.simulation.accounts;
+package dev.starling.testing.accounts;
 
-import dev.starling.simulation.accounts.Accounts.Stage;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.starling.testing.accounts.Accounts.Stage;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.security.CodeSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -27,6 +29,8 @@ final class Ledger {
     /** The simulator's classes that lead to a program's objects. The others also lead to those of crashed processes. */
     private static final Pattern DRIVERS = Pattern.compile(
             "sim\\.(link\\.|concurrent\\.|SimDatagram|SimNode|SimulatedPeerDriver|PeerPlacement\\$\\$|tcp\\.Tcp(Stack|Connection)).*");
+
+    private static final Pattern TEST_CODE = Pattern.compile(".*(/test-classes/|-tests\\.jar)");
 
     /** The product's own collections. Their entries are counted in the field that holds them. */
     private static final Map<String, String> SIZES =
@@ -58,10 +62,10 @@ final class Ledger {
     private final Map<String, String> skipped = new HashMap<>();
     private final Map<Class<?>, Layout> layouts = new ConcurrentHashMap<>();
 
-    static Ledger read(Path file) {
+    static Ledger read(String resource) {
         Ledger ledger = new Ledger();
-        try {
-            for (String line : Files.readAllLines(file)) {
+        try (InputStream in = Ledger.class.getResourceAsStream(resource)) {
+            for (String line : new String(in.readAllBytes(), UTF_8).lines().toList()) {
                 if (!line.isBlank() && !line.startsWith("#")) {
                     String[] words = (line + " ").split(" +", 3);
                     ledger.add(words[0], words[1], words[2].strip());
@@ -171,8 +175,11 @@ final class Ledger {
     }
 
     /** A test's fields also hold the objects of crashed processes, whereas its lambdas capture those of the running one. */
-    private static boolean isOfTest(Class<?> type) {
-        return !type.isHidden() && type.getProtectionDomain().equals(Ledger.class.getProtectionDomain());
+    static boolean isOfTest(Class<?> type) {
+        CodeSource source = type.getProtectionDomain().getCodeSource();
+        return !type.isHidden()
+                && source != null
+                && TEST_CODE.matcher(String.valueOf(source.getLocation())).matches();
     }
 
     private static String nameOf(Class<?> type) {

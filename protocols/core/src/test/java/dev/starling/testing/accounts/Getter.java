@@ -1,4 +1,4 @@
-package dev.starling.simulation.accounts;
+package dev.starling.testing.accounts;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
