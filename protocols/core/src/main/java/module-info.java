@@ -31,6 +31,7 @@ module dev.starling.core {
             dev.starling.sockets;
     exports dev.starling.identity;
     exports dev.starling.identity.packet to
+            dev.starling.bittorrent,
             dev.starling.libp2p;
     exports dev.starling.identity.simulation to
             dev.starling.documents,
@@ -45,11 +46,14 @@ module dev.starling.core {
     exports dev.starling.retry to
             dev.starling.documents,
             dev.starling.host,
+            dev.starling.ipfs,
             dev.starling.libp2p,
             dev.starling.net,
             dev.starling.node,
+            dev.starling.programs,
             dev.starling.services,
             dev.starling.sockets,
+            dev.starling.srp,
             dev.starling.transfer;
     exports dev.starling.tables;
     exports dev.starling.text;

@@ -10,6 +10,8 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.serving.Linger;
+import dev.starling.retry.Backoff;
+import dev.starling.util.Nanos;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -33,8 +35,7 @@ final class Announcer {
     private static final int WORKERS_MAX = 4;
     private static final Duration REACH_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration LOOKUP_TIMEOUT = Duration.ofMinutes(2);
-    private static final Duration RETRY_FIRST = Duration.ofSeconds(2);
-    private static final Duration RETRY_MAX = Duration.ofMinutes(5);
+    private static final Backoff RETRIES = Backoff.exponential(2 * Nanos.SECOND, 5 * Nanos.MINUTE);
 
     private static final class Announcement {
         final Pending<Integer> result;
@@ -168,8 +169,7 @@ final class Announcer {
     }
 
     private void announceRoot(Dht table, Cid root, Announcement announcement) {
-        Duration pause = RETRY_FIRST;
-        for (boolean warned = false; !announcement.withdrawn.isDone(); ) {
+        for (int attempt = 1; !announcement.withdrawn.isDone(); attempt++) {
             String problem = "this peer has no public address or relay";
             try {
                 DhtQuery<List<KadPeer>> lookup = table.awaitAdvertisableAddress(REACH_TIMEOUT)
@@ -190,12 +190,10 @@ final class Announcer {
                 return;
             }
             host.incrementCounter("ipfs-announcement-failed");
-            if (!warned) {
-                warned = true;
+            if (attempt == 1) {
                 warnings.accept(root + " is not announced in the DHT yet, and this peer keeps trying: " + problem);
             }
-            announcement.withdrawn.await(pause);
-            pause = pause.multipliedBy(2).compareTo(RETRY_MAX) < 0 ? pause.multipliedBy(2) : RETRY_MAX;
+            announcement.withdrawn.await(Duration.ofNanos(RETRIES.delayNs(attempt)));
         }
     }
 

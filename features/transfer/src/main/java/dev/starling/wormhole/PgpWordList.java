@@ -83,18 +83,6 @@ final class PgpWordList {
                         .toList());
     }
 
-    /** Returns the completions of a code's partly typed words. */
-    static List<String> completions(String typed, int words) {
-        int last = typed.lastIndexOf('-') + 1;
-        int position = (int) typed.chars().filter(c -> c == '-').count();
-        String end = position + 1 < words ? "-" : "";
-        return at(position).stream()
-                .filter(word -> word.startsWith(typed.substring(last)))
-                .sorted()
-                .map(word -> typed.substring(0, last) + word + end)
-                .toList();
-    }
-
     /** Returns whether a word is valid at a position. */
     static boolean fits(String word, int position) {
         return at(position).contains(word);

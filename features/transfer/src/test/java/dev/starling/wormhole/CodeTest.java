@@ -17,20 +17,6 @@ class CodeTest {
     }
 
     @Test
-    void what_is_typed_is_completed() {
-        Vectors.of("completions").forEach(vector -> {
-            List<String> found = PgpWordList.completions(
-                    vector.get("typed").asString(), vector.get("words").asInt());
-            assertThat(found).hasSize(vector.get("count").asInt());
-            int listed = vector.get("completions").size();
-            for (int i = 0; i < listed; i++) {
-                assertThat(found.get(i))
-                        .isEqualTo(vector.get("completions").get(i).asString());
-            }
-        });
-    }
-
-    @Test
     void a_code_begins_with_a_number_and_has_no_spaces() {
         Vectors.of("codes").forEach(vector -> {
             String text = vector.get("code").asString();

@@ -100,17 +100,6 @@ final class RouteTable {
         return wordCount < 3 ? hits == wordCount : 3 * hits / wordCount >= 2;
     }
 
-    /** Adds all slots that are set in another table of the same size. */
-    void merge(RouteTable other) {
-        if (other.slots != slots) {
-            throw new IllegalArgumentException(
-                    "cannot merge route tables of " + slots + " and " + other.slots + " slots");
-        }
-        for (int slot : other.present()) {
-            set(slot, true);
-        }
-    }
-
     private int[] present() {
         return dense == null ? sparse : dense.stream().toArray();
     }

@@ -117,10 +117,6 @@ class RouteTableTest {
         for (String word : words) {
             assertThat(other.mayMatch(Set.of(word))).isTrue();
         }
-        RouteTable both = new RouteTable(65_536);
-        both.merge(table);
-        both.merge(other);
-        assertThat(both.count()).isEqualTo(table.count());
     }
 
     @Test

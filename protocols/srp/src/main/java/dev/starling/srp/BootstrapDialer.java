@@ -4,6 +4,7 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.identity.Hashes;
+import dev.starling.retry.Backoff;
 import dev.starling.srp.peers.AddressBook;
 import dev.starling.srp.peers.AddressProber;
 import dev.starling.srp.peers.KnownPeer;
@@ -21,15 +22,16 @@ import java.util.random.RandomGenerator;
 final class BootstrapDialer {
     private static final int MAX = 256;
     private static final int REMEMBERED_TRIES = 3;
-    private static final long FIRST_RETRY_NS = 250_000_000L;
-    private static final long LAST_RETRY_NS = 8_000_000_000L;
+    private static final Backoff RETRIES = Backoff.exponential(250_000_000L, 8_000_000_000L);
 
-    private static final long REMEMBERED_RETRY_NS = 1_000_000_000L;
+    /** A remembered peer skips the shortest delays, so that its first retry comes after a second. */
+    private static final int REMEMBERED_DELAYS_SKIPPED = 2;
+
     private static final int SECRET_BYTES = 16;
 
     private static final class Entry {
         long nextNs;
-        long retryNs = FIRST_RETRY_NS;
+        int pings;
         int triesLeft = Integer.MAX_VALUE;
         boolean indexed = true;
     }
@@ -142,7 +144,7 @@ final class BootstrapDialer {
         if (entries.size() < MAX && !entries.containsKey(peer.endpoint())) {
             Entry entry = new Entry();
             entry.nextNs = context.now();
-            entry.retryNs = REMEMBERED_RETRY_NS;
+            entry.pings = REMEMBERED_DELAYS_SKIPPED;
             entry.triesLeft = REMEMBERED_TRIES;
             entry.indexed = peer.indexed();
             entries.put(peer.endpoint(), entry);
@@ -153,7 +155,7 @@ final class BootstrapDialer {
     void retryAll() {
         for (Entry entry : entries.values()) {
             entry.nextNs = context.now();
-            entry.retryNs = FIRST_RETRY_NS;
+            entry.pings = 0;
         }
     }
 
@@ -175,7 +177,7 @@ final class BootstrapDialer {
             }
             KnownPeer peer = context.peers.at(each.getKey());
             if (peer != null && peer.direct()) {
-                entry.retryNs = FIRST_RETRY_NS;
+                entry.pings = 0;
                 entry.nextNs = now + context.config.timers().keepalive();
                 continue;
             }
@@ -184,8 +186,7 @@ final class BootstrapDialer {
             if (context.probe(each.getKey(), SrpMachine.MAIN, ping) && entry.triesLeft != Integer.MAX_VALUE) {
                 entry.triesLeft--;
             }
-            entry.nextNs = now + entry.retryNs;
-            entry.retryNs = Math.min(2 * entry.retryNs, LAST_RETRY_NS);
+            entry.nextNs = now + RETRIES.delayNs(++entry.pings);
         }
     }
 

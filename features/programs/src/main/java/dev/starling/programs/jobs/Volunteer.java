@@ -13,9 +13,11 @@ import dev.starling.peer.Subscription;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.retry.Backoff;
 import dev.starling.topics.Gossip;
 import dev.starling.topics.Topic;
 import dev.starling.topics.TopicMessage;
+import dev.starling.util.Nanos;
 import dev.starling.work.WorkMessage;
 import java.io.IOException;
 import java.time.Duration;
@@ -33,8 +35,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class Volunteer implements AutoCloseable {
-    private static final Duration BACKOFF_MIN = Duration.ofSeconds(2);
-    private static final Duration BACKOFF_MAX = Duration.ofMinutes(5);
+    private static final Backoff BACKOFF = Backoff.exponential(2 * Nanos.SECOND, 5 * Nanos.MINUTE);
     private static final int JOBS_MAX = 1000;
     /** The limit on one job's queued input bytes. */
     private static final long INPUTS_MAX = 64L << 20;
@@ -133,20 +134,20 @@ public final class Volunteer implements AutoCloseable {
 
     /** Serves a submitter's jobs while it stays connected, with backoff. */
     private void serveSubmitter(PeerId submitter) {
-        Duration pause = BACKOFF_MIN;
+        int failures = 0;
         try {
             while (!closed) {
                 try {
-                    pause = serve(submitter, peer.open(submitter, Jobs.PROTOCOL)) ? BACKOFF_MIN : longer(pause);
+                    failures = serve(submitter, peer.open(submitter, Jobs.PROTOCOL)) ? 0 : failures + 1;
                 } catch (PeerException gone) {
                     if (host.connections().stream()
                             .noneMatch(connection -> connection.remote().equals(submitter))) {
                         // Identify reports the submitter again when it reconnects.
                         return;
                     }
-                    pause = longer(pause);
+                    failures++;
                 }
-                host.pending().await(pause);
+                host.pending().await(Duration.ofNanos(BACKOFF.delayNs(failures + 1)));
             }
         } catch (PeerException over) {
             // This peer is closed.
@@ -160,11 +161,6 @@ public final class Volunteer implements AutoCloseable {
         List<RemoteJob> absent = jobs.values().stream().filter(job -> !job.here).toList();
         jobs.values().removeAll(absent);
         absent.forEach(job -> executor.leave(job.number));
-    }
-
-    private static Duration longer(Duration pause) {
-        Duration twice = pause.multipliedBy(2);
-        return twice.compareTo(BACKOFF_MAX) > 0 ? BACKOFF_MAX : twice;
     }
 
     /** Serves one stream, and returns whether it had a job that ran to its end. */

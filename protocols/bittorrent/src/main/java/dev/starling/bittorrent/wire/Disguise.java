@@ -2,6 +2,7 @@ package dev.starling.bittorrent.wire;
 
 import dev.starling.core.Bytes;
 import dev.starling.identity.Hashes;
+import dev.starling.identity.packet.Rc4;
 import java.io.ByteArrayOutputStream;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;

@@ -1,4 +1,4 @@
-/** The ciphers of QUIC's packet protection (RFC 9001 §5). This package is not public API. */
+/** The ciphers of QUIC's packet protection (RFC 9001 §5) and of BitTorrent's stream encryption. This package is not public API. */
 @NullMarked
 package dev.starling.identity.packet;
 

@@ -201,12 +201,4 @@ final class SendLane {
             rotation.add(flow);
         }
     }
-
-    void clear() {
-        rotation.clear();
-        oldest = null;
-        youngest = null;
-        waiting = 0;
-        skipped = 0;
-    }
 }

@@ -425,14 +425,4 @@ public final class SendQueue {
             congestion.expire(nowNs);
         }
     }
-
-    /** Discards all queued datagrams. */
-    void clear() {
-        destinations.clear();
-        blocked.clear();
-        for (SendLane lane : lanes) {
-            lane.clear();
-        }
-        waiting = 0;
-    }
 }

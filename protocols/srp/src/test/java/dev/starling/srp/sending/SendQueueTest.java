@@ -6,7 +6,6 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -209,20 +208,5 @@ final class SendQueueTest {
         }
         small.drain(4 * SECOND / 50, out);
         assertThat(small.nextNs()).isEqualTo(SECOND + 2 * SECOND / 50);
-    }
-
-    @Test
-    void nothing_waits_after_clearing() {
-        for (int i = 0; i < 200; i++) {
-            queue.enqueue(peer(i % 3), 0, data(i), SendClass.SYNC);
-        }
-        queue.drain(0, out);
-        queue.clear();
-        sent.clear();
-        assertThat(queue.nextNs()).isEqualTo(Env.NEVER);
-        queue.drain(SECOND, out);
-        assertThat(sent).isEmpty();
-        queue.send(peer(1), 0, data(7), SendClass.SYNC, 2 * SECOND, out);
-        assertThat(tags()).isEqualTo(Collections.singletonList(7));
     }
 }

@@ -1,4 +1,4 @@
-package dev.starling.bittorrent.wire;
+package dev.starling.identity.packet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
