@@ -1,5 +1,7 @@
 package dev.starling.simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.starling.junit.FaultKind;
 import dev.starling.junit.Simulation;
 import dev.starling.junit.SimulationTest;
@@ -9,6 +11,10 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 
 /**
@@ -25,6 +31,34 @@ final class OwnTaskSwitches {
     @BeforeAll
     static void readRulesOfAccounts() throws ClassNotFoundException {
         Class.forName(Accounts.class.getName());
+    }
+
+    /** The event loop gives the task a turn to get the inner monitor, and the task goes on to the outer one. */
+    @EverySwitch
+    void a_task_waits_for_a_monitor_that_the_waiting_event_loop_holds(Simulation simulation) {
+        Object inner = new Object();
+        Object outer = new Object();
+        List<String> order = Collections.synchronizedList(new ArrayList<>());
+        simulation.node("worker", _ -> {
+            Thread.sleep(1_000);
+            synchronized (inner) {
+                synchronized (order) {
+                    order.add("the task has the inner monitor");
+                }
+            }
+            synchronized (outer) {
+                order.add("the task has the outer monitor");
+            }
+        });
+        simulation.world().at(Duration.ofMillis(1_500), () -> {
+            synchronized (outer) {
+                synchronized (inner) {
+                    order.add("the event loop has both monitors");
+                }
+            }
+        });
+        simulation.runWithFaults(Duration.ofSeconds(4));
+        assertThat(order).hasSize(3);
     }
 
     @EverySwitch

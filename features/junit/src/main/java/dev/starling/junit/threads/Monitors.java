@@ -49,18 +49,28 @@ public final class Monitors {
         if (updating || Thread.holdsLock(object)) {
             return;
         }
-        Monitor monitor = inUse.isEmpty() ? null : inUse.get(object);
-        if (monitor != null) {
-            contend(object, monitor);
+        awaitOtherTasks(object);
+        while (switches.eventLoopMonitors.holds(object)) {
+            switches.eventLoopMonitors.awaitRelease(object, tasks.self());
+            awaitOtherTasks(object);
         }
         updating = true;
         try {
             TaskMonitors own = own();
             if (own != null) {
                 own.enter(object);
+            } else {
+                switches.eventLoopMonitors.enter(object);
             }
         } finally {
             updating = false;
+        }
+    }
+
+    private void awaitOtherTasks(Object object) {
+        Monitor monitor = inUse.isEmpty() ? null : inUse.get(object);
+        if (monitor != null) {
+            contend(object, monitor);
         }
     }
 

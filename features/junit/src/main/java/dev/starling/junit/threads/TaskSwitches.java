@@ -15,6 +15,8 @@ public final class TaskSwitches {
     private static final int STEPS_MAX = 20_000;
     private static final Duration SPIN_PAUSE = Duration.ofMillis(1);
 
+    final EventLoopMonitors eventLoopMonitors = new EventLoopMonitors();
+
     private final RunScope scope;
     private final Tasks tasks;
     private long countedEvent = -1;
@@ -116,6 +118,15 @@ public final class TaskSwitches {
      * @throws EventLoopWait if all tasks wait for something else
      */
     void advanceForEventLoop(String awaited) {
+        eventLoopMonitors.publish();
+        try {
+            giveTurnToReadyTask(awaited);
+        } finally {
+            eventLoopMonitors.withdraw();
+        }
+    }
+
+    private void giveTurnToReadyTask(String awaited) {
         SimHandler ready = null;
         for (Task task : tasks.waiting) {
             if (task.isReady()) {
