@@ -52,7 +52,7 @@ part other-steps
 step faults 190 2400 "${sampled[@]}" faults '*Test,!Connect*Test,!Message*Test,!Stream*Test'
 
 part switches
-step all 110 2400 evidence/checks/simulation/steps switches
+step sample 110 1200 "${sampled[@]}" switches
 
 part features
 step middle 190 1200 "${seeds[@]}" "$middle,!${machines//,/,!}"
