@@ -59,6 +59,7 @@ final class OwnTaskSwitches {
         });
         simulation.runWithFaults(Duration.ofSeconds(4));
         assertThat(order).hasSize(3);
+        Baseline.check(simulation);
     }
 
     @EverySwitch
