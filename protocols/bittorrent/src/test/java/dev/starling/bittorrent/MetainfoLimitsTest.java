@@ -55,7 +55,7 @@ class MetainfoLimitsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"le", "de", "0:", "i7e"})
-    @Tag("slow")
+    @Tag("large")
     void millions_of_empty_values_are_refused_for_a_few_bytes_each(String value) {
         int count = 2_900_000;
         byte[] files = ("l" + value.repeat(count) + "e").getBytes(StandardCharsets.US_ASCII);

@@ -122,7 +122,7 @@ final class FloodTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void sixteen_megabytes_under_forged_sources_leave_nine_tenths_of_the_honest_packets() {
         SrpConfig small = SrpConfig.DEFAULT.limits(SrpConfig.DEFAULT.limits().cacheBytes(800_000));
         Lan lan = network(4, small);

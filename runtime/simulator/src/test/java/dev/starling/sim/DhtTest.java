@@ -174,7 +174,7 @@ final class DhtTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void a_host_that_comes_back_knows_the_network_without_a_peer_to_begin_with() {
         network(12);
         MemoryStore store = new MemoryStore();

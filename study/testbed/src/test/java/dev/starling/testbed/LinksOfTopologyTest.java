@@ -31,7 +31,7 @@ class LinksOfTopologyTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void a_snapshot_has_the_time_for_a_long_line() {
         MainJob.Settings settings = new MainJob.Settings(
                 MainJob.Transport.TCP, 46, Topology.parse("line"), "0.0.0.0", 1, Duration.ofSeconds(30));

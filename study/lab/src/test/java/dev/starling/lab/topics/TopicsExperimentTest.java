@@ -15,7 +15,7 @@ class TopicsExperimentTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void everybody_gets_everything_within_a_few_steps() {
         TopicsExperiment.Run run = TopicsExperiment.run(settings(200, 1000, 0), 1);
 
@@ -25,7 +25,7 @@ class TopicsExperimentTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void with_half_of_the_hosts_silent_99_of_100_messages_arrive() {
         for (long seed = 1; seed <= 3; seed++) {
             assertThat(TopicsExperiment.run(settings(200, 1000, 0.5), seed).delivered())

@@ -20,7 +20,7 @@ class DemersTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void every_push_variant_leaves_e_to_the_minus_traffic() {
         for (boolean feedback : new boolean[] {true, false}) {
             for (boolean counter : new boolean[] {true, false}) {
@@ -56,7 +56,7 @@ class DemersTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void pulling_with_feedback_and_counter_gives_table_3() {
         double[][] table = {{3.1e-2, 2.7, 9.97, 17.63}, {5.8e-4, 4.5, 10.07, 15.39}, {4e-6, 6.1, 10.08, 14.00}};
         for (int k = 1; k <= table.length; k++) {

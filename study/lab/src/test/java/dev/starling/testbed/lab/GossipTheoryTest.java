@@ -21,7 +21,7 @@ class GossipTheoryTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void pushing_for_ever_reaches_all_within_a_fifth_of_pittels_rounds() {
         for (int fanout : new int[] {1, 2, 4}) {
             for (double loss : new double[] {0, 0.25, 0.5}) {
@@ -37,7 +37,7 @@ class GossipTheoryTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void half_of_the_messages_lost_costs_less_than_twice_the_rounds() {
         double whole = runs(GossipExperiment.among(N, Mode.PUSH, 1), 10).mean("roundsToAll");
         double lossy =
@@ -70,7 +70,7 @@ class GossipTheoryTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void a_round_of_push_obeys_its_recurrence_from_where_it_is() {
         double[] share =
                 GossipExperiment.among(100_000, Mode.PUSH, 2).loss(0.1).run(7).row("infectedByRound");
@@ -81,7 +81,7 @@ class GossipTheoryTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void a_round_of_pull_needs_a_question_and_an_answer_to_arrive() {
         double[] share =
                 GossipExperiment.among(100_000, Mode.PULL, 2).loss(0.1).run(7).row("infectedByRound");
@@ -92,7 +92,7 @@ class GossipTheoryTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void push_and_pull_together_obey_both() {
         double[] share =
                 GossipExperiment.among(100_000, Mode.PUSH_PULL, 1).run(7).row("infectedByRound");

@@ -36,7 +36,7 @@ final class KademliaExperimentsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void a_network_begins_as_if_its_members_had_joined_and_been_there_for_a_while() {
         int members = 150;
         int length = 20 * 60_000;

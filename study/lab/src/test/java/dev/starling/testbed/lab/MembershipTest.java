@@ -29,7 +29,7 @@ class MembershipTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void hyparview_survives_half_of_its_peers() {
         Summary summary = runs(MembershipExperiment.of(HYPARVIEW, 1000).fail(0.5), 4);
         assertThat(summary.of("connectedBefore").min()).isEqualTo(1);
@@ -42,7 +42,7 @@ class MembershipTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void keep_alives_find_the_dead_and_one_sided_links_where_links_lose_messages_and_tell_nothing() {
         Summary summary = runs(
                 MembershipExperiment.of(
@@ -69,7 +69,7 @@ class MembershipTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void seeds_forget_the_dead_when_their_leases_end_and_without_seeds_nobody_forgets() {
         MembershipProtocol seeds = new MembershipProtocol.Seeds(dev.starling.membership.seeds.SeedsConfig.DEFAULT.times(
                 java.time.Duration.ofNanos(MembershipNetwork.ROUND_NS),

@@ -41,7 +41,7 @@ class TreeTheoryTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void the_spanning_tree_protocol_takes_twice_the_forward_delay_to_stand() {
         Summary summary = runs(Protocol.STP, 300, 0, 3);
         assertThat(summary.of("buildMs").min()).isGreaterThanOrEqualTo(30_000);

@@ -42,7 +42,7 @@ class NatMatrixTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void who_gets_out_to_the_webs_ports_alone_reaches_everybody_over_a_relay_there() {
         NatRouter hotel = NatRouter.parse("tcp443").orElseThrow();
         List<NatRouter> kinds = List.of(hotel, NatRouter.of(NatKind.OPEN), NatRouter.of(NatKind.BLOCKED));
@@ -64,7 +64,7 @@ class NatMatrixTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void packets_pass_a_hard_nat_whichever_side_asks() {
         NatMatrix matrix = NatMatrix.run(
                 Transport.SRP,
@@ -82,7 +82,7 @@ class NatMatrixTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void tcp_and_quic_together_reach_nobody_less() {
         List<NatRouter> kinds =
                 List.of(NatRouter.of(NatKind.PRCR), NatRouter.of(NatKind.PRC), NatRouter.of(NatKind.BLOCKED));

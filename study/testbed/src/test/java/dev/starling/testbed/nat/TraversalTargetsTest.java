@@ -20,7 +20,7 @@ class TraversalTargetsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void the_probes_of_both_sides_are_counted() {
         assertThat(NatPairExperiment.run(Transport.QUIC, NatKind.SYM, NatKind.PRC, ONE_WAY, 1)
                         .probes())

@@ -157,7 +157,6 @@ class OverlayJobSimulatedTest {
     }
 
     @Test
-    @Tag("slow")
     void what_hostile_members_hide_may_die_with_who_provides_it() {
         OverlaySettings settings = settings(OverlayKind.KADEMLIA);
         try (SimulatedWorld world = SimulatedWorld.seeded(settings.seed());

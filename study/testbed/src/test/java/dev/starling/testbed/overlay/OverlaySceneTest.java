@@ -32,7 +32,7 @@ class OverlaySceneTest {
 
     @ParameterizedTest
     @EnumSource(names = {"GOSSIP", "PLUMTREE", "GOSSIPSUB"})
-    @Tag("slow")
+    @Tag("large")
     void a_message_comes_to_each_from_somebody_who_had_it(OverlayKind kind) {
         try (SimulatedWorld world = SimulatedWorld.seeded(5);
                 OverlayJob job = job(world, kind)) {
@@ -74,7 +74,7 @@ class OverlaySceneTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void a_round_of_lookups_takes_as_long_as_the_slowest() {
         try (SimulatedWorld world = SimulatedWorld.seeded(5);
                 OverlayJob job = job(world, OverlayKind.KADEMLIA)) {

@@ -75,7 +75,7 @@ class ReplayTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void one_control_left_out_is_noticed() {
         List<String> lines = record(MainJob.Transport.TCP);
         lines.removeIf(line -> line.contains("cut 0 1"));

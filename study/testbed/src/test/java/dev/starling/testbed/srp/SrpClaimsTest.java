@@ -25,7 +25,7 @@ class SrpClaimsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void peers_that_know_two_of_several_seeds_are_one_network() {
         SimulatedSrpNetwork town = new SimulatedSrpNetwork(1, SrpConfig.DEFAULT, 6);
         town.populate(48);
@@ -38,7 +38,7 @@ class SrpClaimsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void on_slow_lines_a_large_message_arrives_with_little_overflow_and_a_word_passes_it() {
         LargeMessageExperiment.Result result = LargeMessageExperiment.run(6, /* slow= */ true, 1);
         assertThat(result.reached()).isEqualTo(1);
@@ -55,7 +55,7 @@ class SrpClaimsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void who_comes_a_day_after_the_publisher_has_left_finds_what_was_to_last_and_nothing_else() {
         StoreAndForwardExperiment.Day day = StoreAndForwardExperiment.run(24, 6, 0, 1);
         assertThat(day.found()).isEqualTo(6);
@@ -63,7 +63,7 @@ class SrpClaimsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void claiming_others_ids_and_forging_addresses_gain_attackers_nothing() {
         for (Attack attack : List.of(Attack.TAKEOVER, Attack.SPOOFING)) {
             AttackExperiment.Result result = AttackExperiment.run(attack, 12, 0.3, 1);
