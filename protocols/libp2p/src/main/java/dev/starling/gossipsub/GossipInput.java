@@ -26,7 +26,7 @@ public sealed interface GossipInput {
     /** Supplies a neighbour's signed peer record (RFC 0003) for use in peer exchange. */
     record Recorded(PeerId peer, Bytes envelope) implements GossipInput {}
 
-    /** One received RPC, without its length prefix. */
+    /** One received RPC, without its length prefix. If its sender is no neighbour, only its messages are processed. */
     record Received(PeerId from, Bytes rpc) implements GossipInput {}
 
     /** The machine's deadline has been reached. */

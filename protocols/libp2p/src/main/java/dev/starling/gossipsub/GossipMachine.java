@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -246,12 +247,32 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
 
     private void onRpc(PeerId from, Bytes encoded) {
         GossipPeer peer = context.neighbours.get(from);
-        if (peer == null) {
-            return;
+        if (peer != null) {
+            read(peer, encoded).ifPresent(rpc -> onRpc(peer, rpc));
+        } else if (context.neighbours.size() < config.limits().neighbours()) {
+            onRpcOfFormerNeighbour(from, encoded);
         }
+    }
+
+    /** The last RPCs can follow their sender's departure, and the sender may have seen them read. Only their messages still matter. */
+    private void onRpcOfFormerNeighbour(PeerId from, Bytes encoded) {
+        GossipPeer peer = new GossipPeer(
+                new GossipInput.PeerUp(
+                        from,
+                        GossipVersion.FLOODSUB,
+                        /* outbound= */ false,
+                        Optional.empty(),
+                        IdForm.PEER_ID,
+                        /* trusted= */ false),
+                peerScores.onConnected(from, Optional.empty(), context.nowNs()));
+        read(peer, encoded).ifPresent(rpc -> rpc.messages().forEach(message -> pipeline.receive(peer, message)));
+        peerScores.onDisconnected(peer.peerScore, peer.ip, context.nowNs());
+    }
+
+    private Optional<Rpc> read(GossipPeer peer, Bytes encoded) {
         if (peer.ownScore() < config.scoring().thresholds().graylist() && !context.isExplicit(peer)) {
             context.count(GossipCount.GRAYLISTED);
-            return;
+            return Optional.empty();
         }
         Rpc rpc;
         try {
@@ -259,11 +280,15 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
         } catch (IllegalArgumentException malformed) {
             context.count(GossipCount.MALFORMED);
             peer.peerScore.penalize(1);
-            return;
+            return Optional.empty();
         }
         if (rpc.dropped() > 0) {
             context.count(GossipCount.TOO_MANY, rpc.dropped());
         }
+        return Optional.of(rpc);
+    }
+
+    private void onRpc(GossipPeer peer, Rpc rpc) {
         if (!peer.rpcReceived) {
             peer.rpcReceived = true;
             if (rpc.testExtension() && config.testExtension()) {

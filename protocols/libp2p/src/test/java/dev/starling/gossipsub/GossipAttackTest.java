@@ -169,6 +169,23 @@ class GossipAttackTest {
     }
 
     @Test
+    void a_message_that_follows_the_departure_of_its_sender_is_delivered() {
+        host.give(new GossipInput.PeerDown(stranger.id));
+        say(Frames.of(message("last", 1)));
+        assertThat(host.texts()).containsExactly("last");
+    }
+
+    @Test
+    void bad_messages_after_a_departure_still_lower_the_score() {
+        host.give(new GossipInput.PeerDown(stranger.id));
+        for (int i = 0; i < 4; i++) {
+            say(Frames.of(GossipMessage.unsigned(GossipNet.TOPIC, Bytes.utf8("unsigned " + i))));
+        }
+        assertThat(host.counted(GossipCount.UNSIGNED)).isEqualTo(3);
+        assertThat(host.counted(GossipCount.GRAYLISTED)).isEqualTo(1);
+    }
+
+    @Test
     void an_old_message_that_is_played_again_when_it_was_forgotten_is_not_delivered_twice() {
         MessageSigner writer = new MessageSigner(Signing.STRICT_SIGN, author, ProofVerifier.EACH_TIME);
         GossipMessage first = writer.publish(GossipNet.TOPIC, Bytes.utf8("first"), host.epochMs());

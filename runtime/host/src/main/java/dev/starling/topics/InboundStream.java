@@ -131,6 +131,11 @@ final class InboundStream implements StreamUse.Result<GossipVersion> {
 
     @Override
     public void ended(String code, String reason) {
-        home.execute(() -> listener.over(this));
+        home.execute(() -> {
+            // The sender takes a clean end for a confirmation, so the RPCs that were held back must not be dropped.
+            subscriptions = null;
+            drain();
+            listener.over(this);
+        });
     }
 }
