@@ -63,6 +63,12 @@ public final class RemoteService {
     /** The connection of the last granted access request, if the service is a UDP port. */
     private volatile @Nullable Connection udpGrant;
 
+    /**
+     * The connection of the last granted access request, or null for a foreign program. The other side forgets the grant with its last
+     * connection, and this side cannot tell whether a later one overlapped with it there.
+     */
+    private @Nullable Connection grant;
+
     /** Null unless the other side is a foreign program. */
     private @Nullable TcpPreference tcpPreference;
 
@@ -211,6 +217,7 @@ public final class RemoteService {
 
     private boolean isCurrent(Connection connection) {
         return connection.isOpen()
+                && (grant == null || grant.isOpen())
                 && !(isStopgap(connection) && direct().isPresent())
                 && connection
                         .relayLimit()
@@ -254,6 +261,7 @@ public final class RemoteService {
         try {
             Optional<AccessResponse> granted = AccessClient.request(dialer, first, name, principal, timeout);
             starling = granted.isPresent();
+            grant = starling ? first : null;
             udpGrant = granted.filter(AccessResponse::udp).isPresent() ? first : null;
         } catch (PeerException e) {
             // A connection that fell silent is replaced. One that the peer closed at once gets only a few attempts.
@@ -273,6 +281,12 @@ public final class RemoteService {
         }
         tcpPreference = starling ? null : new TcpPreference();
         Connection connection = preferTcp(preferDirect(first));
+        if (starling
+                && !first.isOpen()
+                && connection.isOpen()
+                && timeout.minusNanos(nowNs() - beganNs).isPositive()) {
+            return establish(beganNs);
+        }
         ProtocolHost.of(dialer).protect(peerId(), Tunnels.protocol(name), true);
         if (connection.relayed()) {
             context.events()
