@@ -26,13 +26,16 @@ final class Baseline {
     /** The accounts of a stream that stays open. */
     static final List<String> OPEN_STREAM = List.of("peer.flow.OutgoingMessage", "peer.serving.InFlight");
 
-    /** The accounts of a tunnel connection that stays open, as that of a chat does. */
+    /** The accounts of a tunnel connection that stays open, as that of a chat does. Its polls can be in flight at every sample. */
     static final List<String> OPEN_TUNNEL = List.of(
             CLAIMS,
             "net.tunnel.Exposure",
             "net.tunnel.Splices",
             "peer.flow.OutgoingMessage",
             "peer.serving.InFlight",
+            "quic.recovery.SentPackets",
+            "quic.stream.ChunkPool$Account",
+            "quic.stream.FlowControl",
             "resumable.");
 
     private static final Duration RELEASE = Duration.ofMinutes(3);
