@@ -118,6 +118,7 @@ final class AutoNatClient implements HostProtocol, PartialDisconnectListener {
     private final Runnable changed;
     private volatile @Nullable ProtocolHost host;
     private final Map<Multiaddr, AddressState> states = new LinkedHashMap<>();
+    private final NewPortPause newPorts = new NewPortPause();
     /** The AutoNAT servers, each with its newest connection. */
     private final Map<PeerId, HostConnection> servers = new LinkedHashMap<>();
 
@@ -358,6 +359,11 @@ final class AutoNatClient implements HostProtocol, PartialDisconnectListener {
             if (state.nextNs <= nowNs) {
                 state.begin();
             }
+            long pauseEndNs = newPortAt(address, state).map(newPorts::endNs).orElse(nowNs);
+            if (nowNs < pauseEndNs) {
+                soonestNs = Math.min(soonestNs, pauseEndNs);
+                continue;
+            }
             if (!state.decided) {
                 Optional<HostConnection> server = server(state);
                 if (server.isPresent()) {
@@ -369,6 +375,12 @@ final class AutoNatClient implements HostProtocol, PartialDisconnectListener {
             soonestNs = Math.min(soonestNs, state.nextNs);
         }
         plan(soonestNs);
+    }
+
+    /** Returns the IP address of an address that was only observed and has never had a verdict. */
+    private Optional<IpAddress> newPortAt(Multiaddr address, AddressState state) {
+        boolean isNew = isOnlyObserved(address) && !state.reachable && !state.unreachable;
+        return isNew ? address.endpoint().map(Endpoint::ip) : Optional.empty();
     }
 
     /**
@@ -454,6 +466,7 @@ final class AutoNatClient implements HostProtocol, PartialDisconnectListener {
                         }
                     }
                     case UNREACHABLE -> {
+                        newPortAt(address, state).ifPresent(ip -> newPorts.onFailure(ip, nowNs));
                         state.missedFrom.add(network);
                         if (state.missedFrom.size() >= needed()) {
                             proven.remove(address);
