@@ -433,7 +433,7 @@ public final class QuicConnection {
         } else if (recovery.isPathTooSmall()) {
             fail(TransportError.NO_VIABLE_PATH.exception("the path carries no packets of the base size"));
         } else if (holdUntilNs == NOT_HELD) {
-            if (nowNs - lastTurnNs > TRIM_AFTER_NS) {
+            if (nowNs - lastTurnNs > TRIM_AFTER_NS || recovery.hasUnusedRecordsSince(nowNs - TRIM_AFTER_NS)) {
                 recovery.trim();
             }
             lastTurnNs = nowNs;

@@ -114,6 +114,11 @@ public final class Recovery {
         }
     }
 
+    /** Returns whether the records of a burst have been mostly unused since the given time, as they are under light traffic. */
+    public boolean hasUnusedRecordsSince(long timeNs) {
+        return of(Space.APPLICATION).isOversizedSince(timeNs);
+    }
+
     // ---- sending
 
     /** Returns whether congestion control allows a datagram. If only the pacer objects, {@link #deadlineNs} includes its time. */

@@ -14,6 +14,8 @@ final class SentPackets {
     private static final int SKIP_PERIOD_MAX = 8192;
     private static final int RECORD_BYTES = 192;
     private static final int FRAME_BYTES = 40;
+    /** A ring of this size is not worth trimming. */
+    private static final int SMALL_RING = 32;
 
     /** Numbers that were never used. An acknowledgment of one exposes an optimistic ACK attack (RFC 9000 §21.4). */
     final RangeSet skipped = new RangeSet();
@@ -33,6 +35,9 @@ final class SentPackets {
     private int head;
     private int size;
     private long frames;
+    /** The last time at which more than a quarter of the ring was in use. */
+    private long crowdedNs;
+
     private long nextSkipped = PacketNumbers.NONE;
 
     int size() {
@@ -62,8 +67,16 @@ final class SentPackets {
     }
 
     void keepDraft() {
-        frames += get(size).frames;
-        size++;
+        SentPacket packet = get(size++);
+        frames += packet.frames;
+        if (size > ring.length / 4) {
+            crowdedNs = packet.sentNs;
+        }
+    }
+
+    /** Returns whether the ring is large, and has been mostly empty since the given time. */
+    boolean isOversizedSince(long timeNs) {
+        return ring.length > SMALL_RING && crowdedNs < timeNs;
     }
 
     void skipAtRandom(RandomGenerator random) {
