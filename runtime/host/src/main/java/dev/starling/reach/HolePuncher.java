@@ -382,6 +382,7 @@ final class HolePuncher implements HostProtocol, PartialDisconnectListener, Live
         /** An outage may have ended the stream, and no identify push need follow. */
         void onStreamFailure() {
             interrupted = true;
+            paths.punchEnded(connection.remote());
             if (isCurrent() && connection.isOpen()) {
                 retryLater();
             }
@@ -419,7 +420,7 @@ final class HolePuncher implements HostProtocol, PartialDisconnectListener, Live
             }
             upgrade.after(addresses.isEmpty() ? 0 : PUNCH_TIMEOUT.toNanos(), () -> {
                 dials.forEach(Dialing::cancel);
-                if (!upgrade.connection.relayed()) {
+                if (!upgrade.connection.relayed() || !upgrade.isCurrent()) {
                     paths.punchEnded(upgrade.connection.remote());
                 }
                 upgrade.punch(attempt + 1);
