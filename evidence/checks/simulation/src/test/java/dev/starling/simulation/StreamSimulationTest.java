@@ -81,7 +81,7 @@ class StreamSimulationTest {
         simulation.node("client", node -> {
             Peer peer = node.openPeer();
             Operations operations = new Operations(simulation, node);
-            while (true) {
+            while (simulation.now().compareTo(ofSeconds(60)) < 0) {
                 operations
                         .attempt("open", ofSeconds(5), timeout -> peer.open(server.peerId(), timeout, PROTOCOL))
                         .ifPresent(Stream::close);
@@ -89,6 +89,7 @@ class StreamSimulationTest {
             }
         });
         simulation.runWithFaults(ofSeconds(30));
+        simulation.world().run(ofSeconds(35));
         simulation.sometimes("the client was served before the ban", !served.isEmpty());
         Baseline.check(simulation);
     }
