@@ -96,7 +96,8 @@ class TorrentSimulationTest {
     void downloads_survive_crashes_and_disk_faults(Simulation simulation) throws IOException {
         download(simulation, Variety.none(simulation), FAULTS);
         SampleFolder.cutPower(simulation);
-        Baseline.check(simulation);
+        // The tracker has restarted too, so the magnet link may wait for its metadata until the seeder's next announce.
+        Baseline.check(simulation, () -> {}, List.of("peer.Pending"));
     }
 
     private void download(Simulation simulation, Variety variety, Duration occasional) throws IOException {
