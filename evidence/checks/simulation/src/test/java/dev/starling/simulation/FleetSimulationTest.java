@@ -20,6 +20,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.reach.Ticket;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -98,6 +99,8 @@ final class FleetSimulationTest {
                 assertThat(hosts.get(member).peer().connections()).noneMatch(one -> removed.contains(one.remote()));
             }
         });
+        // A removed machine that has not heard of it keeps dialing, so the members would never be idle.
+        nodes.stream().filter(node -> !members.contains(node)).forEach(node -> node.kill(Duration.ofDays(1)));
         Baseline.check(simulation);
     }
 
