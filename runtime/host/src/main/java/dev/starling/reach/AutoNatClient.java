@@ -190,6 +190,12 @@ final class AutoNatClient implements HostProtocol, PartialDisconnectListener {
 
     @Override
     public void identified(HostConnection connection, Identified identified) {
+        HostConnection before = servers.get(connection.remote());
+        if (before != null && !before.isOpen()) {
+            // The host reports no disconnection of either kind if a connection ends just before the next one is
+            // established.
+            onPartialDisconnect(before);
+        }
         if (connection.isOpen() && isServer(connection) && servers.size() < SERVERS_MAX) {
             servers.put(connection.remote(), connection);
         }
