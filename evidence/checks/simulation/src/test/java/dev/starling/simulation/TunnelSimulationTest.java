@@ -35,6 +35,7 @@ class TunnelSimulationTest {
     private final Set<Integer> recovered = new HashSet<>();
     private @Nullable Exposure exposure;
     private boolean removed;
+    private boolean stopped;
     private boolean removalNoticed;
 
     @SimulationTest(seeds = 2)
@@ -64,6 +65,8 @@ class TunnelSimulationTest {
                 "no connection is left",
                 ofSeconds(5),
                 () -> removalNoticed && exposure != null && exposure.connections() == 0);
+        simulation.world().run(ofSeconds(30));
+        stopped = true;
         Baseline.check(simulation);
     }
 
@@ -118,7 +121,7 @@ class TunnelSimulationTest {
 
     private void use(Simulation simulation, Node node, RemoteService service, int user, boolean abandons) {
         Operations operations = new Operations(simulation, node);
-        while (!recovered.contains(user)) {
+        while (!stopped && !recovered.contains(user)) {
             boolean healed = simulation.isHealed();
             try (Stream stream = service.open()) {
                 stream.timeout(ofSeconds(20));
