@@ -105,7 +105,9 @@ final class Endurance {
             }
             // A one-shot timer of a closed connection stays queued until it is due. A leak stays for longer.
             long end = System.nanoTime() + SETTLING.toNanos();
-            while (!grownCollections(before, after).isEmpty() && System.nanoTime() < end) {
+            while (!(grownCollections(before, after).isEmpty()
+                            && grownClasses(before, after).isEmpty())
+                    && System.nanoTime() < end) {
                 Thread.sleep(1000);
                 after = Remains.of(peers);
             }
@@ -321,6 +323,13 @@ final class Endurance {
         return grown;
     }
 
+    /** Returns Starling's classes that have more instances than before. */
+    private static List<String> grownClasses(Remains before, Remains after) {
+        List<String> grown = Growth.ofLong(before.instances(), after.instances(), OURS_MAX);
+        grown.removeIf(line -> !line.startsWith("dev.starling."));
+        return grown;
+    }
+
     private void compare(Remains before, Remains after) {
         checks.check(
                 after.sockets() <= before.sockets(),
@@ -347,8 +356,7 @@ final class Endurance {
                 "no collection of any peer has an entry more than before, of %d looked at%s",
                 after.collections().size(),
                 Growth.text(grown));
-        List<String> more = Growth.ofLong(before.instances(), after.instances(), OURS_MAX);
-        more.removeIf(line -> !line.startsWith("dev.starling."));
+        List<String> more = grownClasses(before, after);
         checks.check(
                 more.isEmpty(),
                 "no class of ours has more than %d objects more than before%s",
