@@ -80,8 +80,8 @@ select_profile() { # select_profile ARGUMENT…
     'ipfs '*' --only-hash '*) use files host streams ciphers late-optimization ipfs ;;
     'ipfs '*' gateway '*) use files host server streams ciphers ipfs dial bulk ;;
     'ipfs '*) use files host server streams ciphers late-optimization ipfs dial bulk ;;
-    'testbed '*) use general standard testbed native-curves ;;
-    'simulate '* | 'lab '*) use general cluster simulation native-curves ;;
+    'testbed '*) use general standard testbed ;;
+    'simulate '* | 'lab '*) use general cluster simulation ;;
     'seed '*) use general metrics server seed ciphers native-curves ;;
     'subscribe '* | 'tracker '*) use general standard server native-curves ;;
     'chat '*) use general standard server chat ciphers native-curves ;;
