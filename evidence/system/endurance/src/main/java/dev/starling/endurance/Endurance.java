@@ -317,8 +317,7 @@ final class Endurance {
                 || line.startsWith("[].streamHost.swarm.machine.tally.counts "));
         // A packet that arrives after its connection has closed leaves an entry in this bounded cache.
         grown.removeIf(line -> line.contains(".guard.credits "));
-        // A peer whose connection has failed stays in this bounded table for 40 s. The simulation's accounts check that
-        // it expires.
+        // A peer whose connection has failed stays in this bounded table for 40 s.
         grown.removeIf(line -> line.contains(".failures.failures "));
         return grown;
     }
