@@ -21,17 +21,27 @@ public final class SendBuffer {
 
     /** A contiguous part of the written data. */
     public static final class Chunk {
-        private final byte[] data;
         private final int endMax;
+        private byte[] data;
         private int end = HEADROOM_BYTES;
 
-        private Chunk(byte[] data) {
+        private Chunk(byte[] data, int endMax) {
             this.data = data;
-            endMax = Math.min(data.length, END_MAX);
+            this.endMax = endMax;
+        }
+
+        private static Chunk small() {
+            return new Chunk(new byte[HEADROOM_BYTES + SMALL_BYTES], HEADROOM_BYTES + SMALL_BYTES);
+        }
+
+        /** Returns a chunk whose array grows with its data, because all streams may write while their event loop is busy. */
+        private static Chunk large(int firstBytes) {
+            return new Chunk(ChunkPool.take(HEADROOM_BYTES + Math.min(firstBytes, END_MAX)), END_MAX);
         }
 
         private int fill(byte[] from, int offset, int length) {
             int bytes = Math.min(length, endMax - end);
+            data = ChunkPool.grow(data, end, end + bytes);
             System.arraycopy(from, offset, data, end, bytes);
             end += bytes;
             return bytes;
@@ -88,7 +98,7 @@ public final class SendBuffer {
             // More data is likely to follow a full chunk, so use a large chunk and avoid a small frame for the tail of
             // a write.
             boolean small = end - at <= SMALL_BYTES && waiting.isEmpty();
-            Chunk chunk = new Chunk(small ? new byte[HEADROOM_BYTES + SMALL_BYTES] : ChunkPool.take());
+            Chunk chunk = small ? Chunk.small() : Chunk.large(end - at);
             at += chunk.fill(from, at, end - at);
             waiting.addLast(chunk);
         }
@@ -114,7 +124,7 @@ public final class SendBuffer {
         if (length < WHOLE_BYTES) {
             return null;
         }
-        Chunk chunk = new Chunk(ChunkPool.take());
+        Chunk chunk = Chunk.large(length);
         chunk.fill(from, offset, length);
         return chunk;
     }
