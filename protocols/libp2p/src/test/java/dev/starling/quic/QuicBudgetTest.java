@@ -48,6 +48,18 @@ final class QuicBudgetTest {
     }
 
     @Test
+    void the_records_of_a_burst_are_released_although_light_traffic_continues() {
+        network.serverBudget(16 << 20).connect();
+        Workload download = Workload.download(network, 3 << 20);
+        network.runUntil(() -> download.completed == 1);
+        for (int i = 0; i < 10; i++) {
+            server.connection.ping();
+            network.run(300 * MS);
+        }
+        assertThat(server.endpoint.budget.usedBytes()).isLessThan(8 << 10);
+    }
+
+    @Test
     void streams_without_data_cause_an_eviction() {
         network.serverBudget(100_000).connect();
         Forger.inject(network.client, server, Forger.frame(FrameType.STREAM, 4 * 255));

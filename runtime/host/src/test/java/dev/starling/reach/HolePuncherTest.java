@@ -203,6 +203,16 @@ final class HolePuncherTest {
     }
 
     @Test
+    void a_connection_after_a_retry_whose_stream_has_failed_does_not_count_as_punched() {
+        ScriptedConnection circuit = acceptCircuit();
+        circuit.respond(PLAN);
+        host.loop.run(ATTEMPT);
+        circuit.endStream("timeout");
+        openDirect();
+        assertThat(paths.directPath(PEER)).isEqualTo(PathKind.DIALED);
+    }
+
+    @Test
     void an_initiator_stops_after_a_success_and_starts_again_when_the_direct_connection_closes() {
         ScriptedConnection circuit = acceptCircuit();
         circuit.respond(PLAN);
