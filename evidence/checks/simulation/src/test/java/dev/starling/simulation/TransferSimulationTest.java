@@ -14,9 +14,11 @@ import dev.starling.transfer.IncomingTransfer;
 import dev.starling.transfer.OutgoingTransfer;
 import dev.starling.transfer.Store;
 import dev.starling.transfer.Transfers;
+import dev.starling.transfer.TransitRelay;
 import dev.starling.wormhole.Code;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 
 @Tag("large")
@@ -60,6 +62,19 @@ class TransferSimulationTest {
         simulation.runWithFaults(ofSeconds(40));
         simulation.eventually("the folder arrives", ofMinutes(5), () -> SampleFolder.isOn(receiver));
         simulation.sometimes("the sender learns of the delivery", () -> delivered);
+        awaitVanishedRelayClients(simulation);
+    }
+
+    /**
+     * The transit relay cannot notice that a waiting client has lost its address or its power, so it holds the connection for 15 minutes. All
+     * other accounts must be right before that.
+     */
+    private static void awaitVanishedRelayClients(Simulation simulation) {
+        Baseline.checkIdle(simulation, List.of("wormhole.transit.RelayDesk"));
+        TransitRelay relay = simulation.seedServices().transit().orElseThrow();
+        for (int minute = 0; minute < 15 && relay.counters().getOrDefault("connections", 0L) > 0; minute++) {
+            simulation.world().run(ofMinutes(1));
+        }
     }
 
     /** Sends the folder again after each failure, as a user would. */
