@@ -5,7 +5,6 @@ import dev.starling.programs.jobs.JobPicture.What;
 import dev.starling.work.JobMachine;
 import dev.starling.work.JobMachine.Stage;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +13,6 @@ import java.util.function.IntFunction;
 /** Builds the snapshots of a job, on its machine's loop. */
 final class JobView {
     private static final int HELD_MAX = 2_000;
-    private static final int INCIDENTS_MAX = 100;
     /** The order of precedence among the stages of units that share a cell. */
     private static final List<Stage> PRECEDENCE =
             List.of(Stage.DISPUTED, Stage.LENT, Stage.ANSWERED, Stage.WAITING, Stage.GIVEN_UP, Stage.DONE);
@@ -22,7 +20,7 @@ final class JobView {
     private final JobMachine machine;
     private final int units;
     private final IntFunction<String> names;
-    private final ArrayDeque<Incident> incidents = new ArrayDeque<>();
+    private final RecentIncidents incidents = new RecentIncidents();
 
     JobView(JobMachine machine, int units, IntFunction<String> names) {
         this.machine = machine;
@@ -31,9 +29,6 @@ final class JobView {
     }
 
     void happened(What what, int unit, String worker) {
-        if (incidents.size() == INCIDENTS_MAX) {
-            incidents.remove();
-        }
         incidents.add(new Incident(what, unit, worker));
     }
 
@@ -58,7 +53,7 @@ final class JobView {
                         names.apply(loan.worker()),
                         Duration.ofNanos(nowNs - loan.sinceNs()).toSeconds()))
                 .toList();
-        return new JobPicture(status, each, stages, held, List.copyOf(incidents));
+        return new JobPicture(status, each, stages, held, incidents.toList());
     }
 
     JobPicture.Closely closely(int unit, String problem) {

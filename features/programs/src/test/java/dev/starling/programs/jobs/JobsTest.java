@@ -133,12 +133,9 @@ class JobsTest {
         assertThat(picture.stages()).hasSize(30).containsOnly(Stage.DONE, Stage.GIVEN_UP);
         assertThat(picture.stages().get(1)).as("thirteen is among these").isEqualTo(Stage.GIVEN_UP);
         assertThat(picture.held()).isEmpty();
-        // The last hundred are kept, and in real time a liar may get further before he is caught.
-        if (world instanceof SimulatedWorld || picture.incidents().size() < 100) {
-            assertThat(picture.incidents())
-                    .contains(new JobPicture.Incident(JobPicture.What.GIVEN_UP, 13, ""))
-                    .anyMatch(one -> one.what() == JobPicture.What.CAUGHT);
-        }
+        assertThat(picture.incidents())
+                .contains(new JobPicture.Incident(JobPicture.What.GIVEN_UP, 13, ""))
+                .anyMatch(one -> one.what() == JobPicture.What.CAUGHT);
         assertThat(job.closely(13).orElseThrow().problem()).isEqualTo("thirteen is missing");
         assertThat(job.closely(14).orElseThrow().answers())
                 .anyMatch(said -> said.accepted().orElse(false));
