@@ -127,7 +127,7 @@ class JobsTest {
         });
     }
 
-    private static void seen(Job job, World world) {
+    private static void seen(Job job) {
         JobPicture picture = job.picture(30).orElseThrow();
         assertThat(picture.each()).isEqualTo(10);
         assertThat(picture.stages()).hasSize(30).containsOnly(Stage.DONE, Stage.GIVEN_UP);
@@ -187,7 +187,7 @@ class JobsTest {
                 news -> {});
         assertThat(job.await(Duration.ofSeconds(90))).as("%s", job.status()).isTrue();
         numbers.areRight();
-        seen(job, world);
+        seen(job);
         assertThat(numbers.caught).hasSize(1);
         assertThat(job.status().workers()).hasSize(5);
         assertThat(volunteers)
