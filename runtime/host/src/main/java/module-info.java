@@ -67,7 +67,11 @@ module dev.starling.host {
             dev.starling.torrent,
             dev.starling.transfer;
     exports dev.starling.peer.liveness to
-            dev.starling.node;
+            dev.starling.apps,
+            dev.starling.net,
+            dev.starling.node,
+            dev.starling.transfer,
+            dev.starling.webrtc;
     exports dev.starling.peer.loop to
             dev.starling.webrtc;
     exports dev.starling.peer.faults to

@@ -10,6 +10,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.RelayLimit;
+import dev.starling.peer.liveness.DirectConnections;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -77,10 +78,9 @@ public final class PeerLookupOptions {
         }
         Duration until = session.world().elapsed().plus(DIRECT_WITHIN);
         while (session.world().elapsed().compareTo(until) < 0) {
-            for (Connection one : session.peer().connections()) {
-                if (one.remote().equals(first.remote()) && !one.relayed() && one.isOpen()) {
-                    return one;
-                }
+            Optional<Connection> direct = DirectConnections.oldest(session.peer(), first.remote());
+            if (direct.isPresent()) {
+                return direct.get();
             }
             session.stop().check();
             session.world().sleep(POLL_INTERVAL);

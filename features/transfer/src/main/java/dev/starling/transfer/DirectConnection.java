@@ -2,6 +2,7 @@ package dev.starling.transfer;
 
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
+import dev.starling.peer.liveness.DirectConnections;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.time.Duration;
 import java.util.Optional;
@@ -25,9 +26,7 @@ final class DirectConnection {
         Optional<Connection> direct = first.relayed() ? Optional.empty() : Optional.of(first);
         for (long left = timeout.dividedBy(POLL_INTERVAL); direct.isEmpty() && left > 0; left--) {
             ProtocolHost.of(peer).pending().await(POLL_INTERVAL);
-            direct = peer.connections().stream()
-                    .filter(other -> other.remote().equals(first.remote()) && !other.relayed() && other.isOpen())
-                    .findFirst();
+            direct = DirectConnections.oldest(peer, first.remote());
         }
         return direct;
     }

@@ -12,6 +12,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.listen.PartialDisconnectListener;
+import dev.starling.peer.liveness.DirectConnections;
 import dev.starling.peer.liveness.Liveness;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
@@ -257,7 +258,7 @@ final class HolePuncher implements HostProtocol, PartialDisconnectListener, Live
         if (upgrade != null && (upgrade.over || upgrade.connection.equals(closed))) {
             upgrade.over = true;
             upgrade.after(0, () -> {
-                if (upgrade.isCurrent() && !Liveness.isDirect(host(), peer)) {
+                if (upgrade.isCurrent() && !DirectConnections.exist(host(), peer)) {
                     restart(peer);
                 }
             });
@@ -291,7 +292,7 @@ final class HolePuncher implements HostProtocol, PartialDisconnectListener, Live
         }
 
         private boolean isDone() {
-            return !connection.isOpen() || Liveness.isDirect(host(), connection.remote());
+            return !connection.isOpen() || DirectConnections.exist(host(), connection.remote());
         }
 
         private void after(long delayNs, Runnable step) {

@@ -6,7 +6,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.Connection.Identified;
-import dev.starling.peer.liveness.Liveness;
+import dev.starling.peer.liveness.DirectConnections;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -45,7 +45,7 @@ final class ObservedAddresses implements HostProtocol {
     @Override
     public void identified(HostConnection connection, Identified identified) {
         ProtocolHost present = host;
-        if (connection.relayed() && present != null && !Liveness.isDirect(present, connection.remote())) {
+        if (connection.relayed() && present != null && !DirectConnections.exist(present, connection.remote())) {
             // The peer's earlier observations were made on a path that has failed.
             disconnected(connection.remote());
         }

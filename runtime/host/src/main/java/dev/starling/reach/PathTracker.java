@@ -2,6 +2,7 @@ package dev.starling.reach;
 
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.Connection.Identified;
+import dev.starling.peer.liveness.DirectConnections;
 import dev.starling.peer.liveness.Liveness;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
@@ -34,9 +35,16 @@ class PathTracker implements HostProtocol {
         return obstacles.get(peer);
     }
 
-    /** Records why a traversal attempt has failed. May be called from any thread. */
+    /**
+     * Records why a traversal attempt has failed. An attempt also fails if the peer ends it because another method has succeeded, which shows
+     * no obstacle. May be called from any thread.
+     */
     void obstructed(PeerId peer, String why) {
-        ifPresent(peer, () -> obstacles.put(peer, why));
+        ifPresent(peer, () -> {
+            if (!DirectConnections.exist(Objects.requireNonNull(host), peer)) {
+                obstacles.put(peer, why);
+            }
+        });
     }
 
     /** Records that the direct connection uses a mapped port. May be called from any thread. */

@@ -7,7 +7,7 @@ import dev.starling.holepunch.PathSignallingStream;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkLoop;
-import dev.starling.peer.liveness.Liveness;
+import dev.starling.peer.liveness.DirectConnections;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -80,7 +80,7 @@ final class RelayAssistedPunch implements HostProtocol {
     }
 
     private void dial(ProtocolHost present, PeerId wanted, List<Multiaddr> to, Duration timeout) {
-        if (Liveness.isDirect(present, wanted)) {
+        if (DirectConnections.exist(present, wanted)) {
             return;
         }
         present.connectDirectly(
@@ -114,7 +114,7 @@ final class RelayAssistedPunch implements HostProtocol {
     }
 
     private void open(ProtocolHost present, PeerId caller, List<Multiaddr> from) {
-        if (opens >= OPENS_MAX || recentOpens >= AT_ONCE_MAX || Liveness.isDirect(present, caller)) {
+        if (opens >= OPENS_MAX || recentOpens >= AT_ONCE_MAX || DirectConnections.exist(present, caller)) {
             return;
         }
         opens++;

@@ -9,7 +9,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.holepunch.PathSignallingStream;
 import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.link.LinkLoop;
-import dev.starling.peer.liveness.Liveness;
+import dev.starling.peer.liveness.DirectConnections;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.OpenedStream;
@@ -209,7 +209,7 @@ final class UdpTraversalService implements HostProtocol {
     }
 
     boolean isDirect(PeerId peer) {
-        return Liveness.isDirect(host(), peer);
+        return DirectConnections.exist(host(), peer);
     }
 
     /** Creates an attempt. The peer that accepted the relayed connection is the controlling side. */

@@ -94,6 +94,20 @@ final class HolePuncherTest {
     }
 
     @Test
+    void an_attempt_that_fails_beside_a_responding_direct_connection_shows_no_obstacle() {
+        dialCircuit();
+        ScriptedConnection direct = openDirect();
+        paths.obstructed(PEER, "no datagram has got through");
+        host.loop.runDue();
+        assertThat(paths.obstacle(PEER)).isNull();
+
+        direct.api.activityMonitor().silent(true);
+        paths.obstructed(PEER, "no datagram has got through");
+        host.loop.runDue();
+        assertThat(paths.obstacle(PEER)).isEqualTo("no datagram has got through");
+    }
+
+    @Test
     void a_responder_has_one_dial_for_each_peer_and_records_its_success() {
         ScriptedConnection circuit = dialCircuit();
         requestPunch(circuit);

@@ -9,6 +9,7 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
 import dev.starling.peer.flow.StreamUsage;
 import dev.starling.peer.listen.PathChoice;
+import dev.starling.peer.liveness.DirectConnections;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.reach.Connectivity;
@@ -218,7 +219,7 @@ public final class RemoteService {
     private boolean isCurrent(Connection connection) {
         return connection.isOpen()
                 && (grant == null || grant.isOpen())
-                && !(isStopgap(connection) && direct().isPresent())
+                && !(connection.relayed() && direct().isPresent())
                 && connection
                         .relayLimit()
                         .filter(limit -> limit.nearlyReached().isDone())
@@ -300,12 +301,12 @@ public final class RemoteService {
     }
 
     private Connection preferDirect(Connection first) {
-        if (!isStopgap(first)) {
+        if (!first.relayed()) {
             return first;
         }
         Duration wait = first.relayLimit().isPresent() ? DIRECT_WAIT_IF_LIMITED : DIRECT_WAIT;
         long endNs = nowNs() + wait.toNanos();
-        while (direct().isEmpty() && first.isOpen() && nowNs() - endNs < 0) {
+        while (!DirectConnections.exist(ProtocolHost.of(dialer), peerId()) && first.isOpen() && nowNs() - endNs < 0) {
             if (first.relayLimit().isEmpty()
                     && Connectivity.whyRelayed(dialer, first).isPresent()) {
                 break;
@@ -315,17 +316,8 @@ public final class RemoteService {
         return direct().orElse(first);
     }
 
-    /** Returns whether a connection is relayed, and has not taken over from a direct one that works badly. */
-    private static boolean isStopgap(Connection connection) {
-        return connection.relayed()
-                && (connection.relayLimit().isPresent()
-                        || Connectivity.whyPreferred(connection).isEmpty());
-    }
-
     private Optional<Connection> direct() {
-        return dialer.connections().reversed().stream()
-                .filter(one -> one.remote().equals(peerId()) && one.isOpen() && !one.relayed())
-                .findFirst();
+        return DirectConnections.preferred(dialer, peerId());
     }
 
     private String describeRelay(Connection connection) {

@@ -17,6 +17,7 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.Subscription;
+import dev.starling.peer.liveness.DirectConnections;
 import dev.starling.peer.problems.LimitLog;
 import dev.starling.peer.problems.ProblemLog;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -370,9 +371,7 @@ public final class ProfileHost implements TunnelHost {
     HostStatus.Route ping(Ticket remote, Duration connectTimeout, Duration timeout) {
         Connection connection = dialUnlessRemoved(
                 remote.peerId(),
-                () -> peer.connections().reversed().stream()
-                        .filter(one -> one.remote().equals(remote.peerId()) && one.isOpen() && !one.relayed())
-                        .findFirst()
+                () -> DirectConnections.preferred(peer, remote.peerId())
                         .orElseGet(() -> remote.connect(peer, connectTimeout)));
         return HostStatus.Route.measure(peer, connection, timeout);
     }

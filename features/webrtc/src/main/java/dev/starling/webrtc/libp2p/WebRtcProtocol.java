@@ -11,6 +11,7 @@ import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.Listening;
 import dev.starling.peer.link.Transport;
+import dev.starling.peer.liveness.DirectConnections;
 import dev.starling.peer.problems.Limit;
 import dev.starling.peer.problems.LimitLog;
 import dev.starling.peer.protocol.HostConnection;
@@ -134,8 +135,7 @@ public final class WebRtcProtocol implements HostProtocol {
             return;
         }
         boolean wanted = requested.remove(connection.remote()) || !connection.supportsProtocol(HOLE_PUNCHING);
-        boolean direct = joined().host().connections().stream()
-                .anyMatch(other -> other.remote().equals(connection.remote()) && !other.relayed());
+        boolean direct = DirectConnections.exist(joined().host(), connection.remote());
         if (wanted && !direct && connection.supportsProtocol(Negotiation.PROTOCOL)) {
             connection
                     .loop()

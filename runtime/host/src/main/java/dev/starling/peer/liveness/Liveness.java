@@ -111,15 +111,6 @@ public final class Liveness implements PathChoice, PartialDisconnectListener {
         }
     }
 
-    /** Returns whether there is a direct connection to a peer that is not silent. May be called from any thread. */
-    public static boolean isDirect(ProtocolHost host, PeerId peer) {
-        return host.connections().stream()
-                .anyMatch(one -> one.remote().equals(peer)
-                        && !one.relayed()
-                        && one.isOpen()
-                        && !one.activityMonitor().isSilent());
-    }
-
     public static boolean isRelay(HostConnection connection) {
         return connection.supportsProtocol(RelayCodec.HOP.protocol()) && !connection.relayed() && connection.isOpen();
     }
