@@ -47,7 +47,8 @@ select_profile() { # select_profile ARGUMENT…
     'expose '*' --save '* | 'forward '*' --save '*) use texts standard short instant ;;
     'expose '*) use streams standard server streams tunnel ciphers native-curves ;;
     'up '*)
-      use none standard server host streams tunnel ciphers up
+      # The JVM keeps the index of every jar in memory, so the class path has only those of a host.
+      use none host server host streams tunnel ciphers up
       # glibc otherwise gives each thread an arena, and each arena keeps its own free pages.
       export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-2}
       ;;

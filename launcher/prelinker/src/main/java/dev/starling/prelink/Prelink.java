@@ -15,12 +15,16 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 
-/** Rewrites some of the program's jars so that it starts faster. Equal input jars give equal output jars. */
+/**
+ * Rewrites some of the program's jars so that it starts faster and needs less memory. Equal input jars give equal
+ * output jars.
+ */
 public final class Prelink {
     private Prelink() {}
 
@@ -44,15 +48,9 @@ public final class Prelink {
             for (Path jar : jars) {
                 String name = jar.getFileName().toString();
                 if (name.startsWith("starling-")) {
-                    copies.put(
-                            jar,
-                            rewrite(
-                                    jar,
-                                    EntryRewriter.ofClasses(bytes -> InvokeDynamicRewriter.rewrite(classes, bytes))));
+                    copies.put(jar, rewriteClasses(jar, classes, InvokeDynamicRewriter::rewrite));
                 } else if (name.startsWith("picocli-")) {
-                    copies.put(
-                            jar,
-                            rewrite(jar, EntryRewriter.ofClasses(bytes -> ClassVersionUpgrade.apply(classes, bytes))));
+                    copies.put(jar, rewriteClasses(jar, classes, ClassVersionUpgrade::apply));
                 } else if (name.startsWith("bcprov-")) {
                     copies.put(jar, rewrite(jar, new BouncyCastleTrimmer()));
                 }
@@ -62,6 +60,14 @@ public final class Prelink {
         for (Map.Entry<Path, Path> copy : copies.entrySet()) {
             Files.move(copy.getValue(), copy.getKey(), StandardCopyOption.REPLACE_EXISTING);
         }
+    }
+
+    /** Writes a copy whose classes are transformed and have no tables of local variables, and returns its path. */
+    private static Path rewriteClasses(Path jar, ClassFile classes, BiFunction<ClassFile, byte[], byte[]> transform)
+            throws IOException {
+        return rewrite(
+                jar,
+                EntryRewriter.ofClasses(bytes -> LocalVariableRemoval.apply(classes, transform.apply(classes, bytes))));
     }
 
     /** Writes a copy beside the jar, and returns its path. */
