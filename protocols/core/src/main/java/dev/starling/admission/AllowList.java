@@ -3,6 +3,7 @@ package dev.starling.admission;
 import dev.starling.core.IpAddress;
 import dev.starling.core.Subnet;
 import dev.starling.encoding.PeerId;
+import dev.starling.util.Excerpt;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -51,7 +52,7 @@ public final class AllowList {
                 }
             } catch (IllegalArgumentException invalid) {
                 throw new IllegalArgumentException(
-                        "\"" + entry + "\" is not a peer id, an IP address or a network", invalid);
+                        Excerpt.quote(entry) + " is not a peer id, an IP address or a network", invalid);
             }
         }
         return new AllowList(peers, networks, entries.isEmpty());

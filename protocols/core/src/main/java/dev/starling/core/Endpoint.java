@@ -1,5 +1,6 @@
 package dev.starling.core;
 
+import dev.starling.util.Excerpt;
 import dev.starling.util.Ports;
 
 /**
@@ -23,18 +24,19 @@ public record Endpoint(IpAddress ip, int port) implements Comparable<Endpoint> {
     public static Endpoint parse(String text) {
         int colon = text.lastIndexOf(':');
         if (colon <= 0) {
-            throw new IllegalArgumentException("not HOST:PORT: \"" + text + "\"; expected e.g. 192.0.2.7:9001");
+            throw new IllegalArgumentException(
+                    "not HOST:PORT: " + Excerpt.quote(text) + "; expected e.g. 192.0.2.7:9001");
         }
         String host = text.substring(0, colon);
         if (host.startsWith("[") && host.endsWith("]")) {
             host = host.substring(1, host.length() - 1);
             if (host.indexOf(':') < 0) {
-                throw new IllegalArgumentException("brackets are for IPv6 addresses: \"" + text
-                        + "\"; write an IPv4 address without them, as in 192.0.2.7:9001");
+                throw new IllegalArgumentException("brackets are for IPv6 addresses: " + Excerpt.quote(text)
+                        + "; write an IPv4 address without them, as in 192.0.2.7:9001");
             }
         } else if (host.indexOf(':') >= 0) {
-            throw new IllegalArgumentException(
-                    "an IPv6 address before a port needs brackets: \"" + text + "\"; expected e.g. [2001:db8::7]:9001");
+            throw new IllegalArgumentException("an IPv6 address before a port needs brackets: " + Excerpt.quote(text)
+                    + "; expected e.g. [2001:db8::7]:9001");
         }
         return new Endpoint(IpAddress.parse(host), parsePort(text.substring(colon + 1), text));
     }
@@ -43,7 +45,8 @@ public record Endpoint(IpAddress ip, int port) implements Comparable<Endpoint> {
         if (Ports.isPort(digits)) {
             return Ports.parse(digits);
         }
-        throw new IllegalArgumentException("not a port: \"" + digits + "\" in \"" + whole + "\"; expected 0…65535");
+        throw new IllegalArgumentException(
+                "not a port: " + Excerpt.quote(digits) + " in " + Excerpt.quote(whole) + "; expected 0…65535");
     }
 
     @Override

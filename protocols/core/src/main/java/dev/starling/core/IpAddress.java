@@ -1,5 +1,6 @@
 package dev.starling.core;
 
+import dev.starling.util.Excerpt;
 import java.util.Locale;
 
 /**
@@ -154,7 +155,7 @@ public record IpAddress(long high, long low, boolean v4) implements Comparable<I
 
     private static IllegalArgumentException invalidAddress(String text) {
         return new IllegalArgumentException(
-                "not an IP address: \"" + text + "\"; expected e.g. 192.0.2.7 or 2001:db8::7");
+                "not an IP address: " + Excerpt.quote(text) + "; expected e.g. 192.0.2.7 or 2001:db8::7");
     }
 
     /** Returns the 32 bits of an IPv4 address. */

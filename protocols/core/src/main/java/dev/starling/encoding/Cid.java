@@ -1,6 +1,7 @@
 package dev.starling.encoding;
 
 import dev.starling.core.Bytes;
+import dev.starling.util.Excerpt;
 
 /**
  * A content identifier (multiformats CID), which consists of the hash of some content and the codec of that content. A
@@ -113,7 +114,7 @@ public record Cid(int version, long codec, Multihash hash) {
         Bytes binary = Multibase.decode(text);
         if (!binary.isEmpty() && binary.at(0) == Multihash.SHA2_256) {
             throw new IllegalArgumentException(
-                    "a CID of version 0 must be written as Qm…, without a multibase prefix: " + Multibase.quote(text));
+                    "a CID of version 0 must be written as Qm…, without a multibase prefix: " + Excerpt.quote(text));
         }
         return of(binary);
     }

@@ -3,6 +3,7 @@ package dev.starling.encoding;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
+import dev.starling.util.Excerpt;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -56,7 +57,7 @@ public final class Multiaddr implements Comparable<Multiaddr> {
                 return new Component(protocol, protocol.value.parse(value));
             } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException(
-                        "bad value of " + protocol.label() + ": " + Multibase.quote(value) + ": " + e.getMessage(), e);
+                        "bad value of " + protocol.label() + ": " + Excerpt.quote(value) + ": " + e.getMessage(), e);
             }
         }
 
@@ -172,7 +173,7 @@ public final class Multiaddr implements Comparable<Multiaddr> {
         MultiaddrProtocol protocol = MultiaddrProtocol.ofName(transport);
         if (protocol == null || protocol.value != MultiaddrValueCodec.PORT) {
             throw new IllegalArgumentException(
-                    "not a transport with ports: \"" + transport + "\"; expected udp or tcp");
+                    "not a transport with ports: " + Excerpt.quote(transport) + "; expected udp or tcp");
         }
         IpAddress ip = endpoint.ip();
         Bytes port = Bytes.of((byte) (endpoint.port() >>> 8), (byte) endpoint.port());
@@ -196,7 +197,7 @@ public final class Multiaddr implements Comparable<Multiaddr> {
             require(text.startsWith("/"), "it does not begin with a slash, as /ip4/192.0.2.7/tcp/4001 does");
             return new Multiaddr(components(text));
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("not a multiaddr: " + Multibase.quote(text) + ": " + e.getMessage(), e);
+            throw new IllegalArgumentException("not a multiaddr: " + Excerpt.quote(text) + ": " + e.getMessage(), e);
         }
     }
 
@@ -209,7 +210,7 @@ public final class Multiaddr implements Comparable<Multiaddr> {
             String name = text.substring(slash + 1, end);
             MultiaddrProtocol protocol = MultiaddrProtocol.ofName(name);
             if (protocol == null) {
-                throw new IllegalArgumentException("unknown protocol " + Multibase.quote(name)
+                throw new IllegalArgumentException("unknown protocol " + Excerpt.quote(name)
                         + "; common ones are ip4, ip6, dns4, tcp, udp, quic-v1, ws and p2p");
             }
             slash = end;

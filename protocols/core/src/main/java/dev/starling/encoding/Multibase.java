@@ -1,6 +1,7 @@
 package dev.starling.encoding;
 
 import dev.starling.core.Bytes;
+import dev.starling.util.Excerpt;
 import java.util.Arrays;
 import java.util.Locale;
 
@@ -42,7 +43,6 @@ public enum Multibase {
     /** The number of base 58 digits that fit into an int, and so need only one division. */
     private static final int GROUP_DIGITS = 5;
 
-    private static final int QUOTED_MAX = 80;
     private static final Multibase[] BY_PREFIX = new Multibase[128];
 
     static {
@@ -108,8 +108,8 @@ public enum Multibase {
         char first = text.isEmpty() ? 0 : text.charAt(0);
         Multibase base = first < BY_PREFIX.length ? BY_PREFIX[first] : null;
         if (base == null) {
-            throw new IllegalArgumentException(
-                    quote(text) + " does not begin with a known multibase prefix, such as b (base32) or z (base58btc)");
+            throw new IllegalArgumentException(Excerpt.quote(text)
+                    + " does not begin with a known multibase prefix, such as b (base32) or z (base58btc)");
         }
         return base;
     }
@@ -179,7 +179,7 @@ public enum Multibase {
             }
         }
         if (held >= bits || pending != 0) {
-            throw new IllegalArgumentException("the last character of " + label + " text " + quote(text)
+            throw new IllegalArgumentException("the last character of " + label + " text " + Excerpt.quote(text)
                     + " has leftover bits; is the end cut off?");
         }
         return out;
@@ -191,7 +191,7 @@ public enum Multibase {
             length--;
         }
         if (text.length() % 4 != 0 || text.length() - length > 2) {
-            throw new IllegalArgumentException("wrong padding of " + label + " text " + quote(text));
+            throw new IllegalArgumentException("wrong padding of " + label + " text " + Excerpt.quote(text));
         }
         return length;
     }
@@ -270,20 +270,13 @@ public enum Multibase {
         int value = c < values.length ? values[c] : -1;
         if (value < 0) {
             throw new IllegalArgumentException(
-                    "not " + label + ": '" + c + "' at position " + index + " of " + quote(text));
+                    "not " + label + ": '" + c + "' at position " + index + " of " + Excerpt.quote(text));
         }
         return value;
     }
 
     private IllegalArgumentException tooLong() {
         return new IllegalArgumentException(label + " is limited to " + POSITIONAL_DIGITS_MAX + " digits");
-    }
-
-    /** Returns {@code text} in quotation marks for an error message, truncated if it is long. */
-    static String quote(String text) {
-        return text.length() <= QUOTED_MAX
-                ? '"' + text + '"'
-                : '"' + text.substring(0, QUOTED_MAX) + "…\" (" + text.length() + " characters)";
     }
 
     /** Holds the alphabets, because enum constants cannot use static fields of their own enum. */

@@ -1,6 +1,7 @@
 package dev.starling.encoding;
 
 import dev.starling.core.Bytes;
+import dev.starling.util.Excerpt;
 import java.util.Optional;
 
 /**
@@ -74,7 +75,7 @@ public final class PeerId implements Comparable<PeerId> {
             return of(cid.hash());
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
-                    "not a peer id: " + Multibase.quote(text) + ": " + e.getMessage() + "; expected e.g. 12D3Koo…", e);
+                    "not a peer id: " + Excerpt.quote(text) + ": " + e.getMessage() + "; expected e.g. 12D3Koo…", e);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.starling.hostname;
 
+import dev.starling.util.Excerpt;
 import dev.starling.util.Ports;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,14 +22,14 @@ public record HostAndPort(String host, int port) {
         Matcher parts = FORM.matcher(text.strip());
         if (!parts.matches()) {
             throw new IllegalArgumentException(
-                    "\"" + text + "\" is not HOST:PORT, such as example.org:4001 or [2001:db8::7]:4001");
+                    Excerpt.quote(text) + " is not HOST:PORT, such as example.org:4001 or [2001:db8::7]:4001");
         }
         try {
             return new HostAndPort(
                     HostNames.parse(parts.group(1) == null ? parts.group(2) : parts.group(1)),
                     Ports.parseRemote(parts.group(3)));
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("\"" + text + "\" is not HOST:PORT: " + e.getMessage(), e);
+            throw new IllegalArgumentException(Excerpt.quote(text) + " is not HOST:PORT: " + e.getMessage(), e);
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.starling.hostname;
 
 import dev.starling.core.IpAddress;
+import dev.starling.util.Excerpt;
 import java.net.IDN;
 import java.text.Normalizer;
 import java.util.ArrayList;
@@ -57,7 +58,7 @@ public final class HostNames {
                 || !labels.stream().allMatch(LABEL.asMatchPredicate())
                 || NUMBER.matcher(labels.getLast()).matches()) {
             throw new IllegalArgumentException(
-                    "\"" + name + "\" is not a domain name such as docs.example.org, or an IP address");
+                    Excerpt.quote(name) + " is not a domain name such as docs.example.org, or an IP address");
         }
         return absolute ? ascii + "." : ascii;
     }
@@ -77,8 +78,9 @@ public final class HostNames {
         } catch (IllegalArgumentException prohibited) {
             // IDNA2008 allows some of these labels, so the advice is the same.
         }
-        throw new IllegalArgumentException("the name \"" + name + "\" has characters without an unambiguous encoding;"
-                + " write its ASCII form, in which such a label begins with xn--");
+        throw new IllegalArgumentException(
+                "the name " + Excerpt.quote(name) + " has characters without an unambiguous encoding;"
+                        + " write its ASCII form, in which such a label begins with xn--");
     }
 
     /** Browsers drop format characters and the supplementary variation selectors, some of which the JDK would encode. */

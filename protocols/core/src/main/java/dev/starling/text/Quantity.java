@@ -1,5 +1,6 @@
 package dev.starling.text;
 
+import dev.starling.util.Excerpt;
 import java.math.BigDecimal;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,13 +25,14 @@ record Quantity(BigDecimal number, String unit) {
             return new Quantity(new BigDecimal(form.group(1)), form.group(2));
         }
         if (COMMA.matcher(stripped).matches()) {
-            throw new IllegalArgumentException('"' + text + "\" has a comma, which is ambiguous;"
+            throw new IllegalArgumentException(Excerpt.quote(text) + " has a comma, which is ambiguous;"
                     + " write a decimal point, as in 1.5, and no thousands separator");
         }
         throw invalid(text, what, example);
     }
 
     static IllegalArgumentException invalid(String text, String what, String example) {
-        return new IllegalArgumentException('"' + text + "\" is not a valid " + what + "; expected e.g. " + example);
+        return new IllegalArgumentException(
+                Excerpt.quote(text) + " is not a valid " + what + "; expected e.g. " + example);
     }
 }

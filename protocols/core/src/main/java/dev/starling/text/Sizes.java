@@ -1,5 +1,6 @@
 package dev.starling.text;
 
+import dev.starling.util.Excerpt;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Locale;
@@ -24,13 +25,13 @@ public final class Sizes {
         }
         int power = unit.isEmpty() ? 0 : "bkmgt".indexOf(unit.charAt(0));
         if (power == 0 && size.number().scale() > 0) {
-            throw new IllegalArgumentException('"' + text
-                    + "\" is not a whole number of bytes; omit thousands separators," + " or add a unit, as in 1.5KiB");
+            throw new IllegalArgumentException(Excerpt.quote(text)
+                    + " is not a whole number of bytes; omit thousands separators, or add a unit, as in 1.5KiB");
         }
         BigDecimal base = BigDecimal.valueOf(unit.length() > 1 && unit.charAt(1) == 'i' ? 1024 : 1000);
         BigDecimal bytes = size.number().multiply(base.pow(power));
         if (bytes.compareTo(BigDecimal.valueOf(MAX)) > 0) {
-            throw new IllegalArgumentException('"' + text + "\" exceeds the maximum of 2^50 bytes");
+            throw new IllegalArgumentException(Excerpt.quote(text) + " exceeds the maximum of 2^50 bytes");
         }
         return bytes.setScale(0, RoundingMode.HALF_UP).longValueExact();
     }

@@ -1,5 +1,6 @@
 package dev.starling.text;
 
+import dev.starling.util.Excerpt;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Duration;
@@ -36,7 +37,7 @@ public final class Times {
         }
         Quantity time = Quantity.parse(text, "duration", EXAMPLES);
         if (time.unit().isEmpty()) {
-            throw new IllegalArgumentException('"' + text + "\" has no unit; write e.g. "
+            throw new IllegalArgumentException(Excerpt.quote(text) + " has no unit; write e.g. "
                     + time.number().toPlainString() + "s or " + time.number().toPlainString() + "ms");
         }
         return of(time, text);
@@ -63,7 +64,7 @@ public final class Times {
                 .toList();
         if (ends.size() > 2 || ends.getLast().compareTo(ends.getFirst()) < 0) {
             throw new IllegalArgumentException(
-                    "expected one duration, or a minimum and a maximum such as 20ms 120ms, not \"" + text + '"');
+                    "expected one duration, or a minimum and a maximum such as 20ms 120ms, not " + Excerpt.quote(text));
         }
         return ends;
     }
@@ -81,7 +82,8 @@ public final class Times {
         };
         BigDecimal ns = time.number().multiply(BigDecimal.valueOf(unitNs));
         if (ns.compareTo(BigDecimal.valueOf(MAX.toNanos())) > 0) {
-            throw new IllegalArgumentException('"' + text + "\" exceeds the maximum of " + MAX.toDays() + " days");
+            throw new IllegalArgumentException(
+                    Excerpt.quote(text) + " exceeds the maximum of " + MAX.toDays() + " days");
         }
         return Duration.ofNanos(ns.setScale(0, RoundingMode.HALF_UP).longValueExact());
     }

@@ -26,7 +26,7 @@ public final class Ports {
 
     private static int parse(String text, int min) {
         if (!isPort(text) || Integer.parseInt(text) < min) {
-            throw new IllegalArgumentException("\"" + text + "\" is not a port from " + min + " to " + MAX);
+            throw new IllegalArgumentException(Excerpt.quote(text) + " is not a port from " + min + " to " + MAX);
         }
         return Integer.parseInt(text);
     }

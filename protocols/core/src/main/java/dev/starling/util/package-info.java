@@ -1,6 +1,6 @@
 /**
- * Code that several modules share: time units, ports, a bounded map, fair eviction, descriptive statistics, and the decoders
- * for DER, CBOR and varints. This package is not public API.
+ * Code that several modules share: time units, ports, excerpts for messages, a bounded map, fair eviction, descriptive
+ * statistics, and the decoders for DER, CBOR and varints. This package is not public API.
  */
 @NullMarked
 package dev.starling.util;
