@@ -126,7 +126,7 @@ class ScenarioCommandsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void a_run_that_records_some_of_its_traces_replays_exactly() {
         String file = folder.resolve("run.jsonl").toString();
         new Cli()
@@ -159,7 +159,7 @@ class ScenarioCommandsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void a_recording_is_read_as_it_was_saved_and_as_far_as_it_was_written() throws IOException {
         Path file = folder.resolve("run.jsonl");
         new Cli().call("testbed", "run", "slow-peer", "--record", file.toString());
@@ -174,7 +174,7 @@ class ScenarioCommandsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void a_recorded_scenario_replays_exactly() {
         Path file = folder.resolve("run.jsonl");
         Result recorded =

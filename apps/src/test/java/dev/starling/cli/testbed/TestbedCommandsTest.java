@@ -149,7 +149,7 @@ class TestbedCommandsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void the_same_seed_simulates_the_same() {
         String[] line = {
             "simulate", "srp", "--peers", "8", "--seed", "7", "--messages", "2", "--duration", "5s", "--json"

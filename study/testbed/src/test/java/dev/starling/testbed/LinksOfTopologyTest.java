@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LinksOfTopologyTest {
     @ParameterizedTest
     @CsvSource({"ring,UDP", "line,UDP", "random:2,UDP", "ring,TCP"})
-    @Tag("slow")
+    @Tag("large")
     void the_links_are_those_of_the_topology(String shape, MainJob.Transport transport) {
         Topology topology = Topology.parse(shape);
         MainJob.Settings settings =
