@@ -37,7 +37,11 @@ public final class JobTraces implements AutoCloseable {
                 - world.elapsed().toNanos();
         List<SpanSink> sinks = new ArrayList<>(others);
         sinks.addFirst(store);
-        tracer = new Tracer(() -> beginningNs + world.elapsed().toNanos(), new SplittableRandom(seed), rate, sinks);
+        tracer = new Tracer(
+                () -> beginningNs + world.elapsed().toNanos(),
+                new SplittableRandom(seed),
+                rate,
+                List.of(new RunSpanSink(sinks)));
     }
 
     /**
@@ -122,7 +126,7 @@ public final class JobTraces implements AutoCloseable {
         return Bytes.wrap(Hashes.sha256(Bytes.utf8(text).backingArray()));
     }
 
-    /** Flushes the remaining spans, and returns a message for each sink that lost spans. */
+    /** Ends the run, flushes its spans, and returns a message for each sink that lost spans. */
     public List<String> finish() {
         close();
         return others.stream()
