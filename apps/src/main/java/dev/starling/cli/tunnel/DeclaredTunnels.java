@@ -3,10 +3,7 @@ package dev.starling.cli.tunnel;
 import dev.starling.cli.address.PeerAddressConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
-import dev.starling.cli.frame.Console;
 import dev.starling.cli.profile.Configuration;
-import dev.starling.cli.session.ProfileEdit;
-import dev.starling.encoding.PeerId;
 import dev.starling.net.tunnel.TunnelAddress;
 import dev.starling.net.tunnel.Tunnels;
 import dev.starling.node.host.ForwardDeclaration;
@@ -25,7 +22,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads and stores the tables {@code [expose.NAME]} and {@code [forward.NAME]} of the configuration file. */
+/** Reads the tables {@code [expose.NAME]} and {@code [forward.NAME]} of the configuration file. */
 public final class DeclaredTunnels {
     private static final Map<String, List<String>> KEYS =
             Map.of("expose", List.of("target", "allow", "public"), "forward", List.of("peer", "name", "local"));
@@ -118,46 +115,6 @@ public final class DeclaredTunnels {
         }
         return new TunnelDeclaration(
                 service, server, peers.stream().map(DeclaredTunnels::allowEntry).toList(), open);
-    }
-
-    /** Stores an {@code [expose.NAME]} table, which replaces one with the same name. */
-    static void save(CliCommand command, Console console, TunnelDeclaration tunnel) {
-        requireOnly(command, "--name", "--allow", "--public", "--add");
-        ProfileEdit.saveTunnel(command, console, List.of("expose", tunnel.name()), file -> {
-            file.set(List.of("expose", tunnel.name(), "target"), TunnelDeclaration.text(tunnel.target()));
-            file.set(
-                    List.of("expose", tunnel.name(), tunnel.everyone() ? "public" : "allow"),
-                    tunnel.everyone() ? true : tunnel.allowed());
-            file.remove(List.of("expose", tunnel.name(), tunnel.everyone() ? "allow" : "public"));
-        });
-    }
-
-    /** Stores a {@code [forward.PEER-NAME]} table, which replaces one with the same name. */
-    static void save(CliCommand command, Console console, String peer, Route route) {
-        requireOnly(command, "--local");
-        String table = (Contacts.isName(peer)
-                        ? Contacts.checkedName(peer)
-                        : route.peer().address().peerId().map(PeerId::toString).orElse(peer))
-                + "-" + route.name();
-        ProfileEdit.saveTunnel(command, console, List.of("forward", table), file -> {
-            file.set(List.of("forward", table, "peer"), peer);
-            file.set(List.of("forward", table, "name"), route.name());
-            file.set(
-                    List.of("forward", table, "local"),
-                    TunnelDeclaration.text(route.local().orElseThrow()));
-        });
-    }
-
-    private static void requireOnly(CliCommand command, String... stored) {
-        for (String option : command.given()) {
-            if (!List.of(stored).contains(option)
-                    && !List.of("--save", "--json", "--config", "--color").contains(option)
-                    && !command.configuration().provides(option)) {
-                throw command.usage(
-                        "--save cannot store " + option
-                                + " for one tunnel; leave it out, or set it for all tunnels in the table [up] with 'starling config'");
-            }
-        }
     }
 
     /** Returns a contact's name, a peer id or the entry for the fleet. */

@@ -118,12 +118,12 @@ public final class ExposeCommand extends CliCommand {
     public int run(Console console) {
         settings.check(this);
         if (add) {
-            DeclaredTunnels.save(this, console, extended());
+            TunnelSaving.save(this, console, extended());
             return ExitCode.DONE;
         }
         List<TunnelDeclaration> tunnels = declarations(console);
         if (save) {
-            DeclaredTunnels.save(this, console, tunnels.getFirst());
+            TunnelSaving.save(this, console, tunnels.getFirst());
             return ExitCode.DONE;
         }
         try (ProfileSession session = new ProfileSession(this, console, settings, network, Rank.LASTING);

@@ -121,7 +121,7 @@ public final class ForwardCommand extends CliCommand {
                 throw usage(
                         "--save needs PEER, NAME and --local, as in starling forward desktop web --local 8080 --save");
             }
-            DeclaredTunnels.save(this, console, peer, routes.getFirst());
+            TunnelSaving.save(this, console, peer, routes.getFirst());
             return ExitCode.DONE;
         }
         try (ProfileSession session = new ProfileSession(this, console, settings, network, Rank.CLIENT)) {

@@ -61,6 +61,6 @@ final class CommandsTest {
                         "dev.starling.cli.identity.ConfigCommand$Editor",
                         "dev.starling.cli.identity.RenameContactCommand",
                         "dev.starling.cli.session.ProfileEdit",
-                        "dev.starling.cli.tunnel.DeclaredTunnels");
+                        "dev.starling.cli.tunnel.TunnelSaving");
     }
 }
