@@ -193,7 +193,7 @@ class BrowserRoomsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void a_room_lives_on_when_the_peer_goes_that_all_others_have_begun_with() {
         Peer first = open();
         Documents.on(first).open("plan", "plan").presence();

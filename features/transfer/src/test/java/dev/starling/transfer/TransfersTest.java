@@ -455,7 +455,7 @@ class TransfersTest {
     /** Behind routers they try in vain; without a port they do not even try. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    @Tag("slow")
+    @Tag("large")
     void receivers_who_cannot_reach_each_other_do_not_wait_for_each_piece(boolean listening) {
         world.latency(Duration.ofMillis(2), Duration.ofMillis(3)).bandwidth(60_000_000, 1 << 20);
         Film film = new Film(32 << 20);

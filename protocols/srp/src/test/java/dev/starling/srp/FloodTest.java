@@ -205,7 +205,7 @@ final class FloodTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void a_replayer_of_three_days_delivers_nothing_twice() {
         Lan lan = network(6, SrpConfig.DEFAULT);
         Lan.Node victim = lan.nodes.get(2);

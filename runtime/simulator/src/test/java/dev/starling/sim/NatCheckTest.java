@@ -130,7 +130,7 @@ class NatCheckTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("slow")
+    @Tag("large")
     void with_two_datagrams_of_a_hundred_lost_98_of_100_checks_are_right(NatKind kind) {
         int right = 0;
         for (int seed = 1; seed <= RUNS; seed++) {

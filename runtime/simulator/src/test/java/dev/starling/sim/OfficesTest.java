@@ -70,7 +70,7 @@ class OfficesTest {
 
     @ParameterizedTest
     @CsvSource({"30,SYM", "100,OPEN"})
-    @Tag("slow")
+    @Tag("large")
     void everybody_in_one_slash_24_hears_everything(int peers, NatKind kind) {
         try (SimulatedWorld world = SimulatedWorld.seeded(2)) {
             world.homesPerNetwork(peers + 2).natFor(peer -> kind);

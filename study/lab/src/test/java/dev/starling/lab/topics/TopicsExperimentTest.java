@@ -35,7 +35,7 @@ class TopicsExperimentTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("large")
     void the_same_seed_gives_the_same_run() {
         assertThat(TopicsExperiment.run(settings(60, 20_000, 0.1), 5))
                 .isEqualTo(TopicsExperiment.run(settings(60, 20_000, 0.1), 5));
