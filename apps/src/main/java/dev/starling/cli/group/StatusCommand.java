@@ -7,18 +7,15 @@ import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.TerminalText;
-import dev.starling.cli.frame.TextStyle;
 import dev.starling.cli.profile.Strictness;
+import dev.starling.cli.status.HostText;
 import dev.starling.cli.status.LineWrap;
 import dev.starling.cli.status.StatusSurvey;
 import dev.starling.cli.tunnel.TunnelTables;
-import dev.starling.encoding.Multiaddr;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -38,8 +35,6 @@ import tools.jackson.databind.JsonNode;
         },
         footer = {"  starling status", "  starling status --json", "  starling status --state /var/lib/starling"})
 public final class StatusCommand extends CliCommand {
-    private static final int CONNECTIONS_SHOWN = 20;
-
     @Option(
             names = "--state",
             paramLabel = "DIR",
@@ -89,7 +84,7 @@ public final class StatusCommand extends CliCommand {
                     .lineNow(
                             console.json()
                                     ? JsonLine.printable(host.toString())
-                                    : LineWrap.fit(text(host, console.paint(), brief), shell()));
+                                    : LineWrap.fit(HostText.of(host, console.paint(), brief), shell()));
         }
         if (console.json()) {
             overview.forEach(console.out()::lineNow);
@@ -106,74 +101,5 @@ public final class StatusCommand extends CliCommand {
                                     + "\"; check the path, or start one");
         }
         return ExitCode.DONE;
-    }
-
-    private static boolean allLoopback(JsonNode addresses) {
-        return addresses
-                .valueStream()
-                .map(address -> Multiaddr.parse(address.asString()).endpoint())
-                .allMatch(at -> at.filter(place -> place.ip().isLoopback()).isPresent());
-    }
-
-    private static String text(JsonNode status, TextStyle paint, boolean brief) {
-        List<String> lines = new ArrayList<>();
-        lines.add(paint.strong(status.path("command").asString() + " "
-                        + status.path("peerId").asString()) + ", process "
-                + status.path("pid").asLong() + ", for "
-                + Durations.text(Duration.ofSeconds(status.path("uptimeS").asLong())));
-        lines.add("reached      "
-                + switch (status.path("reached").asString()) {
-                    case "directly" -> "publicly";
-                    case "by-relay" -> "from other networks through a relay";
-                    default -> allLoopback(status.path("addrs")) ? "by this machine only" : "by the local network only";
-                });
-        if (!brief) {
-            status.path("addrs").forEach(address -> lines.add("  " + address.asString()));
-        }
-        if (!status.path("nat").asString("").isEmpty()) {
-            lines.add("seen         " + status.path("nat").asString());
-        }
-        if (status.path("links").asLong() > 0) {
-            lines.add("links        " + status.path("links").asLong() + " of the Stream Relay Protocol, NAT "
-                    + status.path("natType").asString());
-        }
-        JsonNode connections = status.path("connections");
-        lines.add("connections  " + connections.size());
-        if (brief) {
-            lines.add(paint.faint("(--json lists the addresses and the connections)"));
-            return String.join("\n", lines);
-        }
-        int shown = 0;
-        for (JsonNode connection : connections) {
-            if (shown++ == CONNECTIONS_SHOWN) {
-                lines.add("  … and " + (connections.size() - CONNECTIONS_SHOWN) + " more (--json shows all)");
-                break;
-            }
-            lines.add("  " + (connection.path("direction").asString().equals("outbound") ? "to   " : "from ")
-                    + TerminalText.inline(connection.path("address").asString()) + "/p2p/"
-                    + connection.path("peerId").asString() + "  "
-                    + connection.path("method").asString() + ", "
-                    + connection.path("streams").asLong()
-                    + (connection.path("streams").asLong() == 1 ? " stream" : " streams"));
-            if (connection.has("reason")) {
-                lines.add(
-                        "       preferred because " + connection.path("reason").asString());
-            }
-            if (connection.has("quic")) {
-                lines.add("       " + measurements(connection.path("quic")));
-            }
-        }
-        return String.join("\n", lines);
-    }
-
-    private static String measurements(JsonNode counters) {
-        return String.format(
-                Locale.ROOT,
-                "round trip %.1f ms, %d of %d packets lost, window %d KiB, MTU %d",
-                counters.path("rtt-us").asLong() / 1e3,
-                counters.path("packets-lost").asLong(),
-                counters.path("packets-sent").asLong(),
-                counters.path("window-bytes").asLong() >> 10,
-                counters.path("mtu-bytes").asLong());
     }
 }
