@@ -1,9 +1,11 @@
 package dev.starling.testbed;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.starling.core.SpanRecord;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.testing.Eventually;
 import dev.starling.trace.SpanSink;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,10 +15,12 @@ import org.junit.jupiter.api.Test;
 final class JobTracesTest {
     private static final class Sink implements SpanSink {
         final List<String> names = new ArrayList<>();
+        Runnable duringAccept = () -> {};
         Runnable duringFlush = () -> {};
 
         @Override
         public void accept(SpanRecord span) {
+            duringAccept.run();
             names.add(span.name());
         }
 
@@ -44,5 +48,43 @@ final class JobTracesTest {
 
         assertThat(first.names).containsExactly("in time");
         assertThat(second.names).containsExactly("in time");
+    }
+
+    @Test
+    void a_span_that_is_being_delivered_at_the_end_reaches_every_sink_before_its_flush() throws InterruptedException {
+        Sink first = new Sink();
+        Sink second = new Sink();
+        List<String> flushed = new ArrayList<>();
+        second.duringFlush = () -> flushed.addAll(second.names);
+        try (SimulatedWorld world = SimulatedWorld.seeded(1)) {
+            JobTraces traces = JobTraces.of(world, 1, 1, List.of(first, second));
+            Thread closer = new Thread(traces::close);
+            first.duringAccept = () -> {
+                closer.start();
+                Eventually.holds(() -> closer.getState() != Thread.State.RUNNABLE);
+            };
+
+            record(traces, "last");
+            closer.join();
+        }
+
+        assertThat(flushed).containsExactly("last");
+    }
+
+    @Test
+    void a_sink_that_throws_while_it_flushes_does_not_keep_the_next_from_flushing() {
+        Sink first = new Sink();
+        Sink second = new Sink();
+        first.duringFlush = () -> {
+            throw new IllegalStateException("broken");
+        };
+        second.duringFlush = () -> second.names.add("flushed");
+        try (SimulatedWorld world = SimulatedWorld.seeded(1)) {
+            JobTraces traces = JobTraces.of(world, 1, 1, List.of(first, second));
+
+            assertThatIllegalStateException().isThrownBy(traces::finish).withMessage("broken");
+        }
+
+        assertThat(second.names).containsExactly("flushed");
     }
 }
