@@ -408,6 +408,7 @@ public final class TestbedCommand extends CliCommand {
         try (World world = open(console, file);
                 RecordingFile recording = RecordingFile.open(record);
                 JobTraces traces = tracing.open(shell(), world, file.seed(), traceRate);
+                SpanLossReport losses = new SpanLossReport(traces, console);
                 MainJob job = MainJob.of(
                         world, settings, ScenarioReporter.watched(progress, stop), traces, once ? Watch.NONE : log)) {
             recording.head(
@@ -441,9 +442,8 @@ public final class TestbedCommand extends CliCommand {
                 }
             }
             recording.line(Recording.end(world));
-            List<String> losses = traces.finish();
-            losses.forEach(console::note);
-            return (played || summary.ok()) && started && losses.isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
+            boolean allExported = losses.finish();
+            return (played || summary.ok()) && started && allExported ? ExitCode.DONE : ExitCode.FAILED;
         }
     }
 

@@ -2,6 +2,7 @@ package dev.starling.cli.testbed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
 import dev.starling.cli.Cli;
 import dev.starling.cli.Cli.Result;
 import dev.starling.cli.Cli.Running;
@@ -10,6 +11,7 @@ import java.io.InputStream;
 import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -93,6 +95,33 @@ class TestbedCommandsTest {
         Result result = running.stop();
         assertThat(result.exitCode()).isEqualTo(130);
         assertThat(result.err()).doesNotContain("internal error");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @Tag("system")
+    void spans_that_a_collector_refuses_are_reported_once_however_the_run_ends(boolean byCtrlC) throws Exception {
+        HttpServer collector = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        collector.createContext("/", exchange -> {
+            exchange.getRequestBody().readAllBytes();
+            exchange.sendResponseHeaders(400, -1);
+            exchange.close();
+        });
+        collector.start();
+        try {
+            String url = "http://127.0.0.1:" + collector.getAddress().getPort();
+            Running running = new Cli()
+                    .reads(byCtrlC ? "" : "quit\n")
+                    .start("testbed", "--peers", "2", "--no-page", "--simulated", "--zipkin", url);
+            if (byCtrlC) {
+                running.until("press Ctrl-C to stop");
+            }
+            Result result = byCtrlC ? running.stop() : running.end();
+            assertThat(result.exitCode()).isEqualTo(byCtrlC ? 130 : 1);
+            assertThat(result.err()).containsOnlyOnce("spans were lost");
+        } finally {
+            collector.stop(0);
+        }
     }
 
     @Test

@@ -1,0 +1,32 @@
+package dev.starling.cli.testbed;
+
+import dev.starling.cli.frame.Console;
+import dev.starling.testbed.JobTraces;
+import java.util.List;
+
+/** Reports once which spans the exporters lost, also if Ctrl-C or an exception ends the run. */
+final class SpanLossReport implements AutoCloseable {
+    private final JobTraces traces;
+    private final Console console;
+    private boolean finished;
+
+    SpanLossReport(JobTraces traces, Console console) {
+        this.traces = traces;
+        this.console = console;
+    }
+
+    /** Ends the traces, prints their losses, and returns whether there were none. */
+    boolean finish() {
+        finished = true;
+        List<String> losses = traces.finish();
+        losses.forEach(console::note);
+        return losses.isEmpty();
+    }
+
+    @Override
+    public void close() {
+        if (!finished) {
+            finish();
+        }
+    }
+}
