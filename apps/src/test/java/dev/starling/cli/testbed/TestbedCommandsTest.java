@@ -2,7 +2,6 @@ package dev.starling.cli.testbed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.net.httpserver.HttpServer;
 import dev.starling.cli.Cli;
 import dev.starling.cli.Cli.Result;
 import dev.starling.cli.Cli.Running;
@@ -13,6 +12,7 @@ import java.io.PipedOutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -100,16 +100,11 @@ class TestbedCommandsTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     @Tag("system")
-    void spans_that_a_collector_refuses_are_reported_once_however_the_run_ends(boolean byCtrlC) throws Exception {
-        HttpServer collector = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
-        collector.createContext("/", exchange -> {
-            exchange.getRequestBody().readAllBytes();
-            exchange.sendResponseHeaders(400, -1);
-            exchange.close();
-        });
-        collector.start();
-        try {
-            String url = "http://127.0.0.1:" + collector.getAddress().getPort();
+    void spans_that_reach_no_collector_are_reported_once_however_the_run_ends(boolean byCtrlC) throws Exception {
+        // A socket that is bound but does not listen refuses connections, and keeps other programs off its port.
+        try (Socket collector = new Socket()) {
+            collector.bind(new InetSocketAddress("127.0.0.1", 0));
+            String url = "http://127.0.0.1:" + collector.getLocalPort();
             Running running = new Cli()
                     .reads(byCtrlC ? "" : "quit\n")
                     .start("testbed", "--peers", "2", "--no-page", "--simulated", "--zipkin", url);
@@ -119,8 +114,6 @@ class TestbedCommandsTest {
             Result result = byCtrlC ? running.stop() : running.end();
             assertThat(result.exitCode()).isEqualTo(byCtrlC ? 130 : 1);
             assertThat(result.err()).containsOnlyOnce("spans were lost");
-        } finally {
-            collector.stop(0);
         }
     }
 
