@@ -408,7 +408,7 @@ final class HostedConnection implements LinkedConnection, LinkHandler, RequestSe
     public OpenedStream open(List<String> protocols, StreamUse<?> use) {
         MachineStream<?> stream = new MachineStream<>(this, use);
         if (linkClosed || gracefulClose.begun() || closeCode != null) {
-            stream.connectionLost("closed", "the connection is closed: " + closeReason);
+            stream.connectionLost("closed", "the connection" + closedState());
             return stream;
         }
         Refusal refusal = streams.requestOpen(protocols, scope -> new OpenRequest.ForProtocol(stream, scope));
@@ -424,8 +424,12 @@ final class HostedConnection implements LinkedConnection, LinkHandler, RequestSe
         if (closeCode == null && !gracefulClose.begun()) {
             return null;
         }
-        String state = closeCode == null ? " is being closed" : " is closed: " + closeReason;
-        return new PeerException(PeerException.Code.CLOSED, "the connection with " + remote() + state);
+        return new PeerException(PeerException.Code.CLOSED, "the connection with " + remote() + closedState());
+    }
+
+    /** The reason is known only after the connection has ended. */
+    private String closedState() {
+        return closeCode == null ? " is being closed" : " is closed: " + closeReason;
     }
 
     /** Records an identify message from the remote peer, either the first one or a push. */

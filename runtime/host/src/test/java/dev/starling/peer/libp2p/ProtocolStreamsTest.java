@@ -123,6 +123,23 @@ class ProtocolStreamsTest {
         assertThat(back).hasToString("eg");
     }
 
+    @Test
+    void a_stream_that_is_opened_while_its_connection_closes_gets_a_complete_reason() {
+        HostConnection connection = (HostConnection) one.connect(Optional.empty(), two.addresses(), false, SOON);
+        StreamUse<?> use = new StreamUse<>(new Talk(), new StreamUse.Result<Talk>() {
+            @Override
+            public void ended(String code, String reason) {
+                heard.append(reason);
+            }
+        });
+        connection.loop().execute(() -> {
+            connection.close();
+            connection.loop().execute(() -> connection.open(List.of(TALK), use));
+        });
+        Eventually.holds(() -> !heard.isEmpty());
+        assertThat(heard).matches("the connection is (being closed|closed: .+)");
+    }
+
     /** Holds back what comes from the first moment on, and tells it apart from the end. */
     private StreamUse<?> reluctant(AtomicReference<OpenedStream> own) {
         return new StreamUse<>(new Talk(), new StreamUse.Result<Talk>() {
