@@ -300,10 +300,14 @@ public final class Contacts {
             return "to admit it, add " + name.get()
                     + " to the key allow in the tunnel's table, or to 'starling expose --allow'";
         }
-        return damaged.isEmpty()
-                ? "it is not one of your contacts"
-                : "if it is the damaged contact " + String.join(" or ", damaged.keySet())
-                        + ", repair that entry with 'starling contacts add NAME TICKET'";
+        if (damaged.isEmpty()) {
+            return "it is not one of your contacts";
+        }
+        // The damage may have hit a name too.
+        String suspects = damaged.keySet().stream().allMatch(Contacts::isName)
+                ? "the damaged contact " + String.join(" or ", damaged.keySet())
+                : "a contact whose entry is damaged";
+        return "if it is " + suspects + ", repair that entry with 'starling contacts add NAME TICKET'";
     }
 
     /** Returns the present and former names of the machines that the fleet has removed. */

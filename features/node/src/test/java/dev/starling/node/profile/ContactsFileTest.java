@@ -89,6 +89,12 @@ class ContactsFileTest {
     }
 
     @Test
+    void the_advice_for_a_refused_peer_does_not_repeat_a_damaged_name() throws IOException {
+        assertThat(write("\1=x\n\2=y\n").adviceForRefused(PHONE.peerId()))
+                .startsWith("if it is a contact whose entry is damaged, repair");
+    }
+
+    @Test
     void only_a_contact_is_recommended_for_an_allow_list() {
         Contacts contacts = Contacts.of(Map.of("laptop", LAPTOP));
         assertThat(contacts.adviceForRefused(LAPTOP.peerId())).contains("add laptop");
