@@ -26,6 +26,7 @@ import dev.starling.peer.problems.Subcode;
 import dev.starling.peer.serving.Linger;
 import dev.starling.peer.serving.Succession;
 import dev.starling.reach.Ticket;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -85,6 +86,11 @@ public final class HostSession implements AutoCloseable {
     /** A failed handler ends the command, unless it is a server. Failures during shutdown are only logged. */
     private static World openWorld(
             Shell shell, Console console, TlsFiles files, boolean serves, StopSignal stop, AtomicBoolean closing) {
+        // The file is read only for the first secure WebSocket, which a server may dial much later.
+        if (serves && files.trusted() != null && !Files.isReadable(files.trusted())) {
+            console.note("--trust: cannot read " + files.trusted()
+                    + ", so secure WebSocket connections will fail; check the path and the permissions");
+        }
         Consumer<String> problems = problem -> {
             if (serves || closing.get()) {
                 console.note(problem);

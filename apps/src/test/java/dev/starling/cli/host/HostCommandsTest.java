@@ -421,4 +421,12 @@ class HostCommandsTest {
                 .doesNotContain("internal error", "Exception", "none of 1");
         harmless(result);
     }
+
+    @Test
+    void a_server_reports_an_unreadable_trust_file_when_it_starts(@TempDir Path folder) throws Exception {
+        Path absent = folder.resolve("absent.pem");
+        Running running = new Cli().start("host", "--listen", "/ip4/127.0.0.1/tcp/0", "--trust", absent.toString());
+        running.firstLine();
+        assertThat(running.stop().err()).contains("--trust: cannot read " + absent);
+    }
 }
