@@ -87,7 +87,7 @@ final class HostedConnection implements LinkedConnection, LinkHandler, RequestSe
     private boolean inBatch;
     private boolean flushAsked;
     private @Nullable String closeCode;
-    private String closeReason = "";
+    private String closeState = "being closed";
     /** Whether the link has closed. Inputs that arrive later from other loops are ignored. */
     private boolean linkClosed;
 
@@ -357,14 +357,16 @@ final class HostedConnection implements LinkedConnection, LinkHandler, RequestSe
         long lost = machine.undeliveredBytes() + streams.listeners.waitingBytes();
         sentAll = lost == 0;
         closeCode = code;
-        closeReason = lost == 0 ? reason : reason + "; " + lost + " bytes that were written have not been delivered";
+        String closeReason =
+                lost == 0 ? reason : reason + "; " + lost + " bytes that were written have not been delivered";
+        closeState = "closed: " + closeReason;
         over = true;
         progress.onEnded(code);
         // An application whose stream fails may connect again at once, and must not get this connection.
         markClosing();
         host.observers().connectionEnded(this, code, closeReason);
         streams.connectionClosed(code, closeReason);
-        remoteIdentify.failIfMissing(PeerException.Code.CLOSED, "the connection is closed: " + closeReason);
+        remoteIdentify.failIfMissing(PeerException.Code.CLOSED, "the connection is " + closeState);
         host.undelivered(lost);
         lifecycle.ended(this, code, closeReason);
     }
@@ -408,7 +410,7 @@ final class HostedConnection implements LinkedConnection, LinkHandler, RequestSe
     public OpenedStream open(List<String> protocols, StreamUse<?> use) {
         MachineStream<?> stream = new MachineStream<>(this, use);
         if (linkClosed || gracefulClose.begun() || closeCode != null) {
-            stream.connectionLost("closed", "the connection" + closedState());
+            stream.connectionLost("closed", "the connection is " + closeState);
             return stream;
         }
         Refusal refusal = streams.requestOpen(protocols, scope -> new OpenRequest.ForProtocol(stream, scope));
@@ -424,12 +426,7 @@ final class HostedConnection implements LinkedConnection, LinkHandler, RequestSe
         if (closeCode == null && !gracefulClose.begun()) {
             return null;
         }
-        return new PeerException(PeerException.Code.CLOSED, "the connection with " + remote() + closedState());
-    }
-
-    /** The reason is known only after the connection has ended. */
-    private String closedState() {
-        return closeCode == null ? " is being closed" : " is closed: " + closeReason;
+        return new PeerException(PeerException.Code.CLOSED, "the connection with " + remote() + " is " + closeState);
     }
 
     /** Records an identify message from the remote peer, either the first one or a push. */
