@@ -88,7 +88,7 @@ public final class HostSession implements AutoCloseable {
             Shell shell, Console console, TlsFiles files, boolean serves, StopSignal stop, AtomicBoolean closing) {
         // The file is read only for the first secure WebSocket, which a server may dial much later.
         if (serves && files.trusted() != null && !Files.isReadable(files.trusted())) {
-            console.note("--trust: cannot read " + files.trusted()
+            console.note("cannot read the trusted certificates in " + files.trusted()
                     + ", so secure WebSocket connections will fail; check the path and the permissions");
         }
         Consumer<String> problems = problem -> {

@@ -427,6 +427,6 @@ class HostCommandsTest {
         Path absent = folder.resolve("absent.pem");
         Running running = new Cli().start("host", "--listen", "/ip4/127.0.0.1/tcp/0", "--trust", absent.toString());
         running.firstLine();
-        assertThat(running.stop().err()).contains("--trust: cannot read " + absent);
+        assertThat(running.stop().err()).contains("cannot read the trusted certificates in " + absent);
     }
 }
