@@ -5,6 +5,7 @@ import dev.starling.core.SpanRecord;
 import dev.starling.core.SpanRecord.Kind;
 import dev.starling.core.TraceContext;
 import dev.starling.core.Tracing;
+import dev.starling.peer.observe.OpenSpans;
 import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,7 +82,15 @@ public final class Traced implements Span {
      * @param peer the label of the peer that performs the operation
      */
     public static Traced begin(Tracing tracing, TraceContext parent, String peer, String name, Kind kind) {
-        return new Traced(tracing, parent, peer, name, kind);
+        Traced span = new Traced(tracing, parent, peer, name, kind);
+        span.register();
+        return span;
+    }
+
+    private synchronized void register() {
+        if (recording() && tracing instanceof OpenSpans open) {
+            ended = !open.add(this);
+        }
     }
 
     /**
@@ -204,6 +213,9 @@ public final class Traced implements Span {
                     new TreeMap<>(attributes),
                     events,
                     failed));
+            if (tracing instanceof OpenSpans open) {
+                open.remove(this);
+            }
         }
         ended = true;
     }

@@ -3,6 +3,7 @@ package dev.starling.testbed;
 import dev.starling.core.Bytes;
 import dev.starling.core.SpanRecord;
 import dev.starling.core.TraceContext;
+import dev.starling.core.Tracing;
 import dev.starling.identity.Hashes;
 import dev.starling.peer.World;
 import dev.starling.trace.SpanSink;
@@ -25,7 +26,7 @@ public final class JobTraces implements AutoCloseable {
     private static final Instant VIRTUAL_BEGINNING = Instant.parse("2026-01-01T00:00:00Z");
 
     private final TraceStore store = new TraceStore(SPANS_MAX, BYTES_MAX);
-    private final Tracer tracer;
+    private final RunTracing tracer;
     private final List<SpanSink> others;
     private final long beginningNs;
 
@@ -37,11 +38,8 @@ public final class JobTraces implements AutoCloseable {
                 - world.elapsed().toNanos();
         List<SpanSink> sinks = new ArrayList<>(others);
         sinks.addFirst(store);
-        tracer = new Tracer(
-                () -> beginningNs + world.elapsed().toNanos(),
-                new SplittableRandom(seed),
-                rate,
-                List.of(new RunSpanSink(sinks)));
+        tracer = new RunTracing(
+                new Tracer(() -> beginningNs + world.elapsed().toNanos(), new SplittableRandom(seed), rate, sinks));
     }
 
     /**
@@ -65,7 +63,7 @@ public final class JobTraces implements AutoCloseable {
         return store;
     }
 
-    Tracer tracer() {
+    Tracing tracer() {
         return tracer;
     }
 
@@ -135,7 +133,7 @@ public final class JobTraces implements AutoCloseable {
                 .toList();
     }
 
-    /** Flushes the remaining spans. */
+    /** Ends the spans that are still open, with the attribute {@code unfinished}, and flushes all spans. */
     @Override
     public void close() {
         tracer.close();

@@ -55,10 +55,11 @@ public final class Pinger implements AutoCloseable {
         }
         switch (words[0]) {
             case "PING" -> {
-                cluster.sendUnicast(
-                        message.from(), EVENT, Bytes.utf8("PONG " + words[1]).toArray());
+                // The run may end as soon as the response arrives, so its span is recorded first.
                 traces.ifPresent(known ->
                         known.moment("ping " + words[1], "PONG", "PING", peer.label(), "PONG", Kind.SERVER, Map.of()));
+                cluster.sendUnicast(
+                        message.from(), EVENT, Bytes.utf8("PONG " + words[1]).toArray());
             }
             case "PONG" -> {
                 Pending<Duration> waiting = open.remove(words[1]);

@@ -68,13 +68,13 @@ public final class StreamJob extends AbstractJob<StreamJob.Member> implements Ma
             stream.close();
             net.messageReceived(number, stream.connection().remote(), message);
             if (seen.add(Bytes.wrap(message))) {
-                received.incrementAndGet();
-                counts.received(Bytes.wrap(message), number);
-                net.delivered(number, item(message));
-                traced(
-                        "hop",
-                        SpanRecord.Kind.CONSUMER,
-                        () -> forward(message, Optional.of(stream.connection().remote())));
+                traced("hop", SpanRecord.Kind.CONSUMER, () -> {
+                    // The run may end as soon as the last receipt is counted, so the span has to begin before that.
+                    received.incrementAndGet();
+                    counts.received(Bytes.wrap(message), number);
+                    net.delivered(number, item(message));
+                    forward(message, Optional.of(stream.connection().remote()));
+                });
             }
         }
 

@@ -21,6 +21,7 @@ import dev.starling.peer.Stream;
 import dev.starling.peer.StreamHandler;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.Traced;
+import dev.starling.peer.observe.OpenSpans;
 import dev.starling.peer.observe.PeerObservers;
 import dev.starling.peer.problems.ProblemLog;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -174,6 +175,8 @@ final class TracedPeer
                     .attribute("security", connection.security())
                     .attribute("muxer", connection.muxer())
                     .end();
+        } else if (tracing instanceof OpenSpans open) {
+            open.remove(span);
         }
         return traced(connection);
     }
