@@ -408,9 +408,10 @@ public final class TestbedCommand extends CliCommand {
         try (World world = open(console, file);
                 RecordingFile recording = RecordingFile.open(record);
                 JobTraces traces = tracing.open(shell(), world, file.seed(), traceRate);
-                SpanLossReport losses = new SpanLossReport(traces, console);
                 MainJob job = MainJob.of(
-                        world, settings, ScenarioReporter.watched(progress, stop), traces, once ? Watch.NONE : log)) {
+                        world, settings, ScenarioReporter.watched(progress, stop), traces, once ? Watch.NONE : log);
+                // The traces end before the peers close, which would otherwise appear in them as failures.
+                SpanLossReport losses = new SpanLossReport(traces, console)) {
             recording.head(
                     Recording.withTraceRate(Recording.head(file.simulated(), settings, file.links()), traceRate));
             Duration began = world.elapsed();

@@ -46,6 +46,22 @@ class TestbedTracesTest {
 
     @Test
     @Tag("system")
+    void ctrl_c_exports_the_open_streams_as_unfinished(@TempDir Path folder) throws Exception {
+        Path file = folder.resolve("spans.jsonl");
+        Cli.Running running = new Cli()
+                .reads("")
+                .start("testbed", "--simulated", "--no-page", "--peers=2", "--transport=tcp", "--trace=" + file);
+        running.until("press Ctrl-C to stop");
+
+        assertThat(running.stop().exitCode()).isEqualTo(130);
+        assertThat(Files.readAllLines(file))
+                .filteredOn(line -> line.contains("/starling/snapshot/1.0.0"))
+                .hasSize(2)
+                .allMatch(line -> line.contains("\"unfinished\":\"true\"") && line.contains("\"failed\":false"));
+    }
+
+    @Test
+    @Tag("system")
     void a_snapshot_is_taken_by_command_and_says_who_is_missing() {
         Result result = new Cli()
                 .reads("snapshot\nsnapshot 2\nkill 1\nsnapshot 0\nsnapshot 9\nsnapshot x\nquit\n")

@@ -201,7 +201,11 @@ public final class Traced implements Span {
 
     /** Ends this span and records it if it is sampled. Later calls have no effect. */
     public synchronized void end() {
-        if (!ended && recording()) {
+        if (ended || !recording()) {
+            return;
+        }
+        ended = true;
+        try {
             tracing.record(new SpanRecord(
                     context,
                     parentSpanId,
@@ -213,11 +217,11 @@ public final class Traced implements Span {
                     new TreeMap<>(attributes),
                     events,
                     failed));
+        } finally {
             if (tracing instanceof OpenSpans open) {
                 open.remove(this);
             }
         }
-        ended = true;
     }
 
     /** @deprecated Use {@link #attribute}. */

@@ -3,7 +3,6 @@ package dev.starling.testbed;
 import dev.starling.core.Bytes;
 import dev.starling.core.SpanRecord;
 import dev.starling.core.TraceContext;
-import dev.starling.core.Tracing;
 import dev.starling.identity.Hashes;
 import dev.starling.peer.World;
 import dev.starling.trace.SpanSink;
@@ -63,7 +62,7 @@ public final class JobTraces implements AutoCloseable {
         return store;
     }
 
-    Tracing tracer() {
+    RunTracing tracer() {
         return tracer;
     }
 
@@ -82,38 +81,27 @@ public final class JobTraces implements AutoCloseable {
             String name,
             SpanRecord.Kind kind,
             Map<String, String> attributes) {
-        long nowNs = tracer.nowNs();
-        record(trace, span, parent, peer, name, kind, nowNs, nowNs, attributes);
-    }
-
-    /** Records a span like {@link #moment}, but one that started at {@code startNs} and ends now. */
-    void spanning(
-            String trace,
-            String span,
-            String parent,
-            String peer,
-            String name,
-            SpanRecord.Kind kind,
-            long startNs,
-            Map<String, String> attributes) {
-        record(trace, span, parent, peer, name, kind, startNs, tracer.nowNs(), attributes);
-    }
-
-    private void record(
-            String trace,
-            String span,
-            String parent,
-            String peer,
-            String name,
-            SpanRecord.Kind kind,
-            long startNs,
-            long endNs,
-            Map<String, String> attributes) {
-        TraceContext context = TraceContext.ofTrace(hash(trace), id(trace, span), true);
+        TraceContext context = context(trace, span);
         if (tracer.samples(context)) {
             long parentId = parent.isEmpty() ? 0 : id(trace, parent);
-            tracer.record(SpanRecord.of(context, parentId, peer, name, kind, startNs, endNs, attributes));
+            long nowNs = tracer.nowNs();
+            tracer.recordMoment(SpanRecord.of(context, parentId, peer, name, kind, nowNs, nowNs, attributes));
         }
+    }
+
+    /** Begins a root span with IDs like those of {@link #moment}, and returns the action that ends it. */
+    Runnable begin(String trace, String peer, String name, SpanRecord.Kind kind) {
+        TraceContext context = context(trace, name);
+        if (!tracer.samples(context)) {
+            return () -> {};
+        }
+        long startNs = tracer.nowNs();
+        return tracer.begin(
+                attributes -> SpanRecord.of(context, 0, peer, name, kind, startNs, tracer.nowNs(), attributes));
+    }
+
+    private static TraceContext context(String trace, String span) {
+        return TraceContext.ofTrace(hash(trace), id(trace, span), true);
     }
 
     private static long id(String trace, String span) {

@@ -90,13 +90,15 @@ public final class Pinger implements AutoCloseable {
             }
             Pending<Duration> waiting = world.pending();
             open.put(id, waiting);
-            long startNs = traces.map(known -> known.tracer().nowNs()).orElse(0L);
-            cluster.sendUnicast(target, EVENT, Bytes.utf8("PING " + id).toArray());
-            Optional<Duration> answer = clock.await(waiting, timeout);
-            open.remove(id);
-            traces.ifPresent(known ->
-                    known.spanning("ping " + id, "PING", "", peer.label(), "PING", Kind.CLIENT, startNs, Map.of()));
-            return answer;
+            Optional<Runnable> endSpan =
+                    traces.map(known -> known.begin("ping " + id, peer.label(), "PING", Kind.CLIENT));
+            try {
+                cluster.sendUnicast(target, EVENT, Bytes.utf8("PING " + id).toArray());
+                return clock.await(waiting, timeout);
+            } finally {
+                open.remove(id);
+                endSpan.ifPresent(Runnable::run);
+            }
         }
         Pending<Duration> waiting = world.pending();
         Subscription answers =

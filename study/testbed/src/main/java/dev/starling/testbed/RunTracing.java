@@ -6,9 +6,12 @@ import dev.starling.core.Tracing;
 import dev.starling.peer.Traced;
 import dev.starling.peer.observe.OpenSpans;
 import dev.starling.trace.Tracer;
-import java.util.LinkedHashSet;
+import dev.starling.util.Callbacks;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.function.Function;
 
 /**
  * The tracing of one run, which ends while its peers keep running.
@@ -17,8 +20,12 @@ import java.util.Set;
  * recorded span has its parent. Later spans reach no sink, and are not counted as lost.
  */
 final class RunTracing implements Tracing, OpenSpans, AutoCloseable {
+    private static final String UNFINISHED = "unfinished";
+
     private final Tracer tracer;
-    private final Set<Traced> open = new LinkedHashSet<>();
+    /** The open spans, each with the action that ends it as unfinished. */
+    private final Map<Object, Runnable> open = new LinkedHashMap<>();
+
     private boolean admitting = true;
     private boolean recording = true;
 
@@ -52,8 +59,43 @@ final class RunTracing implements Tracing, OpenSpans, AutoCloseable {
     }
 
     @Override
-    public synchronized boolean add(Traced span) {
-        return admitting && open.add(span);
+    public boolean add(Traced span) {
+        return admit(span, () -> span.attribute(UNFINISHED, "true").end());
+    }
+
+    /**
+     * Begins a span whose IDs the caller chooses, and returns the action that ends it.
+     *
+     * @param complete creates the span's record at its end, with the given additional attributes
+     */
+    Runnable begin(Function<Map<String, String>, SpanRecord> complete) {
+        Object key = new Object();
+        admit(key, () -> end(key, complete.apply(Map.of(UNFINISHED, "true"))));
+        return () -> end(key, complete.apply(Map.of()));
+    }
+
+    /** Records a span that begins and ends now. */
+    synchronized void recordMoment(SpanRecord span) {
+        if (admitting) {
+            record(span);
+        }
+    }
+
+    private synchronized boolean admit(Object span, Runnable endUnfinished) {
+        if (admitting) {
+            open.put(span, endUnfinished);
+        }
+        return admitting;
+    }
+
+    private synchronized void end(Object key, SpanRecord span) {
+        if (open.remove(key) != null) {
+            record(span);
+        }
+    }
+
+    synchronized int openCount() {
+        return open.size();
     }
 
     @Override
@@ -71,17 +113,18 @@ final class RunTracing implements Tracing, OpenSpans, AutoCloseable {
     /** Records the open spans as unfinished, and flushes the sinks. */
     @Override
     public void close() {
-        List<Traced> unfinished;
+        List<Runnable> steps;
         synchronized (this) {
             admitting = false;
-            unfinished = List.copyOf(open);
+            steps = new ArrayList<>(open.values());
         }
-        try (tracer) {
-            // A span calls this object while it holds its own lock, so it must be ended without holding this one.
-            unfinished.forEach(span -> span.attribute("unfinished", "true").end());
-            synchronized (this) {
-                recording = false;
-            }
-        }
+        steps.add(this::stopRecording);
+        steps.add(tracer::close);
+        // A span calls this object while it holds its own lock, so it must be ended without holding this one.
+        Callbacks.forEach(steps, Runnable::run);
+    }
+
+    private synchronized void stopRecording() {
+        recording = false;
     }
 }

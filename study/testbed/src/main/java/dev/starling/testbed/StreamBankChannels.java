@@ -85,6 +85,8 @@ final class StreamBankChannels implements BankChannels {
         Stream stream = connection.open(PROTOCOL);
         if (up(name.get(), stream)) {
             bank.world().spawn(bank.name().text() + " reads " + name.get().text(), () -> read(name.get(), stream));
+        } else {
+            stream.reset();
         }
     }
 

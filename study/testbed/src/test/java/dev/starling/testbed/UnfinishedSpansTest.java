@@ -1,21 +1,27 @@
 package dev.starling.testbed;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.starling.core.SpanRecord;
 import dev.starling.peer.Traced;
 import dev.starling.peer.World;
 import dev.starling.testbed.MainJob.Settings;
 import dev.starling.testbed.MainJob.Transport;
+import dev.starling.testbed.observe.Observation;
 import dev.starling.testbed.observe.Watch;
+import dev.starling.testing.Eventually;
 import dev.starling.trace.SpanSink;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A run ends while its peers still work, and its exported traces must be complete trees nevertheless. */
@@ -52,11 +58,15 @@ final class UnfinishedSpansTest {
         return "true".equals(span.attributes().get("unfinished"));
     }
 
-    private void runUntilDelivery(Transport transport) {
+    private static MainJob job(World world, Transport transport, JobTraces traces, Watch watch) {
         Settings settings = new Settings(transport, PEERS, Topology.EVERYBODY, "0.0.0.0", 1, Duration.ofSeconds(15));
+        return MainJob.of(world, settings, Progress.NONE, traces, watch);
+    }
+
+    private void runUntilDelivery(Transport transport) {
         try (World world = MainJob.simulatedWorld(1);
                 JobTraces traces = traces(world);
-                MainJob job = MainJob.of(world, settings, Progress.NONE, traces, Watch.NONE)) {
+                MainJob job = job(world, transport, traces, Watch.NONE)) {
             assertThat(job.start()).isTrue();
             job.pingAround();
             assertThat(job.publish(0, "hello")).isEqualTo(PEERS - 1);
@@ -126,5 +136,109 @@ final class UnfinishedSpansTest {
         }
 
         assertThat(exported).extracting(SpanRecord::name).containsExactly("open");
+    }
+
+    @Test
+    void a_run_that_ends_at_the_last_receipt_has_every_hop() {
+        AtomicInteger receipts = new AtomicInteger();
+        try (World world = MainJob.simulatedWorld(1);
+                JobTraces traces = traces(world);
+                MainJob job = job(world, Transport.TCP, traces, observation -> {
+                    if (observation instanceof Observation.Delivered && receipts.incrementAndGet() == PEERS - 1) {
+                        traces.finish();
+                    }
+                })) {
+            job.start();
+            job.publish(0, "hello");
+        }
+
+        assertThat(named("hop")).hasSize(PEERS - 1).anyMatch(UnfinishedSpansTest::isUnfinished);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"UDP", "TCP"})
+    void a_ping_whose_response_is_in_flight_is_exported_as_unfinished(Transport transport) {
+        try (World world = MainJob.simulatedWorld(1);
+                JobTraces traces = traces(world);
+                MainJob job = job(world, transport, traces, Watch.NONE)) {
+            job.start();
+            world.spawn("ping", () -> job.ping(0, 1));
+            for (int ms = 0; ms < 5000 && named("PONG").isEmpty(); ms++) {
+                world.sleep(Duration.ofMillis(1));
+            }
+            traces.finish();
+            world.sleep(Duration.ofSeconds(1));
+        }
+
+        assertThat(named("PONG")).hasSize(1);
+        assertThat(named("PING")).singleElement().matches(UnfinishedSpansTest::isUnfinished);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UDP, 0", "TCP, " + 2 * LINKS})
+    void only_the_spans_of_open_streams_stay_in_memory(Transport transport, int streamEnds) {
+        try (World world = MainJob.simulatedWorld(1);
+                JobTraces traces = traces(world);
+                MainJob job = job(world, transport, traces, Watch.NONE)) {
+            job.start();
+            job.pingAround();
+            job.publish(0, "hello");
+            world.sleep(Duration.ofSeconds(2));
+
+            assertThat(traces.tracer().openCount()).isEqualTo(streamEnds);
+        }
+    }
+
+    @Test
+    void a_bank_stream_that_is_no_longer_needed_when_it_opens_is_reset() {
+        try (World world = MainJob.simulatedWorld(1);
+                JobTraces traces = traces(world);
+                MainJob job = job(world, Transport.TCP, traces, Watch.NONE)) {
+            job.start();
+            world.sleep(Duration.ofSeconds(2));
+            StreamJob.Member member = ((StreamJob) job).member(0);
+
+            member.channels.open(member.links().getFirst());
+            world.sleep(Duration.ofSeconds(2));
+
+            assertThat(traces.tracer().openCount()).isEqualTo(2 * LINKS);
+        }
+    }
+
+    @Test
+    void a_sink_that_throws_neither_repeats_a_span_nor_loses_the_later_ones() {
+        try (World world = MainJob.simulatedWorld(1);
+                JobTraces traces = traces(world)) {
+            begin(traces, "first");
+            begin(traces, "second");
+            afterExport = () -> {
+                afterExport = () -> {};
+                throw new IllegalStateException("broken");
+            };
+
+            assertThatIllegalStateException().isThrownBy(traces::finish).withMessage("broken");
+        }
+
+        assertThat(exported).extracting(SpanRecord::name).containsExactly("first", "second");
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void a_span_that_ends_at_the_same_time_as_the_run_is_exported_once() throws InterruptedException {
+        try (World world = MainJob.simulatedWorld(1)) {
+            JobTraces traces = traces(world);
+            Traced span = begin(traces, "last");
+            Thread closer = new Thread(traces::close);
+            closer.setDaemon(true);
+
+            synchronized (span) {
+                closer.start();
+                Eventually.holds(() -> closer.getState() == Thread.State.BLOCKED);
+                span.end();
+            }
+            closer.join();
+        }
+
+        assertThat(exported).singleElement().matches(span -> !isUnfinished(span));
     }
 }

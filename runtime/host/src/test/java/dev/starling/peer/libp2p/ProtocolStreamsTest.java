@@ -140,6 +140,22 @@ class ProtocolStreamsTest {
         assertThat(heard).matches("the connection is (being closed|closed: .+)");
     }
 
+    @Test
+    void a_stream_that_is_opened_after_its_connection_has_closed_gets_the_reason() {
+        HostedConnection connection = (HostedConnection) one.connect(Optional.empty(), two.addresses(), false, SOON);
+        connection.close();
+        Eventually.holds(connection::hasEnded);
+        StreamUse<?> use = new StreamUse<>(new Talk(), new StreamUse.Result<Talk>() {
+            @Override
+            public void ended(String code, String reason) {
+                heard.append(reason);
+            }
+        });
+        connection.loop().execute(() -> connection.open(List.of(TALK), use));
+        Eventually.holds(() -> !heard.isEmpty());
+        assertThat(heard).matches("the connection is closed: .+");
+    }
+
     /** Holds back what comes from the first moment on, and tells it apart from the end. */
     private StreamUse<?> reluctant(AtomicReference<OpenedStream> own) {
         return new StreamUse<>(new Talk(), new StreamUse.Result<Talk>() {
