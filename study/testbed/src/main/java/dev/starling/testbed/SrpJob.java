@@ -213,7 +213,8 @@ public final class SrpJob extends AbstractJob<SrpJob.Member> implements MainJob 
     private boolean awaitReady() {
         int ready = 0;
         for (Member member : members.values()) {
-            if (awaitReady(member)) {
+            int done = ready;
+            if (awaitReady(member, () -> progress.at("finding NAT types", done, members.size()))) {
                 progress.at("finding NAT types", ++ready, members.size());
             } else if (!behindNats) {
                 // Behind NATs, one router that blocks UDP says nothing about the other peers.
@@ -223,8 +224,14 @@ public final class SrpJob extends AbstractJob<SrpJob.Member> implements MainJob 
         return ready == members.size();
     }
 
-    private boolean awaitReady(Member member) {
-        Optional<Peer.Reachability> found = clock.await(member.peer.natDetection(), settings.patience());
+    /** Waits in steps, because a large simulation computes for seconds, and only a report of progress can cancel it. */
+    private boolean awaitReady(Member member, Runnable reportProgress) {
+        JobClock.Deadline deadline = clock.deadline(settings.patience());
+        Optional<Peer.Reachability> found = member.peer.natDetection().await(STEP);
+        while (found.isEmpty() && !deadline.hasPassed()) {
+            reportProgress.run();
+            found = member.peer.natDetection().await(STEP);
+        }
         found.ifPresent(reachability -> {
             member.publicEndpoint = reachability.endpoint();
             net.reachable(member.number, reachability.endpoint());
@@ -260,6 +267,7 @@ public final class SrpJob extends AbstractJob<SrpJob.Member> implements MainJob 
                     return false;
                 }
                 clock.afterOverload(() -> mend(plan.missing(links(), net.cuts()), settings.patience()));
+                progress.at("linking", linked, edges.size());
                 world.sleep(STEP);
             }
             progress.at("linking", ++linked, edges.size());
@@ -322,7 +330,7 @@ public final class SrpJob extends AbstractJob<SrpJob.Member> implements MainJob 
         List<Integer> neighbours = selfOrganizing ? List.of() : randomNeighbours();
         Member member = add(neighbours);
         plan.joined(member.number, neighbours);
-        awaitReady(member);
+        awaitReady(member, () -> {});
         if (selfOrganizing) {
             clock.sleep(INTRODUCTIONS);
             neighbours = members.keySet().stream()
