@@ -1,6 +1,7 @@
 package dev.starling.cli.testbed;
 
 import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.JsonLine;
 import dev.starling.testbed.JobTraces;
 import java.util.List;
 
@@ -20,6 +21,12 @@ final class SpanLossReport implements AutoCloseable {
         finished = true;
         List<String> losses = traces.finish();
         losses.forEach(console::note);
+        if (console.json() && !losses.isEmpty()) {
+            console.out()
+                    .lineNow(JsonLine.event("failed")
+                            .with("error", String.join("; ", losses))
+                            .end());
+        }
         return losses.isEmpty();
     }
 

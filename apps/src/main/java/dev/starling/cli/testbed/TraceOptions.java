@@ -13,6 +13,7 @@ import dev.starling.trace.SpanSink;
 import dev.starling.trace.ZipkinExporter;
 import java.io.IOException;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -39,13 +40,13 @@ final class TraceOptions {
             description = "Send every tracing span to this OpenTelemetry collector,"
                     + " by OTLP over HTTP, such as http://127.0.0.1:4318."
                     + " Extra headers are read from OTEL_EXPORTER_OTLP_HEADERS.")
-    private @Nullable URI otlp;
+    private @Nullable String otlp;
 
     @Option(
             names = "--zipkin",
             paramLabel = "URL",
             description = "Send every tracing span to this Zipkin server, such as http://127.0.0.1:9411.")
-    private @Nullable URI zipkin;
+    private @Nullable String zipkin;
 
     @Option(
             names = "--trace-rate",
@@ -75,10 +76,10 @@ final class TraceOptions {
             }
         }
         if (otlp != null) {
-            sinks.add(new OtlpExporter(otlp, headers(shell.variable("OTEL_EXPORTER_OTLP_HEADERS"))));
+            sinks.add(new OtlpExporter(URI.create(otlp), headers(shell.variable("OTEL_EXPORTER_OTLP_HEADERS"))));
         }
         if (zipkin != null) {
-            sinks.add(new ZipkinExporter(zipkin));
+            sinks.add(new ZipkinExporter(URI.create(zipkin)));
         }
         return JobTraces.of(world, seed, share, sinks);
     }
@@ -135,10 +136,21 @@ final class TraceOptions {
         }
     }
 
-    private static void check(CliCommand command, String option, @Nullable URI uri) {
-        if (uri != null
-                && (!List.of("http", "https").contains(String.valueOf(uri.getScheme())) || uri.getHost() == null)) {
-            throw command.usage(option + " takes an http or https URL, not " + uri);
+    private static void check(CliCommand command, String option, @Nullable String url) {
+        if (url != null && !isHttpUrl(url)) {
+            throw command.usage(
+                    option + " takes an http or https URL with a host and a port up to 65535, not \"" + url + "\"");
+        }
+    }
+
+    private static boolean isHttpUrl(String text) {
+        try {
+            URI url = new URI(text);
+            return List.of("http", "https").contains(String.valueOf(url.getScheme()))
+                    && url.getHost() != null
+                    && url.getPort() <= 65_535;
+        } catch (URISyntaxException malformed) {
+            return false;
         }
     }
 }

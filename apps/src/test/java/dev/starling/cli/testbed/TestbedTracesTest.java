@@ -2,8 +2,11 @@ package dev.starling.cli.testbed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
 import dev.starling.cli.Cli;
 import dev.starling.cli.Cli.Result;
+import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -79,6 +82,8 @@ class TestbedTracesTest {
     @ParameterizedTest
     @CsvSource({
         "--zipkin=ftp://x, --zipkin takes an http",
+        "--zipkin=127.0.0.1:9411, --zipkin takes an http",
+        "--otlp=http://127.0.0.1:99999, --otlp takes an http",
         "--otlp=x, --otlp takes an http",
         "--trace-rate=2, between 0 and 1"
     })
@@ -107,5 +112,23 @@ class TestbedTracesTest {
         assertThat(mutant.exitCode()).isEqualTo(1);
         assertThat(Cli.run("simulate", "snapshots", "--algorithm", "paxos").exitCode())
                 .isEqualTo(2);
+    }
+
+    @Test
+    @Tag("system")
+    void lost_spans_are_a_failure_in_the_json_output() throws IOException {
+        HttpServer collector = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        collector.start();
+        try {
+            String url = "http://127.0.0.1:" + collector.getAddress().getPort();
+            Result result = Cli.run("testbed", "--simulated", "--once", "--json", "--peers=2", "--zipkin=" + url);
+
+            assertThat(result.exitCode()).isEqualTo(1);
+            assertThat(result.lines().getLast())
+                    .startsWith("{\"event\":\"failed\"")
+                    .contains("spans were lost");
+        } finally {
+            collector.stop(0);
+        }
     }
 }

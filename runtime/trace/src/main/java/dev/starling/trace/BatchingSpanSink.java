@@ -25,6 +25,7 @@ final class BatchingSpanSink implements SpanSink {
     private static final long WAIT_MS = 200;
     private static final long CLOSE_MS = 10_000;
 
+    private final String destination;
     private final Sender sender;
     private final ArrayDeque<SpanRecord> queue = new ArrayDeque<>();
     private final AtomicLong dropped = new AtomicLong();
@@ -34,9 +35,11 @@ final class BatchingSpanSink implements SpanSink {
     /** The number of spans that the sender is transmitting. */
     private int inFlight;
 
-    BatchingSpanSink(String name, Sender sender) {
+    /** @param destination names the receiver in messages, such as "the trace file" */
+    BatchingSpanSink(String destination, Sender sender) {
+        this.destination = destination;
         this.sender = sender;
-        thread = Thread.ofVirtual().name(name).start(this::run);
+        thread = Thread.ofVirtual().name("spans for " + destination).start(this::run);
     }
 
     @Override
@@ -60,7 +63,11 @@ final class BatchingSpanSink implements SpanSink {
     @Override
     public synchronized void accept(SpanRecord span) {
         if (closed || queue.size() >= QUEUE_MAX) {
-            lost(1, closed ? "they arrived after the exporter was closed" : QUEUE_MAX + " spans were waiting already");
+            lost(
+                    1,
+                    closed
+                            ? "they arrived after the exporter was closed"
+                            : QUEUE_MAX + " spans were already waiting for " + destination);
             return;
         }
         queue.add(span);
@@ -125,7 +132,7 @@ final class BatchingSpanSink implements SpanSink {
         }
         if (!done) {
             synchronized (this) {
-                lost(queue.size() + inFlight, "they could not be sent in time");
+                lost(queue.size() + inFlight, "they could not be sent to " + destination + " in time");
                 queue.clear();
                 inFlight = 0;
             }

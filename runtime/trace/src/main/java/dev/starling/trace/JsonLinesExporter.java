@@ -22,7 +22,7 @@ public final class JsonLinesExporter implements SpanSink {
      */
     public JsonLinesExporter(Writer out) {
         this.out = out;
-        batches = new BatchingSpanSink("trace file", this::write);
+        batches = new BatchingSpanSink("the trace file", this::write);
     }
 
     @Override
@@ -36,11 +36,15 @@ public final class JsonLinesExporter implements SpanSink {
     }
 
     private void write(List<SpanRecord> batch) throws IOException {
-        for (SpanRecord span : batch) {
-            out.write(SpanJson.line(span));
-            out.write('\n');
+        try {
+            for (SpanRecord span : batch) {
+                out.write(SpanJson.line(span));
+                out.write('\n');
+            }
+            out.flush();
+        } catch (IOException e) {
+            throw new IOException("cannot write the trace file: " + e.getMessage(), e);
         }
-        out.flush();
     }
 
     @Override

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
@@ -31,6 +32,7 @@ public final class OtlpExporter implements SpanSink {
     private final SpanExporter exporter;
     private final BatchingSpanSink batches;
     private final CollectorClient post;
+    private final AtomicBoolean closed = new AtomicBoolean();
     private byte[] answer = {};
     private String failure = "";
 
@@ -55,7 +57,7 @@ public final class OtlpExporter implements SpanSink {
         Map<String, List<String>> all = new TreeMap<>();
         headers.forEach((name, value) -> all.put(name, List.of(value)));
         post = new CollectorClient(target, "application/x-protobuf", all);
-        batches = new BatchingSpanSink("otlp", this::send);
+        batches = new BatchingSpanSink("the OTLP collector", this::send);
     }
 
     @Override
@@ -144,6 +146,9 @@ public final class OtlpExporter implements SpanSink {
         post.beginShutdown();
         batches.close();
         post.close();
-        exporter.shutdown();
+        // OpenTelemetry's exporter logs a message if it is shut down twice.
+        if (closed.compareAndSet(false, true)) {
+            exporter.shutdown();
+        }
     }
 }

@@ -22,7 +22,7 @@ public final class ZipkinExporter implements SpanSink {
      */
     public ZipkinExporter(URI server) {
         post = new CollectorClient(CollectorClient.withPath(server, PATH), "application/json", Map.of());
-        batches = new BatchingSpanSink("zipkin", this::send);
+        batches = new BatchingSpanSink("the Zipkin server", this::send);
     }
 
     @Override

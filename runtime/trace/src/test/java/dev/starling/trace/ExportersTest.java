@@ -9,13 +9,20 @@ import io.opentelemetry.proto.collector.trace.v1.ExportTraceServiceResponse;
 import io.opentelemetry.proto.trace.v1.ResourceSpans;
 import io.opentelemetry.proto.trace.v1.Span;
 import io.opentelemetry.proto.trace.v1.Status;
+import java.io.IOException;
+import java.io.Writer;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.logging.Handler;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.logging.StreamHandler;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -156,6 +163,38 @@ class ExportersTest {
             assertThat(exporter.problem()).isEqualTo("the collector refused them: too old");
             assertThat(receiver.posts.getFirst().key()).isEqualTo("secret");
         }
+    }
+
+    @Test
+    void closing_an_otlp_exporter_twice_logs_nothing() {
+        List<String> logged = new ArrayList<>();
+        Logger logger = Logger.getLogger("io.opentelemetry");
+        Handler handler = new StreamHandler() {
+            @Override
+            public synchronized void publish(LogRecord record) {
+                logged.add(record.getMessage());
+            }
+        };
+        logger.addHandler(handler);
+        try {
+            OtlpExporter exporter = new OtlpExporter(URI.create("http://127.0.0.1:1"));
+            exporter.close();
+            exporter.close();
+        } finally {
+            logger.removeHandler(handler);
+        }
+        assertThat(logged).isEmpty();
+    }
+
+    @Test
+    void a_failed_write_names_the_trace_file() throws IOException {
+        Writer closed = Writer.nullWriter();
+        closed.close();
+        JsonLinesExporter exporter = new JsonLinesExporter(closed);
+        exporter.accept(Spans.eventful());
+        exporter.close();
+        assertThat(exporter.dropped()).isEqualTo(1);
+        assertThat(exporter.problem()).startsWith("cannot write the trace file: ");
     }
 
     @Test
