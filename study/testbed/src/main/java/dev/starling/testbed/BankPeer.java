@@ -79,6 +79,7 @@ final class BankPeer {
 
     private @Nullable BankChannels wire;
     private long tickNs = Env.NEVER;
+    private long markersReceived;
     private boolean closed;
 
     /**
@@ -267,7 +268,8 @@ final class BankPeer {
 
     /** Records a span for a marker. */
     private void spanOf(String from, SnapshotId id) {
-        String span = from + " to " + self.text();
+        // A channel that reopens repeats the markers of recent snapshots, so the names alone are not unique.
+        String span = from + " to " + self.text() + " " + markersReceived++;
         Map<String, String> attributes = Map.of("from", from);
         setting.traces().moment(trace(id), span, from, self.text(), "marker", Kind.CONSUMER, attributes);
     }

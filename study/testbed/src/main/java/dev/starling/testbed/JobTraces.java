@@ -28,6 +28,7 @@ public final class JobTraces implements AutoCloseable {
     private final RunTracing tracer;
     private final List<SpanSink> others;
     private final long beginningNs;
+    private final long idSeed;
 
     private JobTraces(World world, long seed, double rate, List<? extends SpanSink> others) {
         this.others = List.copyOf(others);
@@ -35,16 +36,18 @@ public final class JobTraces implements AutoCloseable {
         beginningNs = TimeUnit.SECONDS.toNanos(now.getEpochSecond())
                 + now.getNano()
                 - world.elapsed().toNanos();
+        // A collector would merge the traces of two runs that have the same IDs.
+        idSeed = world.isSimulated() ? seed : seed ^ beginningNs;
         List<SpanSink> sinks = new ArrayList<>(others);
         sinks.addFirst(store);
         tracer = new RunTracing(
-                new Tracer(() -> beginningNs + world.elapsed().toNanos(), new SplittableRandom(seed), rate, sinks));
+                new Tracer(() -> beginningNs + world.elapsed().toNanos(), new SplittableRandom(idSeed), rate, sinks));
     }
 
     /**
      * Creates an in-memory store of all traces or a sample of them.
      *
-     * @param seed the seed for trace and span IDs
+     * @param seed the seed for trace and span IDs, which repeat only in the simulator
      * @param rate the fraction of traces that are recorded, from 0 to 1
      * @param others further sinks that receive the spans, and are closed with this object
      */
@@ -100,16 +103,16 @@ public final class JobTraces implements AutoCloseable {
                 attributes -> SpanRecord.of(context, 0, peer, name, kind, startNs, tracer.nowNs(), attributes));
     }
 
-    private static TraceContext context(String trace, String span) {
+    private TraceContext context(String trace, String span) {
         return TraceContext.ofTrace(hash(trace), id(trace, span), true);
     }
 
-    private static long id(String trace, String span) {
+    private long id(String trace, String span) {
         return TraceContext.spanId(hash(trace + " " + span));
     }
 
-    private static Bytes hash(String text) {
-        return Bytes.wrap(Hashes.sha256(Bytes.utf8(text).backingArray()));
+    private Bytes hash(String text) {
+        return Bytes.wrap(Hashes.sha256(Bytes.utf8(idSeed + " " + text).backingArray()));
     }
 
     /** Ends the run, flushes its spans, and returns a message for each sink that lost spans. */

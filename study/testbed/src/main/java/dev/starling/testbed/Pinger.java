@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * An application-level ping over SRP. It uses STREAM if the other peer is linked, and otherwise QUERY, whose response
@@ -29,7 +30,8 @@ public final class Pinger implements AutoCloseable {
     private final Subscription streams;
     private final Subscription questions;
     private final Optional<JobTraces> traces;
-    private int next;
+    private final AtomicInteger unicasts = new AtomicInteger();
+    private final AtomicInteger queries = new AtomicInteger();
 
     /** Starts answering pings. */
     public Pinger(World world, Peer peer, PeerGroup cluster) {
@@ -83,23 +85,28 @@ public final class Pinger implements AutoCloseable {
     }
 
     private Optional<Duration> pong(Bytes target, Duration timeout, JobClock clock) {
-        if (peer.srpLink(target).isPresent()) {
-            String id;
-            synchronized (this) {
-                id = peer.label() + "-" + next++;
-            }
-            Pending<Duration> waiting = world.pending();
-            open.put(id, waiting);
-            Optional<Runnable> endSpan =
-                    traces.map(known -> known.begin("ping " + id, peer.label(), "PING", Kind.CLIENT));
-            try {
-                cluster.sendUnicast(target, EVENT, Bytes.utf8("PING " + id).toArray());
-                return clock.await(waiting, timeout);
-            } finally {
-                open.remove(id);
-                endSpan.ifPresent(Runnable::run);
-            }
+        boolean linked = peer.srpLink(target).isPresent();
+        String id = peer.label() + "-" + (linked ? unicasts.getAndIncrement() : "query-" + queries.getAndIncrement());
+        Optional<Runnable> endSpan = traces.map(known -> known.begin("ping " + id, peer.label(), "PING", Kind.CLIENT));
+        try {
+            return linked ? byUnicast(id, target, timeout, clock) : byQuery(target, timeout, clock);
+        } finally {
+            endSpan.ifPresent(Runnable::run);
         }
+    }
+
+    private Optional<Duration> byUnicast(String id, Bytes target, Duration timeout, JobClock clock) {
+        Pending<Duration> waiting = world.pending();
+        open.put(id, waiting);
+        try {
+            cluster.sendUnicast(target, EVENT, Bytes.utf8("PING " + id).toArray());
+            return clock.await(waiting, timeout);
+        } finally {
+            open.remove(id);
+        }
+    }
+
+    private Optional<Duration> byQuery(Bytes target, Duration timeout, JobClock clock) {
         Pending<Duration> waiting = world.pending();
         Subscription answers =
                 cluster.query("{\"ping\":\"" + target.hex() + "\"}", answer -> waiting.complete(world.elapsed()));

@@ -92,10 +92,14 @@ public final class StreamJob extends AbstractJob<StreamJob.Member> implements Ma
             stream.write(answer);
         }
 
-        /** Returns the open links. Across a cut, a closed connection lingers until packets pass again. */
+        /**
+         * Returns the open links. Across a cut, a closed connection lingers until packets pass again. AutoNAT dials back
+         * with an identity of its own, and those connections are no links either.
+         */
         List<Connection> links() {
             return peer.connections().stream()
-                    .filter(connection -> !ended.contains(connection.number()))
+                    .filter(connection ->
+                            names.containsKey(connection.remote()) && !ended.contains(connection.number()))
                     .toList();
         }
 
