@@ -2,11 +2,11 @@ package dev.starling.cli.testbed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.net.httpserver.HttpServer;
 import dev.starling.cli.Cli;
 import dev.starling.cli.Cli.Result;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -117,18 +117,15 @@ class TestbedTracesTest {
     @Test
     @Tag("system")
     void lost_spans_are_a_failure_in_the_json_output() throws IOException {
-        HttpServer collector = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
-        collector.start();
-        try {
-            String url = "http://127.0.0.1:" + collector.getAddress().getPort();
+        try (Socket notListening = new Socket()) {
+            notListening.bind(new InetSocketAddress("127.0.0.1", 0));
+            String url = "http://127.0.0.1:" + notListening.getLocalPort();
             Result result = Cli.run("testbed", "--simulated", "--once", "--json", "--peers=2", "--zipkin=" + url);
 
             assertThat(result.exitCode()).isEqualTo(1);
             assertThat(result.lines().getLast())
                     .startsWith("{\"event\":\"failed\"")
                     .contains("spans were lost");
-        } finally {
-            collector.stop(0);
         }
     }
 }
