@@ -11,6 +11,8 @@ import dev.starling.trace.JsonLinesExporter;
 import dev.starling.trace.OtlpExporter;
 import dev.starling.trace.SpanSink;
 import dev.starling.trace.ZipkinExporter;
+import dev.starling.util.Excerpt;
+import dev.starling.util.Ports;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -138,8 +140,8 @@ final class TraceOptions {
 
     private static void check(CliCommand command, String option, @Nullable String url) {
         if (url != null && !isHttpUrl(url)) {
-            throw command.usage(
-                    option + " takes an http or https URL with a host and a port up to 65535, not \"" + url + "\"");
+            throw command.usage(option + " takes an http or https URL with a host and a port up to " + Ports.MAX
+                    + ", not " + Excerpt.quote(url));
         }
     }
 
@@ -148,7 +150,7 @@ final class TraceOptions {
             URI url = new URI(text);
             return List.of("http", "https").contains(String.valueOf(url.getScheme()))
                     && url.getHost() != null
-                    && url.getPort() <= 65_535;
+                    && url.getPort() <= Ports.MAX;
         } catch (URISyntaxException malformed) {
             return false;
         }
