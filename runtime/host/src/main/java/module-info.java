@@ -127,6 +127,8 @@ module dev.starling.host {
             dev.starling.simulator,
             dev.starling.sockets,
             dev.starling.transfer;
+    exports dev.starling.peer.spans to
+            dev.starling.testbed;
     exports dev.starling.platform to
             dev.starling.apps,
             dev.starling.junit,

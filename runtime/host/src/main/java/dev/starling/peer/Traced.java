@@ -5,7 +5,7 @@ import dev.starling.core.SpanRecord;
 import dev.starling.core.SpanRecord.Kind;
 import dev.starling.core.TraceContext;
 import dev.starling.core.Tracing;
-import dev.starling.peer.observe.OpenSpans;
+import dev.starling.peer.spans.OpenSpans;
 import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,7 +89,8 @@ public final class Traced implements Span {
 
     private synchronized void register() {
         if (recording() && tracing instanceof OpenSpans open) {
-            ended = !open.add(this);
+            ended = !open.add(
+                    this, () -> attribute(OpenSpans.UNFINISHED, "true").end());
         }
     }
 

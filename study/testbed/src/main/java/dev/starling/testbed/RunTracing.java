@@ -3,8 +3,7 @@ package dev.starling.testbed;
 import dev.starling.core.SpanRecord;
 import dev.starling.core.TraceContext;
 import dev.starling.core.Tracing;
-import dev.starling.peer.Traced;
-import dev.starling.peer.observe.OpenSpans;
+import dev.starling.peer.spans.OpenSpans;
 import dev.starling.trace.Tracer;
 import dev.starling.util.Callbacks;
 import java.util.ArrayList;
@@ -20,8 +19,6 @@ import java.util.function.Function;
  * recorded span has its parent. Later spans reach no sink, and are not counted as lost.
  */
 final class RunTracing implements Tracing, OpenSpans, AutoCloseable {
-    private static final String UNFINISHED = "unfinished";
-
     private final Tracer tracer;
     /** The open spans, each with the action that ends it as unfinished. */
     private final Map<Object, Runnable> open = new LinkedHashMap<>();
@@ -59,8 +56,11 @@ final class RunTracing implements Tracing, OpenSpans, AutoCloseable {
     }
 
     @Override
-    public boolean add(Traced span) {
-        return admit(span, () -> span.attribute(UNFINISHED, "true").end());
+    public synchronized boolean add(Object span, Runnable endUnfinished) {
+        if (admitting) {
+            open.put(span, endUnfinished);
+        }
+        return admitting;
     }
 
     /**
@@ -70,7 +70,7 @@ final class RunTracing implements Tracing, OpenSpans, AutoCloseable {
      */
     Runnable begin(Function<Map<String, String>, SpanRecord> complete) {
         Object key = new Object();
-        admit(key, () -> end(key, complete.apply(Map.of(UNFINISHED, "true"))));
+        add(key, () -> end(key, complete.apply(Map.of(UNFINISHED, "true"))));
         return () -> end(key, complete.apply(Map.of()));
     }
 
@@ -79,13 +79,6 @@ final class RunTracing implements Tracing, OpenSpans, AutoCloseable {
         if (admitting) {
             record(span);
         }
-    }
-
-    private synchronized boolean admit(Object span, Runnable endUnfinished) {
-        if (admitting) {
-            open.put(span, endUnfinished);
-        }
-        return admitting;
     }
 
     private synchronized void end(Object key, SpanRecord span) {
@@ -99,7 +92,7 @@ final class RunTracing implements Tracing, OpenSpans, AutoCloseable {
     }
 
     @Override
-    public synchronized void remove(Traced span) {
+    public synchronized void remove(Object span) {
         open.remove(span);
     }
 

@@ -1,4 +1,4 @@
-/** The internal hooks through which the inspector and the testbed observe a peer without changing its behaviour (ADR 55). */
+/** The internal hook through which the inspector observes a peer without changing its behaviour (ADR 55). */
 @NullMarked
 package dev.starling.peer.observe;
 
