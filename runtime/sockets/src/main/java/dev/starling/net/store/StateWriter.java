@@ -6,6 +6,7 @@ import dev.starling.srp.SrpCodec;
 import dev.starling.srp.SrpPacket;
 import dev.starling.srp.SrpState;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -64,6 +65,7 @@ final class StateWriter {
     private long peersDueNs = Long.MIN_VALUE;
 
     private boolean failing;
+    private boolean failedOnMissingFile;
     private long failedAtNs;
     private long retryAtNs;
     private int recentFailures;
@@ -199,7 +201,9 @@ final class StateWriter {
             List<PacketChange> changes, PeersFile.@Nullable Content peers, boolean asked, boolean last, long nowNs) {
         changes.forEach(this::enqueue);
         peersToWrite = peers == null ? peersToWrite : peers;
-        if (failing && nowNs < retryAtNs && !last) {
+        boolean backingOff = failing && nowNs < retryAtNs && !last;
+        // A write that overlapped with the removal of the folder is no reason to let a waiting caller fail.
+        if (backingOff && !(asked && failedOnMissingFile)) {
             backlog.trim();
             return false;
         }
@@ -208,6 +212,9 @@ final class StateWriter {
             checkAtNs = nowNs + CHECK_INTERVAL_NS;
             if (upkeep.renewed()) {
                 reopen();
+            } else if (backingOff) {
+                backlog.trim();
+                return false;
             }
             writePackets(last);
             if (!last) {
@@ -303,6 +310,7 @@ final class StateWriter {
             recentFailures = 0;
         }
         failedAtNs = nowNs;
+        failedOnMissingFile = e instanceof NoSuchFileException;
         retryAtNs = nowNs + settings.retries().delayNs(++recentFailures);
         if (!failing) {
             failing = true;
