@@ -36,25 +36,28 @@ final class DiskFolder implements LogFolder {
     private record Origin(Path folder, FileStore disk) {}
 
     private final @Nullable Origin origin;
+    /** A state folder shares its watch with its subfolders. */
+    private final RemovalWatch watch;
 
     DiskFolder(Path root) {
-        this(root, null);
+        this(root, null, new RemovalWatch());
     }
 
-    private DiskFolder(Path root, @Nullable Origin origin) {
+    private DiskFolder(Path root, @Nullable Origin origin, RemovalWatch watch) {
         this.root = root;
         this.origin = origin;
+        this.watch = watch;
     }
 
     /** Returns this existing folder, which will not be created again on another disk. A key must not leave a removable or encrypted one. */
     DiskFolder onThisDisk() throws IOException {
         return root.getFileSystem() instanceof VirtualDisk
                 ? this
-                : new DiskFolder(root, new Origin(root, Files.getFileStore(root)));
+                : new DiskFolder(root, new Origin(root, Files.getFileStore(root)), watch);
     }
 
     DiskFolder resolve(String name) {
-        return new DiskFolder(root.resolve(name), origin);
+        return new DiskFolder(root.resolve(name), origin, watch);
     }
 
     /** A disk that has been connected again may have another device number, but it still has the lock file. */
@@ -73,6 +76,10 @@ final class DiskFolder implements LogFolder {
 
     Path root() {
         return root;
+    }
+
+    RemovalWatch watch() {
+        return watch;
     }
 
     /** Creates this folder and its missing parents, and syncs each parent. */
@@ -131,6 +138,7 @@ final class DiskFolder implements LogFolder {
 
     private byte[] readOnce(String name, int bytesMax) throws IOException {
         try (SeekableByteChannel channel = Files.newByteChannel(root.resolve(name))) {
+            watch.add(root.resolve(name));
             ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(bytesMax, channel.size()));
             while (bytes.hasRemaining()) {
                 int count = channel.read(nextSlice(bytes));
@@ -150,18 +158,28 @@ final class DiskFolder implements LogFolder {
 
     @Override
     public LogFile open(String name) throws IOException {
+        Path file = root.resolve(name);
+        // Creating a tracked file again would hide that its content has been lost.
+        FileChannel channel =
+                watch.contains(file) ? FileChannel.open(file, StandardOpenOption.WRITE) : openOrCreate(file);
+        watch.add(file);
+        return new DiskFile(channel);
+    }
+
+    private FileChannel openOrCreate(Path file) throws IOException {
         Set<StandardOpenOption> writing = Set.of(StandardOpenOption.WRITE, StandardOpenOption.CREATE);
         try {
-            return new DiskFile(FileChannel.open(root.resolve(name), writing, OwnerOnly.file(root)));
+            return FileChannel.open(file, writing, OwnerOnly.file(root));
         } catch (NoSuchFileException noFolderYet) {
             create();
-            return new DiskFile(FileChannel.open(root.resolve(name), writing, OwnerOnly.file(root)));
+            return FileChannel.open(file, writing, OwnerOnly.file(root));
         }
     }
 
     @Override
     public void delete(String name) throws IOException {
         Files.deleteIfExists(root.resolve(name));
+        watch.remove(root.resolve(name));
     }
 
     @Override
@@ -172,6 +190,8 @@ final class DiskFolder implements LogFolder {
     @Override
     public void rename(String from, String to) throws IOException {
         Renames.replace(root.resolve(from), root.resolve(to));
+        watch.remove(root.resolve(from));
+        watch.add(root.resolve(to));
     }
 
     @Override

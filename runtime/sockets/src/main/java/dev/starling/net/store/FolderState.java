@@ -23,6 +23,8 @@ public final class FolderState implements AutoCloseable {
     private final ReentrantLock guard = new ReentrantLock();
     private @Nullable Identity identity;
     private @Nullable FolderStore store;
+    /** Whether a restoration has renewed the lock but failed afterwards. Only the store's thread uses it. */
+    private boolean restoring;
 
     private FolderState(DiskFolder folder, @Nullable FolderLock lock, Consumer<? super String> warnings) {
         this.folder = folder;
@@ -157,11 +159,16 @@ public final class FolderState implements AutoCloseable {
             lockBeforeWriting();
             return false;
         }
-        if (held.isIntact()) {
+        RemovalWatch watch = folder.watch();
+        long nowNs = StoreRuntime.of(folder.root()).nowNs();
+        if (!held.isIntact()) {
+            folder.create();
+            held.renew();
+        } else if (!restoring && !watch.hasMissingFile(nowNs)) {
             return false;
         }
-        folder.create();
-        held.renew();
+        restoring = true;
+        watch.start(nowNs);
         Identity mine;
         guard.lock();
         try {
@@ -171,10 +178,14 @@ public final class FolderState implements AutoCloseable {
         }
         IdentityFile file = new IdentityFile(folder);
         boolean written = false;
-        if (mine != null && !file.exists()) {
-            file.write(mine);
-            written = true;
+        if (mine != null) {
+            written = !file.exists();
+            if (written) {
+                file.write(mine);
+            }
+            watch.add(folder.root().resolve(IdentityFile.NAME));
         }
+        restoring = false;
         storeWarnings.accept("the state folder " + folder.root()
                 + " was removed while its peer was running. It has been created again"
                 + (written ? ", with the same secret key" : "")

@@ -3,6 +3,7 @@ package dev.starling.net.store;
 import dev.starling.identity.Identity;
 import dev.starling.identity.KeyFormat;
 import dev.starling.net.disk.FileSync;
+import dev.starling.net.disk.FileTrees;
 import dev.starling.net.disk.StagedFile;
 import dev.starling.net.errno.Errno;
 import dev.starling.peer.PeerException;
@@ -90,7 +91,7 @@ final class IdentityFile {
         StagedFile.create(file, KeyFormat.IDENTITY.encode(identity), StagedFile.Access.OWNER_ONLY);
     }
 
-    boolean exists() {
-        return Files.exists(file);
+    boolean exists() throws IOException {
+        return FileTrees.exists(file);
     }
 }

@@ -1,0 +1,147 @@
+package dev.starling.net.files;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.documents.Documents;
+import dev.starling.documents.OpenDocument;
+import dev.starling.encoding.PeerId;
+import dev.starling.net.RealWorld;
+import dev.starling.net.StateFolder;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerStore;
+import dev.starling.peer.World;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** {@code rm -r} deletes the entries of a state folder in any order, and the peer may write between any two of them. */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows may refuse to remove a folder with open files.")
+@Tag("system")
+final class GradualRemovalTest {
+    private static final Duration DISK = Duration.ofMinutes(1);
+
+    private final Path state;
+
+    GradualRemovalTest(@TempDir Path temp) {
+        state = temp.resolve("state");
+    }
+
+    private static Peer peer(World world, StateFolder folder) {
+        return world.peer(folder.identity(), options -> options.srp(false).store(folder.store()));
+    }
+
+    private static void append(OpenDocument document, String text) {
+        document.edit(
+                content -> content.text("text").insert(content.text("text").length(), text));
+        assertThat(document.awaitStored(DISK)).isTrue();
+    }
+
+    private static String text(OpenDocument document) {
+        return document.withLock(content -> content.text("text").toString());
+    }
+
+    private void remove(String name) throws IOException {
+        try (Stream<Path> all = Files.walk(state.resolve(name))) {
+            for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(each);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "lock identity shelves",
+                "lock shelves identity",
+                "identity lock shelves",
+                "identity shelves lock",
+                "shelves lock identity",
+                "shelves identity lock"
+            })
+    void the_identity_and_all_documents_survive_a_removal_in_any_order(String order) throws IOException {
+        PeerId id;
+        try (StateFolder folder = StateFolder.open(state);
+                World world = RealWorld.open()) {
+            Peer peer = peer(world, folder);
+            id = peer.peerId();
+            OpenDocument edited = Documents.on(peer).open("edited", "secret");
+            OpenDocument unchanged = Documents.on(peer).open("unchanged", "secret");
+            append(edited, "start");
+            append(unchanged, "once");
+            for (String name : order.split(" ", -1)) {
+                remove(name);
+                append(edited, " " + name);
+                assertThat(unchanged.awaitStored(DISK)).isTrue();
+            }
+        }
+        try (StateFolder folder = StateFolder.open(state);
+                World world = RealWorld.open()) {
+            Peer peer = peer(world, folder);
+            assertThat(text(Documents.on(peer).open("edited", "secret"))).isEqualTo("start " + order);
+            assertThat(text(Documents.on(peer).open("unchanged", "secret"))).isEqualTo("once");
+            assertThat(peer.peerId()).isEqualTo(id);
+        }
+    }
+
+    @Test
+    void a_caller_waits_for_the_snapshot_with_which_another_thread_has_restored_the_document() throws IOException {
+        Queue<Runnable> beforeAnswers = new ConcurrentLinkedQueue<>();
+        AtomicInteger answers = new AtomicInteger();
+        try (StateFolder folder = StateFolder.open(state);
+                World world = RealWorld.open()) {
+            PeerStore store = intercept(folder.store(), () -> {
+                answers.incrementAndGet();
+                Optional.ofNullable(beforeAnswers.poll()).ifPresent(Runnable::run);
+            });
+            Peer peer =
+                    world.peer(folder.identity(), options -> options.srp(false).store(store));
+            OpenDocument document = Documents.on(peer).open("edited", "secret");
+            append(document, "start");
+            remove("shelves");
+            remove("lock");
+            answers.set(0);
+            beforeAnswers.add(
+                    () -> document.edit(content -> content.text("text").insert(0, "concurrent ")));
+
+            assertThat(document.awaitStored(DISK)).isTrue();
+
+            assertThat(answers).as("commits that the caller waited for").hasValue(2);
+        }
+    }
+
+    /** Returns a store that runs an action after each commit for which a caller waits, before it answers that caller. */
+    private static PeerStore intercept(PeerStore store, Runnable action) {
+        return (PeerStore) Proxy.newProxyInstance(
+                PeerStore.class.getClassLoader(), new Class<?>[] {PeerStore.class}, (proxy, method, arguments) -> {
+                    if (!method.getName().equals("whenDurable")) {
+                        return method.invoke(store, arguments);
+                    }
+                    store.whenDurable(durable -> {
+                        action.run();
+                        answer(arguments[0], durable);
+                    });
+                    return null;
+                });
+    }
+
+    @SuppressWarnings("unchecked") // A proxy receives its arguments without their types.
+    private static void answer(Object callback, boolean durable) {
+        ((Consumer<Boolean>) callback).accept(durable);
+    }
+}
