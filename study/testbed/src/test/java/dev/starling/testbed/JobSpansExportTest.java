@@ -83,6 +83,20 @@ final class JobSpansExportTest {
     }
 
     @Test
+    void srp_pings_with_and_without_a_link_have_different_traces() {
+        List<SpanRecord> spans = spansOf(Transport.UDP, "line", (world, job) -> {
+            assertThat(job.ping(0, 1)).isPresent();
+            assertThat(job.ping(0, 3)).isPresent();
+        });
+
+        assertThat(spans)
+                .filteredOn(span -> span.name().equals("PING"))
+                .extracting(span -> span.context().traceId())
+                .hasSize(2)
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
     void a_message_is_forwarded_only_to_the_peers_of_the_job() {
         List<SpanRecord> spans = spansOf(Transport.TCP, "full", (world, job) -> {
             job.pingAround();

@@ -174,6 +174,23 @@ final class UnfinishedSpansTest {
         assertThat(named("PING")).singleElement().matches(UnfinishedSpansTest::isUnfinished);
     }
 
+    @Test
+    void a_ping_that_ends_while_the_open_spans_are_ended_is_exported_once() {
+        try (World world = MainJob.simulatedWorld(1);
+                JobTraces traces = traces(world)) {
+            begin(traces, "open");
+            Runnable endPing = traces.begin("ping 1", "peer-0", "PING", SpanRecord.Kind.CLIENT);
+            afterExport = () -> {
+                afterExport = () -> {};
+                endPing.run();
+            };
+
+            traces.finish();
+        }
+
+        assertThat(named("PING")).singleElement().matches(span -> !isUnfinished(span));
+    }
+
     @ParameterizedTest
     @CsvSource({"UDP, 0", "TCP, " + 2 * LINKS})
     void only_the_spans_of_open_streams_stay_in_memory(Transport transport, int streamEnds) {
