@@ -93,6 +93,15 @@ class TestbedTracesTest {
         assertThat(result.err()).contains(why);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"--otlp=https://127.0.0.1", "--zipkin=http://127.0.0.1:65535"})
+    @Tag("system")
+    void a_collector_url_may_have_no_port_or_the_highest_one(String option) {
+        // No span is sampled, so the exporter connects to nothing.
+        Result result = Cli.run("testbed", "--simulated", "--once", "--peers=2", "--trace-rate=0", option);
+        assertThat(result.exitCode()).as(result.err()).isZero();
+    }
+
     @Test
     void a_file_that_cannot_be_written_is_said() {
         Result result = Cli.run("testbed", "--simulated", "--once", "--trace", "/no/such/folder/spans.jsonl");
