@@ -168,6 +168,9 @@ public final class LaiYangMachine implements Machine<SnapshotInput, SnapshotOutp
         for (long each = Math.max(epoch + 1, remoteEpoch - EPOCHS_BACK + 1); each <= remoteEpoch; each++) {
             if (!snapshots.full()) {
                 snapshots.record(key(each), withinMs, env);
+                if (each < remoteEpoch) {
+                    env.out(new SnapshotOutput.Recorded(new SnapshotId(from, each), from));
+                }
             }
         }
         epoch = remoteEpoch;

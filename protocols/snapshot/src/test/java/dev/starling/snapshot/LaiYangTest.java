@@ -19,6 +19,15 @@ class LaiYangTest {
     }
 
     @Test
+    void a_process_that_skips_epochs_reports_each_state_that_it_records() {
+        net.link("a", "b");
+        net.process("b").handle(new SnapshotInput.Received(Bytes.utf8("a"), new SnapshotMessage.Hello(3)));
+        assertThat(net.process("b").recorded)
+                .extracting(SnapshotMessage.SnapshotId::number)
+                .containsExactly(1L, 2L, 3L);
+    }
+
+    @Test
     void a_red_message_that_overtakes_the_count_makes_the_receiver_record_before_it() {
         net.link("a", "b");
         net.settle();
