@@ -12,8 +12,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * The traces that a job's peers record, timed by the world's clock: the wall clock, or virtual time from 1 January
@@ -92,15 +96,24 @@ public final class JobTraces implements AutoCloseable {
         }
     }
 
-    /** Begins a root span with IDs like those of {@link #moment}, and returns the action that ends it. */
-    Runnable begin(String trace, String peer, String name, SpanRecord.Kind kind) {
+    /**
+     * Begins a root span with IDs like those of {@link #moment}, and returns the action that ends it.
+     *
+     * @param error asked when the span ends; it gives a reason if the operation has failed
+     */
+    Runnable begin(String trace, String peer, String name, SpanRecord.Kind kind, Supplier<Optional<String>> error) {
         TraceContext context = context(trace, name);
         if (!tracer.samples(context)) {
             return () -> {};
         }
         long startNs = tracer.nowNs();
-        return tracer.begin(
-                attributes -> SpanRecord.of(context, 0, peer, name, kind, startNs, tracer.nowNs(), attributes));
+        return tracer.begin(attributes -> {
+            SortedMap<String, String> all = new TreeMap<>(attributes);
+            Optional<String> reason = error.get();
+            reason.ifPresent(text -> all.put("error", text));
+            return new SpanRecord(
+                    context, 0, peer, name, kind, startNs, tracer.nowNs(), all, List.of(), reason.isPresent());
+        });
     }
 
     private TraceContext context(String trace, String span) {

@@ -15,12 +15,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * An application-level ping over SRP. It uses STREAM if the other peer is linked, and otherwise QUERY, whose response
  * returns along the relays. There is one instance per peer and group, which answers pings as soon as it is created.
  */
 public final class Pinger implements AutoCloseable {
+    /** The error of a ping's span if no PONG has arrived. */
+    static final String NO_ANSWER = "no answer";
+
     private static final String EVENT = "ping";
 
     private final World world;
@@ -87,9 +91,16 @@ public final class Pinger implements AutoCloseable {
     private Optional<Duration> pong(Bytes target, Duration timeout, JobClock clock) {
         boolean linked = peer.srpLink(target).isPresent();
         String id = peer.label() + "-" + (linked ? unicasts.getAndIncrement() : "query-" + queries.getAndIncrement());
-        Optional<Runnable> endSpan = traces.map(known -> known.begin("ping " + id, peer.label(), "PING", Kind.CLIENT));
+        AtomicReference<Optional<String>> error = new AtomicReference<>(Optional.empty());
+        Optional<Runnable> endSpan =
+                traces.map(known -> known.begin("ping " + id, peer.label(), "PING", Kind.CLIENT, error::get));
         try {
-            return linked ? byUnicast(id, target, timeout, clock) : byQuery(target, timeout, clock);
+            Optional<Duration> answered =
+                    linked ? byUnicast(id, target, timeout, clock) : byQuery(target, timeout, clock);
+            if (answered.isEmpty()) {
+                error.set(Optional.of(NO_ANSWER));
+            }
+            return answered;
         } finally {
             endSpan.ifPresent(Runnable::run);
         }

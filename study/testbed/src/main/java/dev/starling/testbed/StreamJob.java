@@ -286,7 +286,10 @@ public final class StreamJob extends AbstractJob<StreamJob.Member> implements Ma
         return counts.pinged(Traced.call(traces.tracer(), source.peer.label(), "PING", SpanRecord.Kind.CLIENT, span -> {
             Optional<Duration> rtt =
                     clock.retry(() -> pong(source, target, source.number + "-" + to), Optional::isEmpty);
-            span.event(rtt.isPresent() ? "PONG" : "no answer", "");
+            span.event(rtt.isPresent() ? "PONG" : Pinger.NO_ANSWER, "");
+            if (rtt.isEmpty() && span instanceof Traced traced) {
+                traced.fail(Pinger.NO_ANSWER);
+            }
             if (!linked && !plan.wants(Topology.Edge.of(from, to))) {
                 // The connection was opened only for this ping and is not part of the topology.
                 sever(source, other);

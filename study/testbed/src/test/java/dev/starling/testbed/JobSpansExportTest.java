@@ -1,6 +1,7 @@
 package dev.starling.testbed;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import dev.starling.core.SpanRecord;
 import dev.starling.net.RealWorld;
@@ -94,6 +95,21 @@ final class JobSpansExportTest {
                 .extracting(span -> span.context().traceId())
                 .hasSize(2)
                 .doesNotHaveDuplicates();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"UDP", "TCP"})
+    void only_a_ping_without_a_response_has_a_failed_span(Transport transport) {
+        List<SpanRecord> spans = spansOf(transport, "line", (world, job) -> {
+            assertThat(job.ping(0, 1)).isPresent();
+            job.cut(0, 1);
+            assertThat(job.ping(0, 1)).isEmpty();
+        });
+
+        assertThat(spans)
+                .filteredOn(span -> span.name().equals("PING"))
+                .extracting(SpanRecord::failed, span -> span.attributes().getOrDefault("error", ""))
+                .containsExactly(tuple(false, ""), tuple(true, "no answer"));
     }
 
     @Test

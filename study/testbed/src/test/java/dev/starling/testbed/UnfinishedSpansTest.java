@@ -15,6 +15,7 @@ import dev.starling.trace.SpanSink;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
@@ -179,7 +180,7 @@ final class UnfinishedSpansTest {
         try (World world = MainJob.simulatedWorld(1);
                 JobTraces traces = traces(world)) {
             begin(traces, "open");
-            Runnable endPing = traces.begin("ping 1", "peer-0", "PING", SpanRecord.Kind.CLIENT);
+            Runnable endPing = traces.begin("ping 1", "peer-0", "PING", SpanRecord.Kind.CLIENT, Optional::empty);
             afterExport = () -> {
                 afterExport = () -> {};
                 endPing.run();
