@@ -248,6 +248,9 @@ public final class TestbedCommand extends CliCommand {
                     "Do not open the web page in a browser. None is opened with --json or --once, without a terminal, or without a desktop.")
     private boolean noBrowser;
 
+    /** Whether an exporter has lost spans in any run. A later run that the page starts does not undo that. */
+    private boolean spansLost;
+
     public TestbedCommand(Shell shell) {
         super(shell);
     }
@@ -371,7 +374,7 @@ public final class TestbedCommand extends CliCommand {
                     exitCode = ExitCode.DONE;
                 }
             }
-            return exitCode;
+            return spansLost ? ExitCode.FAILED : exitCode;
         } finally {
             progress.clear();
         }
@@ -443,8 +446,8 @@ public final class TestbedCommand extends CliCommand {
                 }
             }
             recording.line(Recording.end(world));
-            boolean allExported = losses.finish();
-            return (played || summary.ok()) && started && allExported ? ExitCode.DONE : ExitCode.FAILED;
+            spansLost |= !losses.finish();
+            return (played || summary.ok()) && started ? ExitCode.DONE : ExitCode.FAILED;
         }
     }
 

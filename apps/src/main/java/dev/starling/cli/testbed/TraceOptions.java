@@ -6,6 +6,7 @@ import dev.starling.cli.frame.FractionConverter;
 import dev.starling.cli.frame.Shell;
 import dev.starling.net.FileProblems;
 import dev.starling.peer.World;
+import dev.starling.peer.http.UrlText;
 import dev.starling.testbed.JobTraces;
 import dev.starling.trace.JsonLinesExporter;
 import dev.starling.trace.OtlpExporter;
@@ -68,6 +69,7 @@ final class TraceOptions {
      * @throws CommandFailed if the file cannot be written
      */
     JobTraces open(Shell shell, World world, long seed, double share) {
+        Map<String, String> headers = otlp == null ? Map.of() : headers(shell.variable("OTEL_EXPORTER_OTLP_HEADERS"));
         List<SpanSink> sinks = new ArrayList<>();
         if (file != null) {
             try {
@@ -78,7 +80,7 @@ final class TraceOptions {
             }
         }
         if (otlp != null) {
-            sinks.add(new OtlpExporter(URI.create(otlp), headers(shell.variable("OTEL_EXPORTER_OTLP_HEADERS"))));
+            sinks.add(new OtlpExporter(URI.create(otlp), headers));
         }
         if (zipkin != null) {
             sinks.add(new ZipkinExporter(URI.create(zipkin)));
@@ -114,16 +116,23 @@ final class TraceOptions {
         for (String pair : variable.split(",")) {
             int equals = pair.indexOf('=');
             if (equals > 0) {
-                headers.put(
-                        pair.substring(0, equals).strip(),
-                        URLDecoder.decode(
-                                pair.substring(equals + 1).strip().replace("+", "%2B"), StandardCharsets.UTF_8));
+                String key = pair.substring(0, equals).strip();
+                headers.put(key, decode(key, pair.substring(equals + 1).strip()));
             } else if (!pair.isBlank()) {
                 throw new CommandFailed(
                         "OTEL_EXPORTER_OTLP_HEADERS must have the form key=value,key=value; a part of it has no equals sign");
             }
         }
         return headers;
+    }
+
+    private static String decode(String key, String value) {
+        try {
+            return URLDecoder.decode(value.replace("+", "%2B"), StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException malformed) {
+            throw new CommandFailed("in OTEL_EXPORTER_OTLP_HEADERS, the value of " + Excerpt.quote(key)
+                    + " has a percent sign without two hexadecimal digits; write that sign as %25");
+        }
     }
 
     /** Validates the options before anything is opened. */
@@ -140,8 +149,8 @@ final class TraceOptions {
 
     private static void check(CliCommand command, String option, @Nullable String url) {
         if (url != null && !isHttpUrl(url)) {
-            throw command.usage(option + " takes an http or https URL with a host and a port up to " + Ports.MAX
-                    + ", not " + Excerpt.quote(url));
+            throw command.usage(option + " takes an http or https URL with a host and a port from 1 to " + Ports.MAX
+                    + ", not " + Excerpt.quote(UrlText.redact(url)));
         }
     }
 
@@ -150,6 +159,7 @@ final class TraceOptions {
             URI url = new URI(text);
             return List.of("http", "https").contains(String.valueOf(url.getScheme()))
                     && url.getHost() != null
+                    && url.getPort() != 0
                     && url.getPort() <= Ports.MAX;
         } catch (URISyntaxException malformed) {
             return false;

@@ -84,6 +84,8 @@ class TestbedTracesTest {
         "--zipkin=ftp://x, --zipkin takes an http",
         "--zipkin=127.0.0.1:9411, --zipkin takes an http",
         "--otlp=http://127.0.0.1:99999, --otlp takes an http",
+        "--otlp=http://127.0.0.1:0, --otlp takes an http",
+        "--otlp=ftp://user:secret@x, ftp://user:***@x",
         "--otlp=x, --otlp takes an http",
         "--trace-rate=2, between 0 and 1"
     })
@@ -100,6 +102,15 @@ class TestbedTracesTest {
         // No span is sampled, so the exporter connects to nothing.
         Result result = Cli.run("testbed", "--simulated", "--once", "--peers=2", "--trace-rate=0", option);
         assertThat(result.exitCode()).as(result.err()).isZero();
+    }
+
+    @Test
+    void a_malformed_header_value_is_explained_but_not_shown() {
+        Result result = new Cli()
+                .variable("OTEL_EXPORTER_OTLP_HEADERS", "x-key=secret%zz")
+                .call("testbed", "--simulated", "--once", "--otlp=http://127.0.0.1:1");
+        assertThat(result.exitCode()).isEqualTo(1);
+        assertThat(result.err()).contains("x-key", "%25").doesNotContain("internal error", "secret");
     }
 
     @Test

@@ -11,9 +11,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import javax.net.ssl.SSLHandshakeException;
 
 /**
- * Posts batches to a collector. It retries connection failures and the statuses that OTLP defines as retryable (429,
+ * Posts batches to a collector. It retries failed or broken connections and the statuses that OTLP defines as retryable (429,
  * 502, 503, 504), honouring Retry-After and otherwise using exponential backoff.
  */
 final class CollectorClient implements AutoCloseable {
@@ -24,6 +25,9 @@ final class CollectorClient implements AutoCloseable {
     private static final long LONGEST_MS = 60_000;
 
     private final URI target;
+    /** The target for messages. It lacks the user information and the query, which may hold secrets. */
+    private final String name;
+
     private final String contentType;
     private final Map<String, List<String>> headers;
     private final HttpClient client =
@@ -33,6 +37,7 @@ final class CollectorClient implements AutoCloseable {
 
     CollectorClient(URI target, String contentType, Map<String, List<String>> headers) {
         this.target = target;
+        name = target.toString().replaceFirst("[?#].*$", "").replaceFirst("//[^/]*@", "//");
         this.contentType = contentType;
         this.headers = headers;
     }
@@ -51,24 +56,19 @@ final class CollectorClient implements AutoCloseable {
      * @throws IOException with the server's last status, or the reason why it did not respond
      */
     byte[] send(byte[] body) throws IOException, InterruptedException {
-        HttpRequest.Builder request = HttpRequest.newBuilder(target)
-                .timeout(TIMEOUT)
-                .header("Content-Type", contentType)
-                .POST(HttpRequest.BodyPublishers.ofByteArray(body));
-        headers.forEach((name, values) -> values.forEach(value -> request.header(name, value)));
+        HttpRequest request = request(body);
         long waitMs = FIRST_MS;
         for (int tries = 1; ; tries++) {
             long askedMs = 0;
+            boolean retryable = true;
             String why;
             try {
-                HttpResponse<byte[]> answer = client.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+                HttpResponse<byte[]> answer = client.send(request, HttpResponse.BodyHandlers.ofByteArray());
                 if (answer.statusCode() < 300) {
                     return answer.body();
                 }
-                why = target + " answered " + answer.statusCode();
-                if (!RETRYABLE.contains(answer.statusCode())) {
-                    throw new IOException(why);
-                }
+                why = name + " answered " + answer.statusCode();
+                retryable = RETRYABLE.contains(answer.statusCode());
                 askedMs = 1000
                         * answer.headers()
                                 .firstValue("Retry-After")
@@ -76,15 +76,36 @@ final class CollectorClient implements AutoCloseable {
                                 .map(Long::parseLong)
                                 .orElse(0L);
             } catch (ConnectException e) {
-                why = "cannot connect to " + target;
+                why = "cannot connect to " + name;
             } catch (HttpTimeoutException e) {
-                why = target + " did not answer within " + TIMEOUT.toSeconds() + " s";
+                why = name + " did not answer within " + TIMEOUT.toSeconds() + " s";
+            } catch (SSLHandshakeException e) {
+                why = "the TLS handshake with " + name + " failed: " + e.getMessage();
+            } catch (IOException e) {
+                why = "the connection to " + name + " ended without a valid response";
             }
-            if (tries == TRIES || askedMs > LONGEST_MS || !awaitNext(waitMs, askedMs)) {
+            if (!retryable || tries == TRIES || askedMs > LONGEST_MS || !awaitNext(waitMs, askedMs)) {
                 throw new IOException(why);
             }
             waitMs *= 2;
         }
+    }
+
+    private HttpRequest request(byte[] body) throws IOException {
+        HttpRequest.Builder request = HttpRequest.newBuilder(target)
+                .timeout(TIMEOUT)
+                .header("Content-Type", contentType)
+                .POST(HttpRequest.BodyPublishers.ofByteArray(body));
+        for (Map.Entry<String, List<String>> header : headers.entrySet()) {
+            try {
+                header.getValue().forEach(value -> request.header(header.getKey(), value));
+            } catch (IllegalArgumentException invalid) {
+                // The JDK's message quotes the value, which is often a secret.
+                throw new IOException("the header " + header.getKey() + " for " + name
+                        + " has a reserved name or a character that HTTP does not allow");
+            }
+        }
+        return request.build();
     }
 
     /**
