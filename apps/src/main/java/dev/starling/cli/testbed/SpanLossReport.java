@@ -9,9 +9,12 @@ import java.util.List;
 final class SpanLossReport implements AutoCloseable {
     private final JobTraces traces;
     private final Console console;
+    private final boolean toServers;
     private boolean finished;
 
-    SpanLossReport(JobTraces traces, Console console) {
+    /** @param toServers whether an exporter sends spans over the network, which can delay the end of the run */
+    SpanLossReport(JobTraces traces, boolean toServers, Console console) {
+        this.toServers = toServers;
         this.traces = traces;
         this.console = console;
     }
@@ -33,6 +36,9 @@ final class SpanLossReport implements AutoCloseable {
     @Override
     public void close() {
         if (!finished) {
+            if (toServers) {
+                console.note("sending the remaining spans; they are lost if you press Ctrl-C now");
+            }
             finish();
         }
     }

@@ -414,7 +414,7 @@ public final class TestbedCommand extends CliCommand {
                 MainJob job = MainJob.of(
                         world, settings, ScenarioReporter.watched(progress, stop), traces, once ? Watch.NONE : log);
                 // The traces end before the peers close, which would otherwise appear in them as failures.
-                SpanLossReport losses = new SpanLossReport(traces, console)) {
+                SpanLossReport losses = new SpanLossReport(traces, tracing.sendsToServers(), console)) {
             recording.head(
                     Recording.withTraceRate(Recording.head(file.simulated(), settings, file.links()), traceRate));
             Duration began = world.elapsed();

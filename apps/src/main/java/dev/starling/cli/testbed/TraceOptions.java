@@ -99,6 +99,10 @@ final class TraceOptions {
         }
     }
 
+    boolean sendsToServers() {
+        return otlp != null || zipkin != null;
+    }
+
     double rate() {
         return rate;
     }

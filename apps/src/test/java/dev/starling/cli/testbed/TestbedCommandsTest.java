@@ -113,6 +113,7 @@ class TestbedCommandsTest {
             }
             Result result = byCtrlC ? running.stop() : running.end();
             assertThat(result.exitCode()).isEqualTo(byCtrlC ? 130 : 1);
+            assertThat(result.err().contains("sending the remaining spans")).isEqualTo(byCtrlC);
             assertThat(result.err()).containsOnlyOnce("spans were lost");
         }
     }
