@@ -100,6 +100,25 @@ final class GradualRemovalTest {
     }
 
     @Test
+    void an_edit_writes_the_whole_document_again_if_only_its_journal_was_removed() throws IOException {
+        Path copy = state.resolveSibling("copy");
+        try (StateFolder folder = StateFolder.open(state);
+                World world = RealWorld.open()) {
+            OpenDocument document = Documents.on(peer(world, folder)).open("edited", "secret");
+            append(document, "before");
+            remove("shelves");
+            append(document, " and after");
+            // Closing the document would write a snapshot, which a killed process does not.
+            Files.move(state.resolve("shelves"), Files.createDirectory(copy).resolve("shelves"));
+        }
+        try (StateFolder folder = StateFolder.open(copy);
+                World world = RealWorld.open()) {
+            assertThat(text(Documents.on(peer(world, folder)).open("edited", "secret")))
+                    .isEqualTo("before and after");
+        }
+    }
+
+    @Test
     void a_caller_waits_for_the_snapshot_with_which_another_thread_has_restored_the_document() throws IOException {
         Queue<Runnable> beforeAnswers = new ConcurrentLinkedQueue<>();
         AtomicInteger answers = new AtomicInteger();

@@ -158,22 +158,24 @@ final class DiskFolder implements LogFolder {
 
     @Override
     public LogFile open(String name) throws IOException {
-        Path file = root.resolve(name);
-        // Creating a tracked file again would hide that its content has been lost.
-        FileChannel channel =
-                watch.contains(file) ? FileChannel.open(file, StandardOpenOption.WRITE) : openOrCreate(file);
-        watch.add(file);
-        return new DiskFile(channel);
-    }
-
-    private FileChannel openOrCreate(Path file) throws IOException {
-        Set<StandardOpenOption> writing = Set.of(StandardOpenOption.WRITE, StandardOpenOption.CREATE);
         try {
-            return FileChannel.open(file, writing, OwnerOnly.file(root));
+            return open(name, Set.of(StandardOpenOption.WRITE, StandardOpenOption.CREATE));
         } catch (NoSuchFileException noFolderYet) {
             create();
-            return FileChannel.open(file, writing, OwnerOnly.file(root));
+            return open(name, Set.of(StandardOpenOption.WRITE, StandardOpenOption.CREATE));
         }
+    }
+
+    @Override
+    public LogFile openExisting(String name) throws IOException {
+        return open(name, Set.of(StandardOpenOption.WRITE));
+    }
+
+    private LogFile open(String name, Set<StandardOpenOption> options) throws IOException {
+        Path file = root.resolve(name);
+        FileChannel channel = FileChannel.open(file, options, OwnerOnly.file(root));
+        watch.add(file);
+        return new DiskFile(channel);
     }
 
     @Override

@@ -186,10 +186,11 @@ public final class FolderState implements AutoCloseable {
             watch.add(folder.root().resolve(IdentityFile.NAME));
         }
         restoring = false;
-        storeWarnings.accept("the state folder " + folder.root()
-                + " was removed while its peer was running. It has been created again"
-                + (written ? ", with the same secret key" : "")
-                + "; the packets that it held are lost. To delete it for good, stop the peer first.");
+        storeWarnings.accept(
+                "the state folder " + folder.root()
+                        + " was removed while its peer was running. It has been created again"
+                        + (written ? ", with the same secret key" : "")
+                        + "; its cached packets and all documents that are not open are lost. To delete it for good, stop the peer first.");
         return true;
     }
 

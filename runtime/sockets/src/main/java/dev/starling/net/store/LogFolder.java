@@ -18,6 +18,15 @@ interface LogFolder {
     /** Opens a file for writing. A missing file or folder is created, readable only by its owner. */
     LogFile open(String name) throws IOException;
 
+    /**
+     * Opens a file whose content the caller continues.
+     *
+     * @throws java.nio.file.NoSuchFileException if it has been removed; creating it again would hide that loss
+     */
+    default LogFile openExisting(String name) throws IOException {
+        return open(name);
+    }
+
     void delete(String name) throws IOException;
 
     /** Renames a file atomically, replacing any file with the new name. */

@@ -38,11 +38,6 @@ final class RemovalWatch {
         files.remove(file);
     }
 
-    /** Returns whether a file should exist. */
-    boolean contains(Path file) {
-        return active && files.contains(file);
-    }
-
     /** Returns whether a tracked file is missing. If none is, the watch ends once its period is over. */
     boolean hasMissingFile(long nowNs) throws IOException {
         if (!active) {

@@ -443,7 +443,7 @@ final class SegmentLog implements Closeable {
         }
         written = newest.size;
         tail = new Tail(newest.number, newest.size);
-        active = folder.open(newest.name());
+        active = folder.openExisting(newest.name());
         active.truncate(newest.size);
         // The previous run may not have synced the data or the directory entry, so the next sync includes both.
         unforced = true;

@@ -62,7 +62,7 @@ final class RemovalWatchTest {
         folder.open("journal").close();
         removeFromOutside("journal");
 
-        assertThatExceptionOfType(NoSuchFileException.class).isThrownBy(() -> folder.open("journal"));
+        assertThatExceptionOfType(NoSuchFileException.class).isThrownBy(() -> folder.openExisting("journal"));
         assertThat(watch.hasMissingFile(1)).isTrue();
     }
 
