@@ -12,7 +12,11 @@ final class SpanLossReport implements AutoCloseable {
     private final boolean toServers;
     private boolean finished;
 
-    /** @param toServers whether an exporter sends spans over the network, which can delay the end of the run */
+    /**
+     * Creates the report of one run.
+     *
+     * @param toServers whether an exporter sends spans over the network, which can delay the end of the run
+     */
     SpanLossReport(JobTraces traces, boolean toServers, Console console) {
         this.toServers = toServers;
         this.traces = traces;

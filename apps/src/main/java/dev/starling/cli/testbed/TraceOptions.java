@@ -25,11 +25,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that export a testbed's trace spans. */
 final class TraceOptions {
+    /** A token, as RFC 9110 §5.6.2 defines it. */
+    private static final Pattern HEADER_NAME = Pattern.compile("[!#$%&'*+.^_`|~0-9A-Za-z-]+");
+
     @Option(
             names = "--trace",
             paramLabel = "FILE",
@@ -119,12 +123,13 @@ final class TraceOptions {
         Map<String, String> headers = new TreeMap<>();
         for (String pair : variable.split(",")) {
             int equals = pair.indexOf('=');
-            if (equals > 0) {
-                String key = pair.substring(0, equals).strip();
+            String key = pair.substring(0, Math.max(equals, 0)).strip();
+            // In "Authorization: Basic YQ==", the text before the equals sign is a secret, which no message may quote.
+            if (HEADER_NAME.matcher(key).matches()) {
                 headers.put(key, decode(key, pair.substring(equals + 1).strip()));
             } else if (!pair.isBlank()) {
                 throw new CommandFailed(
-                        "OTEL_EXPORTER_OTLP_HEADERS must have the form key=value,key=value; a part of it has no equals sign");
+                        "OTEL_EXPORTER_OTLP_HEADERS must have the form key=value,key=value; a part of it has no equals sign after a valid header name");
             }
         }
         return headers;

@@ -104,13 +104,14 @@ class TestbedTracesTest {
         assertThat(result.exitCode()).as(result.err()).isZero();
     }
 
-    @Test
-    void a_malformed_header_value_is_explained_but_not_shown() {
+    @ParameterizedTest
+    @CsvSource({"x-key=secret%zz, %25", "Authorization: Basic secret==, key=value"})
+    void a_malformed_header_is_explained_but_not_shown(String header, String advice) {
         Result result = new Cli()
-                .variable("OTEL_EXPORTER_OTLP_HEADERS", "x-key=secret%zz")
+                .variable("OTEL_EXPORTER_OTLP_HEADERS", header)
                 .call("testbed", "--simulated", "--once", "--otlp=http://127.0.0.1:1");
         assertThat(result.exitCode()).isEqualTo(1);
-        assertThat(result.err()).contains("x-key", "%25").doesNotContain("internal error", "secret");
+        assertThat(result.err()).contains(advice).doesNotContain("internal error", "secret");
     }
 
     @Test

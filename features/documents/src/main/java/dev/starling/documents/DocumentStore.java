@@ -41,8 +41,6 @@ final class DocumentStore {
     private boolean changed;
     /** Whether the journal lacks an update, so that only a snapshot can complete it. */
     private boolean incomplete;
-
-    private long repairs;
     /** The document's weight when a snapshot was last refused. Another attempt is useless until it is lighter. */
     private long refusedWeight = Long.MAX_VALUE;
 
@@ -144,11 +142,6 @@ final class DocumentStore {
         return !incomplete && !journal.isLost();
     }
 
-    /** Returns the number of snapshots that have replaced a journal in which updates were missing. */
-    long repairs() {
-        return repairs;
-    }
-
     /** Writes the document again if its files were removed while it was open, and returns whether it did. */
     boolean restoreIfLost() {
         if (closed || incomplete || !journal.isLost()) {
@@ -181,11 +174,7 @@ final class DocumentStore {
 
     private void write(byte[] snapshot) {
         boolean withinQuota = journals.reserve(name, storedSize(snapshot.length));
-        boolean repairing = !isComplete();
         if (withinQuota && journal.replace(Bytes.wrap(snapshot))) {
-            if (repairing) {
-                repairs++;
-            }
             storedBytes = storedSize(snapshot.length);
             scheduleCheck();
             changed = false;

@@ -229,21 +229,18 @@ public final class OpenDocument implements AutoCloseable {
         if (store == null) {
             return false;
         }
-        long repairs;
         synchronized (lock) {
             store.restoreIfLost();
             if (!store.isComplete()) {
                 return false;
             }
-            repairs = store.repairs();
         }
         if (!awaitDurable(timeout)) {
             return false;
         }
-        // The store may have noticed only during that write that its folder was removed, and another thread may have
-        // queued the new snapshot already.
+        // The store may have noticed only during that write that its folder was removed.
         synchronized (lock) {
-            if (!store.restoreIfLost() && store.repairs() == repairs) {
+            if (!store.restoreIfLost()) {
                 return true;
             }
         }

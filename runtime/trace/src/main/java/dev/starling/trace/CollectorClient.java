@@ -7,6 +7,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -81,8 +82,14 @@ final class CollectorClient implements AutoCloseable {
                 why = name + " did not answer within " + TIMEOUT.toSeconds() + " s";
             } catch (SSLHandshakeException e) {
                 why = "the TLS handshake with " + name + " failed: " + e.getMessage();
+                retryable = !(e.getCause() instanceof CertificateException);
             } catch (IOException e) {
                 why = "the connection to " + name + " ended without a valid response";
+                // The collector may have closed an idle connection. A retry without a delay also happens during
+                // shutdown.
+                if (tries == 1) {
+                    continue;
+                }
             }
             if (!retryable || tries == TRIES || askedMs > LONGEST_MS || !awaitNext(waitMs, askedMs)) {
                 throw new IOException(why);

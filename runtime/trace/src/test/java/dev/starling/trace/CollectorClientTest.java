@@ -15,12 +15,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A collector that closes its first connection without a response. */
+/** A collector that closes its first connections without a response. */
 @Tag("system")
 final class CollectorClientTest {
     private static final byte[] BODY = {1};
 
     private final AtomicInteger requests = new AtomicInteger();
+    private final AtomicInteger closedConnections = new AtomicInteger(2);
     private final HttpServer server;
     private final String authority;
 
@@ -28,7 +29,7 @@ final class CollectorClientTest {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
             try (exchange) {
-                if (requests.incrementAndGet() > 1) {
+                if (requests.incrementAndGet() > closedConnections.get()) {
                     exchange.sendResponseHeaders(200, -1);
                 }
             }
@@ -50,6 +51,17 @@ final class CollectorClientTest {
     @Test
     void the_batch_is_posted_again() throws IOException, InterruptedException {
         try (CollectorClient client = client(Map.of())) {
+            client.send(BODY);
+        }
+
+        assertThat(requests).hasValue(3);
+    }
+
+    @Test
+    void the_last_batch_is_posted_once_more() throws IOException, InterruptedException {
+        closedConnections.set(1);
+        try (CollectorClient client = client(Map.of())) {
+            client.beginShutdown();
             client.send(BODY);
         }
 

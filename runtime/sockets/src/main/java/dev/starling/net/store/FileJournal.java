@@ -250,7 +250,7 @@ final class FileJournal implements Journal {
         if (length == UNKNOWN) {
             read();
         }
-        try (LogFile file = openForAppend()) {
+        try (LogFile file = folder.open(NAME)) {
             file.truncate(length);
             file.write(ByteBuffer.wrap(frames), length);
             file.force();
@@ -260,19 +260,6 @@ final class FileJournal implements Journal {
             linked = true;
         }
         length += frames.length;
-    }
-
-    private LogFile openForAppend() throws IOException {
-        if (length > 0) {
-            try {
-                return folder.openExisting(NAME);
-            } catch (NoSuchFileException removed) {
-                warnings.accept(path() + " was removed while it was in use, and is written again.");
-                renewed();
-                length = 0;
-            }
-        }
-        return folder.open(NAME);
     }
 
     private void replaceFile(byte[] frames) throws IOException {
@@ -299,7 +286,7 @@ final class FileJournal implements Journal {
         linked = frames.length > 0;
     }
 
-    /** Resets the file state after the file or the whole state folder was removed. */
+    /** Resets the file state after the state folder was removed and has been created again. */
     void renewed() {
         fileLock.lock();
         lock.lock();
