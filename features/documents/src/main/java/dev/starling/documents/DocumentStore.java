@@ -142,14 +142,17 @@ final class DocumentStore {
         return !incomplete && !journal.isLost();
     }
 
-    /** Writes the document again if its files were removed while it was open, and returns whether it did. */
-    boolean restoreIfLost() {
-        if (closed || incomplete || !journal.isLost()) {
-            return false;
+    /** Returns how often the document's files were removed while it was open. */
+    long losses() {
+        return journal.losses();
+    }
+
+    /** Writes the document again if its files were removed while it was open. */
+    void restoreIfLost() {
+        if (!closed && !incomplete && journal.isLost()) {
+            incomplete = true;
+            write(document.encodeState());
         }
-        incomplete = true;
-        write(document.encodeState());
-        return true;
     }
 
     /** Removes the quota for browsers' rooms from this document, because the local application has opened it too. */

@@ -229,7 +229,9 @@ public final class OpenDocument implements AutoCloseable {
         if (store == null) {
             return false;
         }
+        long losses;
         synchronized (lock) {
+            losses = store.losses();
             store.restoreIfLost();
             if (!store.isComplete()) {
                 return false;
@@ -240,7 +242,7 @@ public final class OpenDocument implements AutoCloseable {
         }
         // The store may have noticed only during that write that its folder was removed.
         synchronized (lock) {
-            if (!store.restoreIfLost()) {
+            if (store.losses() == losses) {
                 return true;
             }
         }

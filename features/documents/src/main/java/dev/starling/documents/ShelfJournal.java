@@ -109,6 +109,11 @@ final class ShelfJournal implements Journal {
     }
 
     @Override
+    public long losses() {
+        return shelf instanceof Source source ? source.journal().losses() : 0;
+    }
+
+    @Override
     public boolean hasUnread() {
         return shelf instanceof Source source && source.journal().hasUnread();
     }

@@ -100,21 +100,26 @@ final class GradualRemovalTest {
     }
 
     @Test
-    void an_edit_writes_the_whole_document_again_if_only_its_journal_was_removed() throws IOException {
+    void one_edit_restores_all_open_documents_if_only_their_journals_were_removed() throws IOException {
         Path copy = state.resolveSibling("copy");
         try (StateFolder folder = StateFolder.open(state);
                 World world = RealWorld.open()) {
-            OpenDocument document = Documents.on(peer(world, folder)).open("edited", "secret");
+            Documents documents = Documents.on(peer(world, folder));
+            OpenDocument document = documents.open("edited", "secret");
+            OpenDocument unchanged = documents.open("unchanged", "secret");
             append(document, "before");
+            append(unchanged, "once");
             remove("shelves");
             append(document, " and after");
+            assertThat(unchanged.awaitStored(DISK)).isTrue();
             // Closing the document would write a snapshot, which a killed process does not.
             Files.move(state.resolve("shelves"), Files.createDirectory(copy).resolve("shelves"));
         }
         try (StateFolder folder = StateFolder.open(copy);
                 World world = RealWorld.open()) {
-            assertThat(text(Documents.on(peer(world, folder)).open("edited", "secret")))
-                    .isEqualTo("before and after");
+            Documents documents = Documents.on(peer(world, folder));
+            assertThat(text(documents.open("edited", "secret"))).isEqualTo("before and after");
+            assertThat(text(documents.open("unchanged", "secret"))).isEqualTo("once");
         }
     }
 

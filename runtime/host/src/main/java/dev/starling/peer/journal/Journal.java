@@ -42,6 +42,11 @@ public interface Journal {
         return false;
     }
 
+    /** Returns how often stored entries have vanished. Unlike {@link #isLost}, a replacement does not reset it. */
+    default long losses() {
+        return 0;
+    }
+
     /** Returns whether {@link #entries} has left entries out because it could not read them. They survive a {@link #replace}. */
     default boolean hasUnread() {
         return false;

@@ -168,7 +168,12 @@ final class DiskFolder implements LogFolder {
 
     @Override
     public LogFile openExisting(String name) throws IOException {
-        return open(name, Set.of(StandardOpenOption.WRITE));
+        try {
+            return open(name, Set.of(StandardOpenOption.WRITE));
+        } catch (NoSuchFileException removed) {
+            watch.suspect(root.resolve(name));
+            throw removed;
+        }
     }
 
     private LogFile open(String name, Set<StandardOpenOption> options) throws IOException {

@@ -45,6 +45,7 @@ final class FileJournal implements Journal {
     private boolean unread;
 
     private boolean lost;
+    private long losses;
 
     /**
      * Creates the journal without reading it.
@@ -199,6 +200,16 @@ final class FileJournal implements Journal {
         }
     }
 
+    @Override
+    public long losses() {
+        lock.lock();
+        try {
+            return losses;
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** Returns whether there is something to write. */
     boolean isWaiting() {
         lock.lock();
@@ -250,7 +261,7 @@ final class FileJournal implements Journal {
         if (length == UNKNOWN) {
             read();
         }
-        try (LogFile file = folder.open(NAME)) {
+        try (LogFile file = length > 0 ? folder.openExisting(NAME) : folder.open(NAME)) {
             file.truncate(length);
             file.write(ByteBuffer.wrap(frames), length);
             file.force();
@@ -286,16 +297,17 @@ final class FileJournal implements Journal {
         linked = frames.length > 0;
     }
 
-    /** Resets the file state after the state folder was removed and has been created again. */
+    /** Resets the file state after the state folder was restored. A damaged or unread file may still exist, and stays protected. */
     void renewed() {
         fileLock.lock();
         lock.lock();
         try {
-            lost |= length > 0 && !replacing;
+            if (length > 0) {
+                losses++;
+                lost |= !replacing;
+            }
             length = UNKNOWN;
             linked = false;
-            damaged = false;
-            unread = false;
         } finally {
             lock.unlock();
             fileLock.unlock();

@@ -23,7 +23,7 @@ public final class FolderState implements AutoCloseable {
     private final ReentrantLock guard = new ReentrantLock();
     private @Nullable Identity identity;
     private @Nullable FolderStore store;
-    /** Whether a restoration has renewed the lock but failed afterwards. Only the store's thread uses it. */
+    /** Whether a restoration has begun but not finished. Only the store's thread uses it. */
     private boolean restoring;
 
     private FolderState(DiskFolder folder, @Nullable FolderLock lock, Consumer<? super String> warnings) {
@@ -188,9 +188,9 @@ public final class FolderState implements AutoCloseable {
         restoring = false;
         storeWarnings.accept(
                 "the state folder " + folder.root()
-                        + " was removed while its peer was running. It has been created again"
+                        + " was removed while its peer was running, wholly or in part. It has been created again"
                         + (written ? ", with the same secret key" : "")
-                        + "; its cached packets and all documents that are not open are lost. To delete it for good, stop the peer first.");
+                        + "; its cached packets and all documents that are not open may be lost. To delete it for good, stop the peer first.");
         return true;
     }
 

@@ -19,7 +19,7 @@ interface LogFolder {
     LogFile open(String name) throws IOException;
 
     /**
-     * Opens a file whose content the caller continues.
+     * Opens a file whose content the caller continues. The default suits a folder from which no other program removes files.
      *
      * @throws java.nio.file.NoSuchFileException if it has been removed; creating it again would hide that loss
      */

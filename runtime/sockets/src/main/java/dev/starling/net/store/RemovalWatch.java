@@ -5,11 +5,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the files that a peer uses after its state folder was restored. A recursive removal deletes the lock file at
  * any point of its work, so it may go on to delete what was restored. Outside that period, the watch costs nothing.
- * Any thread may report a file; only the store's thread starts and checks the watch.
+ * Any thread may add or remove a file; only the store's thread calls the other methods.
  */
 final class RemovalWatch {
     /** The time without a further loss after which the removal counts as finished. */
@@ -18,10 +19,12 @@ final class RemovalWatch {
     private final Set<Path> files = ConcurrentHashMap.newKeySet();
     private volatile boolean active;
     private long startedNs;
+    private @Nullable Path suspected;
 
     /** Starts a new period, and forgets the files of the previous one. */
     void start(long nowNs) {
         files.clear();
+        suspected = null;
         startedNs = nowNs;
         active = true;
     }
@@ -38,8 +41,17 @@ final class RemovalWatch {
         files.remove(file);
     }
 
-    /** Returns whether a tracked file is missing. If none is, the watch ends once its period is over. */
+    /** Notes, also outside the period, that a write has not found its file. The disk may only have been absent for a moment. */
+    void suspect(Path file) {
+        suspected = file;
+    }
+
+    /** Returns whether a tracked or suspected file is missing. If none is, the watch ends once its period is over. */
     boolean hasMissingFile(long nowNs) throws IOException {
+        if (suspected != null && !FileTrees.exists(suspected)) {
+            return true;
+        }
+        suspected = null;
         if (!active) {
             return false;
         }

@@ -231,7 +231,8 @@ final class StateWriter {
         } catch (IOException e) {
             failed(e, nowNs);
             backlog.trim();
-            return false;
+            // This write may be the first sign of a removal. The second call is in the backoff, so there is no third.
+            return asked && !last && !backingOff && failedOnMissingFile && commit(List.of(), null, asked, last, nowNs);
         }
         if (failing) {
             failing = false;

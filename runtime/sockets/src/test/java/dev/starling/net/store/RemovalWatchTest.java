@@ -67,6 +67,20 @@ final class RemovalWatchTest {
     }
 
     @Test
+    void a_file_that_an_append_has_missed_is_no_loss_if_it_returns() throws IOException {
+        write("journal");
+        assertThat(watch.hasMissingFile(RemovalWatch.DURATION_NS)).isFalse();
+        Path journal = folder.root().resolve("journal");
+        Path away = Files.move(journal, journal.resolveSibling("away"));
+        assertThatExceptionOfType(NoSuchFileException.class).isThrownBy(() -> folder.openExisting("journal"));
+        assertThat(watch.hasMissingFile(RemovalWatch.DURATION_NS)).isTrue();
+
+        Files.move(away, journal);
+
+        assertThat(watch.hasMissingFile(RemovalWatch.DURATION_NS)).isFalse();
+    }
+
+    @Test
     void a_loss_is_found_although_the_first_check_comes_after_the_period() throws IOException {
         write("whole");
         removeFromOutside("whole");
