@@ -61,16 +61,6 @@ final class Allocation {
         return true;
     }
 
-    /**
-     * Returns whether the channel can be bound to the peer, which requires that neither is bound to anything else
-     * (§12.2).
-     */
-    boolean canBind(int channel, Endpoint peer, long nowNs) {
-        Endpoint before = peers.get(channel, nowNs);
-        Integer number = channels.get(peer, nowNs);
-        return (before == null || before.equals(peer)) && (number == null || number == channel);
-    }
-
     /** Creates or refreshes a channel binding. Returns false if there are too many bindings or permissions. */
     boolean bind(int channel, Endpoint peer, long nowNs) {
         peers.expire(nowNs);

@@ -423,11 +423,20 @@ final class AllocationHandler {
     private boolean bind(ResponseWriter reply, Allocation existing, Env<? super DatagramOutput<Void>> env) {
         int channel = reply.request().port(StunAttribute.CHANNEL_NUMBER).orElse(0);
         Optional<Endpoint> peer = reply.request().xorAddress(StunAttribute.XOR_PEER_ADDRESS);
-        if (peer.isEmpty()
-                || channel < TurnCodec.CHANNEL_MIN
-                || channel > TurnCodec.OLD_CHANNEL_MAX
-                || !existing.canBind(channel, peer.get(), env.nowNs())) {
+        if (peer.isEmpty()) {
             return reject(reply, env, 400, "Bad Request");
+        }
+        // §12.2 has one code for all these mistakes, so only the reason phrase tells them apart.
+        if (channel < TurnCodec.CHANNEL_MIN || channel > TurnCodec.OLD_CHANNEL_MAX) {
+            return reject(reply, env, 400, "Invalid Channel Number");
+        }
+        Endpoint boundPeer = existing.peer(channel, env.nowNs());
+        if (boundPeer != null && !boundPeer.equals(peer.get())) {
+            return reject(reply, env, 400, "Channel Bound to Another Peer");
+        }
+        Integer boundChannel = existing.channel(peer.get(), env.nowNs());
+        if (boundChannel != null && boundChannel != channel) {
+            return reject(reply, env, 400, "Peer Bound to Another Channel");
         }
         if (refusesPeer(reply, peer.get().ip(), env)) {
             return false;

@@ -28,8 +28,8 @@ final class TurnCodec {
 
     static final int CHANNEL_MIN = 0x4000;
     static final int CHANNEL_MAX = 0x4fff;
-    /** The highest channel number that RFC 5766 clients use, including coturn's. */
-    static final int OLD_CHANNEL_MAX = 0x7ffe;
+    /** The highest channel number of RFC 5766 §11, which coturn's client uses although §11.2 excludes it. */
+    static final int OLD_CHANNEL_MAX = 0x7fff;
 
     static final int CHANNEL_HEADER_BYTES = 4;
 

@@ -302,7 +302,7 @@ class TurnServerMachineTest {
         assertThat(code(ask(ANN, TurnCodec.CHANNEL_BIND, number, peer(other)))).isEqualTo(400);
         StunAttribute another = StunAttribute.port(StunAttribute.CHANNEL_NUMBER, 0x4002);
         assertThat(code(ask(ANN, TurnCodec.CHANNEL_BIND, another, peer(PEER)))).isEqualTo(400);
-        StunAttribute none = StunAttribute.port(StunAttribute.CHANNEL_NUMBER, 0x7fff);
+        StunAttribute none = StunAttribute.port(StunAttribute.CHANNEL_NUMBER, 0x8000);
         assertThat(code(ask(ANN, TurnCodec.CHANNEL_BIND, none, peer(other)))).isEqualTo(400);
         DatagramOutput.Send<Void> sent =
                 give(ANN, TurnCodec.channelData(0x4001, new byte[] {1, 2, 3})).getFirst();
@@ -310,6 +310,37 @@ class TurnServerMachineTest {
         assertThat(sent.data()).containsExactly(1, 2, 3);
         server.handle(new DatagramInput.Received<>(4, PEER, new byte[] {9}), bench);
         assertThat(bench.sent().getFirst().data()).isEqualTo(TurnCodec.channelData(0x4001, new byte[] {9}));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0x4000", "0x4fff", "0x5000", "0x7ffe", "0x7fff"})
+    void every_channel_number_of_rfc_5766_carries_data_in_both_directions(int channel) {
+        ask(ANN, TurnCodec.ALLOCATE, UDP);
+        assertThat(code(bind(channel, PEER))).isZero();
+
+        byte[] message = TurnCodec.channelData(channel, new byte[] {9});
+        assertThat(give(ANN, message)).extracting(DatagramOutput.Send::to).containsExactly(PEER);
+        server.handle(new DatagramInput.Received<>(RelaySockets.FIRST, PEER, new byte[] {9}), bench);
+        assertThat(bench.sent().getFirst().data()).isEqualTo(message);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0x3fff, 5001, Invalid Channel Number",
+        "0x8000, 5001, Invalid Channel Number",
+        "0x4001, 5001, Channel Bound to Another Peer",
+        "0x4002, 5000, Peer Bound to Another Channel"
+    })
+    void a_rejected_channel_binding_names_the_mistake(int channel, int port, String reason) {
+        ask(ANN, TurnCodec.ALLOCATE, UDP);
+        assertThat(code(bind(0x4001, PEER))).isZero();
+
+        assertThat(bind(channel, new Endpoint(PEER.ip(), port)).failure())
+                .contains(new StunMessage.Failure(400, reason));
+    }
+
+    private StunMessage bind(int channel, Endpoint to) {
+        return ask(ANN, TurnCodec.CHANNEL_BIND, StunAttribute.port(StunAttribute.CHANNEL_NUMBER, channel), peer(to));
     }
 
     @Test
