@@ -199,14 +199,14 @@ final class AllocationHandler {
         }
         if (token.isPresent()) {
             if (reservation == null) {
-                return rejectAsFull(reply, env);
+                return rejectAsFull("reservation", reply, env);
             }
             reserved.remove(token.get(), env.nowNs());
             releaseQuota(reservation.user(), 1);
             return createAllocation(reply, user, reservation.relayPort(), env);
         }
         if (!makeRoom(user.from(), more, env)) {
-            return rejectAsFull(reply, env);
+            return rejectAsFull("allocation", reply, env);
         }
         PendingAllocation pending = new PendingAllocation(reply, user, more);
         opening.put(reply.client(), pending);
@@ -303,7 +303,7 @@ final class AllocationHandler {
         @Override
         public void onUnavailable(Env<? super DatagramOutput<Void>> env) {
             finish();
-            rejectAsFull(reply, env);
+            rejectAsFull("socket", reply, env);
         }
 
         private void finish() {
@@ -338,7 +338,7 @@ final class AllocationHandler {
             if (relayPort.isPair()) {
                 sockets.close(relayPort.next(), env);
             }
-            return rejectAsFull(reply, env);
+            return rejectAsFull("socket", reply, env);
         }
         Endpoint relayed =
                 new Endpoint(peerFilter.relayAddress(), relayPort.local().port());
@@ -414,7 +414,7 @@ final class AllocationHandler {
         }
         for (Optional<Endpoint> peer : wanted) {
             if (!existing.permit(peer.orElseThrow().ip(), env.nowNs())) {
-                return rejectAsFull(reply, env);
+                return rejectAsFull("permission", reply, env);
             }
         }
         return succeed(reply, env);
@@ -441,7 +441,9 @@ final class AllocationHandler {
         if (refusesPeer(reply, peer.get().ip(), env)) {
             return false;
         }
-        return existing.bind(channel, peer.get(), env.nowNs()) ? succeed(reply, env) : rejectAsFull(reply, env);
+        return existing.bind(channel, peer.get(), env.nowNs())
+                ? succeed(reply, env)
+                : rejectAsFull("permission", reply, env);
     }
 
     private boolean refusesPeer(ResponseWriter reply, IpAddress peer, Env<? super DatagramOutput<Void>> env) {
@@ -456,8 +458,8 @@ final class AllocationHandler {
         return false;
     }
 
-    private boolean rejectAsFull(ResponseWriter reply, Env<? super DatagramOutput<Void>> env) {
-        String request = reply.request().method() == TurnCodec.ALLOCATE ? "allocation" : "permission";
+    /** Responds with error 508. The refusal names what was unavailable, because each cause has its own remedy. */
+    private boolean rejectAsFull(String request, ResponseWriter reply, Env<? super DatagramOutput<Void>> env) {
         refusals.add(request, Refusal.FULL, reply.client().endpoint().ip());
         return reject(reply, env, 508, "Insufficient Capacity");
     }

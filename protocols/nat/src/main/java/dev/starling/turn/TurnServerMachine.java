@@ -145,7 +145,8 @@ public final class TurnServerMachine implements Machine<DatagramInput<Void>, Dat
     /**
      * Returns the refusals since the last call, for the driver to log. At most 64 are held; the counters have all. A
      * client that a full server has evicted for a new one appears with the request {@code eviction} and the reason
-     * {@link Refusal#FULL}.
+     * {@link Refusal#FULL}. With that reason, the request {@code socket} means that the system has refused a relay
+     * socket, and {@code reservation} that a reservation token is unknown or has expired.
      */
     public List<Refusal> takeRefusals() {
         return refusals.take();

@@ -454,6 +454,15 @@ class TurnServerMachineTest {
         assertThat(code(ask(PEER, TurnCodec.ALLOCATE, UDP))).isZero();
     }
 
+    @Test
+    void an_unknown_reservation_token_is_not_reported_as_the_limit_of_allocations() {
+        StunAttribute token = new StunAttribute(StunAttribute.RESERVATION_TOKEN, Bytes.wrap(new byte[8]));
+
+        assertThat(code(ask(ANN, TurnCodec.ALLOCATE, UDP, token))).isEqualTo(508);
+
+        assertThat(server.takeRefusals()).extracting(Refusal::request).containsExactly("reservation");
+    }
+
     private static Endpoint office(int client) {
         return new Endpoint(ANN.ip(), 1000 + client);
     }

@@ -7,6 +7,7 @@ import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.DatagramJob;
 import dev.starling.peer.link.DatagramRun;
 import dev.starling.peer.link.LocalNetwork;
+import dev.starling.peer.listen.DatagramServer;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -50,6 +51,9 @@ public final class UdpDatagramDriver implements DatagramDriver {
     public <C, E> DatagramRun<C> open(DatagramJob<C, E> job) {
         refuseIfClosed();
         LoopOptions options = LoopOptions.DEFAULT.datagramBytesMax(job.datagramBytesMax());
+        if (job.machine() instanceof DatagramServer) {
+            options = options.sockets(Integer.MAX_VALUE);
+        }
         Run<C, E> run = new Run<>(job, DatagramLoop.open("starling-" + job.name(), job.sockets(), options, clock));
         runs.add(run);
         if (closed) {
