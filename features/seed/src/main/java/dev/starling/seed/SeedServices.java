@@ -123,7 +123,8 @@ final class SeedServices {
         IpAddress ip = reachable(sockets.getFirst().ip()).getFirst();
         Optional<IpAddress> turnIp =
                 options.runs(SeedService.TURN) ? Optional.of(options.turnAddress.orElse(ip)) : Optional.empty();
-        // The host starts now, because its event loop needs file descriptors, and the first report may be that none are left.
+        // The host starts now, because its event loop needs file descriptors, and the first report may be that none are
+        // left.
         Optional<ProtocolHost> host = turnIp.map(any -> ProtocolHost.of(peer));
         try {
             boolean hasIpv6 = localAddresses().stream().anyMatch(local -> !local.v4());

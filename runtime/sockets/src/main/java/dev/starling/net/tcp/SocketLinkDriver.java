@@ -115,9 +115,16 @@ public final class SocketLinkDriver
         return home;
     }
 
-    /** Returns the loop for the next link. */
+    /** Returns the loop for the next link. If that loop cannot start for lack of file descriptors, the link shares the host's loop. */
     public DriverLoop next() {
-        return loops.options.homeOnly() ? home : view(loops.loop(turns.getAndIncrement()));
+        try {
+            return loops.options.homeOnly() ? home : view(loops.loop(turns.getAndIncrement()));
+        } catch (PeerException e) {
+            if (e.code() != PeerException.Code.CANNOT_BIND) {
+                throw e;
+            }
+            return home;
+        }
     }
 
     LinkOptions options() {
