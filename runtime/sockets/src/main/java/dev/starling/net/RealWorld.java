@@ -4,6 +4,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.identity.ChaCha20Poly1305;
 import dev.starling.identity.Identity;
 import dev.starling.identity.startup.DeferredBouncyCastle;
+import dev.starling.identity.startup.JdkAlgorithms;
 import dev.starling.net.discovery.DnsSettings;
 import dev.starling.net.discovery.MdnsOptions;
 import dev.starling.net.errno.Errno;
@@ -205,6 +206,7 @@ public final class RealWorld implements World {
         Peer peer = host.peer();
         peers.add(peer);
         host.openOnDemand();
+        JdkAlgorithms.loadPolicy();
         if (closed) {
             peer.close();
             refuseIfClosed();

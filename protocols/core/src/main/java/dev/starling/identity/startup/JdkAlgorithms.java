@@ -17,6 +17,7 @@ import java.security.spec.XECPrivateKeySpec;
 import java.security.spec.XECPublicKeySpec;
 import java.util.Arrays;
 import java.util.Set;
+import javax.crypto.Cipher;
 import javax.crypto.KeyAgreement;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -58,6 +59,18 @@ public final class JdkAlgorithms {
         @Override
         public void nextBytes(byte[] bytes) {
             System.arraycopy(seed, 0, bytes, 0, Math.min(seed.length, bytes.length));
+        }
+    }
+
+    /**
+     * Makes the JDK read its cryptographic policy now. It reads those files once, and if no file descriptor is free at that time, every
+     * cipher fails for the rest of the process.
+     */
+    public static void loadPolicy() {
+        try {
+            Cipher.getMaxAllowedKeyLength("AES");
+        } catch (GeneralSecurityException refused) {
+            // The JDK throws this only for a malformed name.
         }
     }
 
