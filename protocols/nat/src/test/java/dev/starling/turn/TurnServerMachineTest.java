@@ -463,6 +463,20 @@ class TurnServerMachineTest {
         assertThat(server.takeRefusals()).extracting(Refusal::request).containsExactly("reservation");
     }
 
+    @Test
+    void a_reserved_socket_that_has_failed_is_not_reported_as_the_limit_of_allocations() {
+        Bytes token = ask(ANN, TurnCodec.ALLOCATE, UDP, PAIR)
+                .value(StunAttribute.RESERVATION_TOKEN)
+                .orElseThrow();
+        server.handle(new DatagramInput.SocketFailed<>(RelaySockets.FIRST + 1, "gone"), bench);
+
+        StunMessage response =
+                ask(office(1), TurnCodec.ALLOCATE, UDP, new StunAttribute(StunAttribute.RESERVATION_TOKEN, token));
+
+        assertThat(code(response)).isEqualTo(508);
+        assertThat(server.takeRefusals()).extracting(Refusal::request).containsExactly("socket");
+    }
+
     private static Endpoint office(int client) {
         return new Endpoint(ANN.ip(), 1000 + client);
     }

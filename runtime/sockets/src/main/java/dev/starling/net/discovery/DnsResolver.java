@@ -3,6 +3,7 @@ package dev.starling.net.discovery;
 import dev.starling.discovery.DnsaddrInput;
 import dev.starling.discovery.DnsaddrOutput;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.net.loop.EventLoops;
 import dev.starling.net.socket.Uninterruptibly;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.Resolving;
@@ -45,10 +46,19 @@ public final class DnsResolver implements AutoCloseable {
         lookups = new SlowQueries(loop, settings);
     }
 
-    /** Opens a resolver with its own daemon thread. */
+    /**
+     * Opens a resolver with its own daemon thread.
+     *
+     * @throws PeerException with {@code CANNOT_BIND} if the process has no file descriptors left
+     */
     public static DnsResolver open(DnsSettings settings) {
-        EventLoopGroup group = new MultiThreadIoEventLoopGroup(
-                1, new DefaultThreadFactory("starling-dns", true), NioIoHandler.newFactory());
+        EventLoopGroup group;
+        try {
+            group = new MultiThreadIoEventLoopGroup(
+                    1, new DefaultThreadFactory("starling-dns", true), NioIoHandler.newFactory());
+        } catch (IllegalStateException e) {
+            throw EventLoops.cannotStart(e);
+        }
         return new DnsResolver(group, group.next(), settings);
     }
 

@@ -59,11 +59,23 @@ public final class EventLoops implements AutoCloseable {
         try {
             return new SingleThreadIoEventLoop(null, threads(number), transport.handlers());
         } catch (RuntimeException e) {
-            throw new PeerException(
-                    PeerException.Code.CANNOT_BIND,
-                    "cannot start an event loop: " + Errno.describe(e) + "; a loop needs three file descriptors, so "
-                            + Platform.current().openFilesAdvice(),
-                    e);
+            throw cannotStart(e);
+        }
+    }
+
+    /** Returns the exception for a loop that Netty could not create. */
+    public static PeerException cannotStart(RuntimeException cause) {
+        return new PeerException(
+                PeerException.Code.CANNOT_BIND,
+                "cannot start an event loop: " + Errno.describe(cause) + "; a loop needs three file descriptors, so "
+                        + Platform.current().openFilesAdvice(),
+                cause);
+    }
+
+    /** Rethrows an exception unless it comes from {@link #cannotStart}. A later attempt to start that loop may succeed. */
+    public static void rethrowUnlessCannotStart(PeerException failure) {
+        if (failure.code() != PeerException.Code.CANNOT_BIND) {
+            throw failure;
         }
     }
 

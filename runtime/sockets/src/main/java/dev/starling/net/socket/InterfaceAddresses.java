@@ -2,6 +2,7 @@ package dev.starling.net.socket;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
+import dev.starling.net.errno.Errno;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -18,6 +19,9 @@ import java.util.stream.Stream;
 public final class InterfaceAddresses {
     /** An address for documentation (RFC 3849), which takes the default route. */
     private static final String ANY_PUBLIC_IPV6 = "[2001:db8::1]:9";
+
+    /** The last listing. A new one needs a file descriptor, and the lack of one does not mean that the addresses have gone. */
+    private static volatile List<NetworkInterface> listed = List.of();
 
     private InterfaceAddresses() {}
 
@@ -59,9 +63,13 @@ public final class InterfaceAddresses {
 
     private static Stream<NetworkInterface> interfaces() {
         try {
-            return NetworkInterface.networkInterfaces();
+            List<NetworkInterface> current =
+                    NetworkInterface.networkInterfaces().toList();
+            listed = current;
+            return current.stream();
         } catch (SocketException e) {
-            return Stream.empty();
+            Errno errno = Errno.of(e);
+            return errno == Errno.EMFILE || errno == Errno.ENFILE ? listed.stream() : Stream.empty();
         }
     }
 }

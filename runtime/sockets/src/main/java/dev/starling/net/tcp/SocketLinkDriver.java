@@ -120,9 +120,7 @@ public final class SocketLinkDriver
         try {
             return loops.options.homeOnly() ? home : view(loops.loop(turns.getAndIncrement()));
         } catch (PeerException e) {
-            if (e.code() != PeerException.Code.CANNOT_BIND) {
-                throw e;
-            }
+            EventLoops.rethrowUnlessCannotStart(e);
             return home;
         }
     }
@@ -275,10 +273,19 @@ public final class SocketLinkDriver
             LinkAcceptor connected,
             Dialing.Failure failure) {
         return ProxyTunnel.to(host, port, proxies).map(tunnel -> {
-            DriverLoop loop = closing
-                    ? home
-                    : transport() == NettyTransport.NIO ? next() : view(loops.nioLoop(), views.length - 1);
-            TcpDialAttempt dialing = new TcpDialAttempt(this, loop, host + ", port " + port, connected, failure);
+            String target = host + ", port " + port;
+            DriverLoop loop;
+            try {
+                loop = closing
+                        ? home
+                        : transport() == NettyTransport.NIO ? next() : view(loops.nioLoop(), views.length - 1);
+            } catch (PeerException e) {
+                EventLoops.rethrowUnlessCannotStart(e);
+                TcpDialAttempt failed = new TcpDialAttempt(this, home, target, connected, failure);
+                failed.failed(LinkFault.NO_DESCRIPTOR, LinkFault.explain(e));
+                return failed;
+            }
+            TcpDialAttempt dialing = new TcpDialAttempt(this, loop, target, connected, failure);
             tunnel.open(allowed, dialing);
             return dialing;
         });
@@ -306,7 +313,13 @@ public final class SocketLinkDriver
 
     @Override
     public Resolving resolveTxt(String name, Consumer<TxtRecords> response) {
-        return loops.names().resolveTxt(name, response);
+        try {
+            return loops.names().resolveTxt(name, response);
+        } catch (PeerException e) {
+            EventLoops.rethrowUnlessCannotStart(e);
+            // The caller's timeout ends the query, as if no name server had responded.
+            return () -> {};
+        }
     }
 
     @Override
@@ -318,14 +331,13 @@ public final class SocketLinkDriver
     public Resolving resolve(
             Multiaddr address, Consumer<List<Multiaddr>> early, Consumer<? super DnsaddrOutput.Done> answer) {
         AtomicBoolean unwanted = new AtomicBoolean();
-        CompletableFuture<DnsaddrOutput.Done> asked = loops.names()
-                .resolve(
-                        address,
-                        found -> home.execute(() -> {
-                            if (!unwanted.get()) {
-                                early.accept(found);
-                            }
-                        }));
+        CompletableFuture<DnsaddrOutput.Done> asked = lookUp(
+                address,
+                found -> home.execute(() -> {
+                    if (!unwanted.get()) {
+                        early.accept(found);
+                    }
+                }));
         asked.whenComplete((done, cancelled) -> home.execute(() -> {
             if (done != null && !unwanted.get()) {
                 answer.accept(done);
@@ -335,6 +347,16 @@ public final class SocketLinkDriver
             unwanted.set(true);
             asked.cancel(false);
         };
+    }
+
+    private CompletableFuture<DnsaddrOutput.Done> lookUp(Multiaddr address, Consumer<List<Multiaddr>> early) {
+        try {
+            return loops.names().resolve(address, early);
+        } catch (PeerException e) {
+            EventLoops.rethrowUnlessCannotStart(e);
+            return CompletableFuture.completedFuture(
+                    new DnsaddrOutput.Done(List.of(), List.of(address + ": " + e.getMessage())));
+        }
     }
 
     @Override

@@ -1,17 +1,28 @@
 package dev.starling.net.tcp;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.core.IpAddress;
+import dev.starling.encoding.Multiaddr;
 import dev.starling.net.RealWorld;
+import dev.starling.net.errno.Errno;
+import dev.starling.net.http.ProxySettings;
 import dev.starling.net.loop.DriverLoop;
+import dev.starling.net.socket.InterfaceAddresses;
 import dev.starling.net.udp.WorldClock;
+import dev.starling.platform.Platform;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import javax.crypto.Cipher;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,6 +52,57 @@ class ExhaustedDescriptorsTest {
         private static int loopsOfTwoLinks(SocketLinkDriver driver) {
             DriverLoop first = driver.next();
             return first.equals(driver.next()) ? 1 : 2;
+        }
+    }
+
+    /** Prints the outcomes of a lookup and of a dial through a proxy, whose event loops cannot start. */
+    static final class LookupAndProxy {
+        private LookupAndProxy() {}
+
+        public static void main(String[] args) throws IOException, InterruptedException {
+            BlockingQueue<String> outcomes = new LinkedBlockingQueue<>();
+            // Only an epoll world needs a further loop for a proxy.
+            try (IoLoops loops =
+                            IoLoops.open(LinkOptions.DEFAULT.epoll(true), WorldClock.system(), (text, cause) -> {});
+                    SocketLinkDriver driver = loops.driver()) {
+                Multiaddr name = Multiaddr.parse("/dns4/localhost/tcp/1");
+                ProxySettings proxies = new ProxySettings(Map.of("https_proxy", "http://127.0.0.1:1"));
+                driver.dial(Multiaddr.parse("/ip4/0.0.0.0/tcp/0"), link -> null, (code, text) -> outcomes.add(code));
+                System.out.println(driver.transport() + " " + outcomes.poll(60, SECONDS));
+
+                List<FileInputStream> files = Descriptors.exhaust();
+                files.removeLast().close();
+                driver.resolveTxt("localhost", records -> {}).cancel();
+                driver.resolve(name, done -> outcomes.add("lookup: " + done.problems()));
+                System.out.println(outcomes.poll(60, SECONDS));
+                driver.dialThroughProxy(
+                        proxies,
+                        "relay.test",
+                        443,
+                        ip -> true,
+                        link -> null,
+                        (code, text) -> outcomes.add("proxy: " + code));
+                System.out.println(outcomes.poll(60, SECONDS));
+
+                Descriptors.release(files);
+                driver.resolve(name, done -> outcomes.add("lookup: " + done.addresses()));
+                System.out.println(outcomes.poll(60, SECONDS));
+            }
+        }
+    }
+
+    /** Prints whether the machine's addresses are the same without a free descriptor. */
+    static final class OwnAddresses {
+        private OwnAddresses() {}
+
+        public static void main(String[] args) throws IOException {
+            // A world loads this class when it opens.
+            Errno.load();
+            Set<IpAddress> before = Set.copyOf(InterfaceAddresses.own());
+            List<FileInputStream> files = Descriptors.exhaust();
+            Set<IpAddress> after = Set.copyOf(InterfaceAddresses.own());
+            Descriptors.release(files);
+            System.out.println("kept: " + (!before.isEmpty() && after.equals(before)));
         }
     }
 
@@ -87,6 +149,7 @@ class ExhaustedDescriptorsTest {
                         // Otherwise the JVM's threads read the container's limits, and compete for the last descriptor.
                         "-XX:-UseContainerSupport",
                         "-XX:TieredStopAtLevel=1",
+                        "--enable-native-access=ALL-UNNAMED",
                         "-cp",
                         System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
                         program.getName())
@@ -100,6 +163,22 @@ class ExhaustedDescriptorsTest {
     @Test
     void links_share_a_running_loop_until_another_can_start() throws IOException, InterruptedException {
         assertThat(outputOf(TwoLinks.class)).containsSubsequence("exhausted: 1", "free: 2");
+    }
+
+    @Test
+    void a_lookup_and_a_dial_through_a_proxy_fail_through_their_callbacks() throws IOException, InterruptedException {
+        assertThat(String.join("\n", outputOf(LookupAndProxy.class)))
+                .containsSubsequence(
+                        "EPOLL bad-address",
+                        "lookup: [/dns4/localhost/tcp/1: ",
+                        Platform.current().openFilesAdvice(),
+                        "proxy: no-descriptor",
+                        "lookup: [/ip4/127.0.0.1/tcp/1]");
+    }
+
+    @Test
+    void a_machine_whose_interfaces_cannot_be_listed_keeps_its_addresses() throws IOException, InterruptedException {
+        assertThat(outputOf(OwnAddresses.class)).contains("kept: true");
     }
 
     @Test
