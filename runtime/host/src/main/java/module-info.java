@@ -135,7 +135,6 @@ module dev.starling.host {
             dev.starling.lab,
             dev.starling.net,
             dev.starling.node,
-            dev.starling.seed,
             dev.starling.sockets;
     exports dev.starling.reach;
     exports dev.starling.resumable;

@@ -16,7 +16,6 @@ import dev.starling.peer.link.DatagramRun;
 import dev.starling.peer.listen.DatagramServer;
 import dev.starling.peer.listen.DualStack;
 import dev.starling.peer.problems.Limit;
-import dev.starling.platform.Platform;
 import dev.starling.stun.StunServerMachine;
 import dev.starling.turn.TurnLimits;
 import dev.starling.turn.TurnServerMachine;
@@ -97,7 +96,7 @@ public final class StunServer {
                     "turn-sockets",
                     "refused a TURN allocation",
                     "the number of sockets that the system allows",
-                    Platform.current().openFilesAdvice() + " or widen the range of ephemeral ports"));
+                    "raise the limit of open files, or widen the range of ephemeral ports"));
         }
         boolean evicted = refusal.request().equals("eviction");
         if (!evicted && !refusal.request().equals("allocation")) {

@@ -18,7 +18,6 @@ import dev.starling.peer.link.DatagramJob;
 import dev.starling.peer.link.DatagramRun;
 import dev.starling.peer.link.LocalNetwork;
 import dev.starling.peer.problems.Limit;
-import dev.starling.platform.Platform;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.turn.TurnClientMachine;
 import dev.starling.turn.TurnClientMachine.Command;
@@ -100,7 +99,7 @@ class TurnCapacityTest {
                             Event.Ended.class, ended -> assertThat(ended.code()).isEqualTo(508));
             assertThat(reached).singleElement().satisfies(limit -> {
                 assertThat(limit.name()).isEqualTo("turn-sockets");
-                assertThat(limit.remedy()).contains(Platform.current().openFilesAdvice());
+                assertThat(limit.remedy()).contains("the limit of open files");
             });
         }
     }
