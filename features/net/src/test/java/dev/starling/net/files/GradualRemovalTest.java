@@ -11,6 +11,7 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerStore;
 import dev.starling.peer.World;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,9 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -42,8 +45,8 @@ final class GradualRemovalTest {
         state = temp.resolve("state");
     }
 
-    private static Peer peer(World world, StateFolder folder) {
-        return world.peer(folder.identity(), options -> options.srp(false).store(folder.store()));
+    private static Peer peer(World world, StateFolder folder, PeerStore store) {
+        return world.peer(folder.identity(), options -> options.srp(false).store(store));
     }
 
     private static void append(OpenDocument document, String text) {
@@ -56,11 +59,20 @@ final class GradualRemovalTest {
         return document.withLock(content -> content.text("text").toString());
     }
 
-    private void remove(String name) throws IOException {
+    /** Deletes entries on the store's thread, because the peer's protocols may otherwise add a file to a folder that is being emptied. */
+    private void remove(PeerStore store, String... names) {
+        Executor betweenCommits = task -> store.whenDurable(durable -> task.run());
+        CompletableFuture.runAsync(() -> Stream.of(names).forEach(this::delete), betweenCommits)
+                .join();
+    }
+
+    private void delete(String name) {
         try (Stream<Path> all = Files.walk(state.resolve(name))) {
             for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(each);
             }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -78,21 +90,22 @@ final class GradualRemovalTest {
         PeerId id;
         try (StateFolder folder = StateFolder.open(state);
                 World world = RealWorld.open()) {
-            Peer peer = peer(world, folder);
+            PeerStore store = folder.store();
+            Peer peer = peer(world, folder, store);
             id = peer.peerId();
             OpenDocument edited = Documents.on(peer).open("edited", "secret");
             OpenDocument unchanged = Documents.on(peer).open("unchanged", "secret");
             append(edited, "start");
             append(unchanged, "once");
             for (String name : order.split(" ", -1)) {
-                remove(name);
+                remove(store, name);
                 append(edited, " " + name);
                 assertThat(unchanged.awaitStored(DISK)).isTrue();
             }
         }
         try (StateFolder folder = StateFolder.open(state);
                 World world = RealWorld.open()) {
-            Peer peer = peer(world, folder);
+            Peer peer = peer(world, folder, folder.store());
             assertThat(text(Documents.on(peer).open("edited", "secret"))).isEqualTo("start " + order);
             assertThat(text(Documents.on(peer).open("unchanged", "secret"))).isEqualTo("once");
             assertThat(peer.peerId()).isEqualTo(id);
@@ -104,12 +117,13 @@ final class GradualRemovalTest {
         Path copy = state.resolveSibling("copy");
         try (StateFolder folder = StateFolder.open(state);
                 World world = RealWorld.open()) {
-            Documents documents = Documents.on(peer(world, folder));
+            PeerStore store = folder.store();
+            Documents documents = Documents.on(peer(world, folder, store));
             OpenDocument document = documents.open("edited", "secret");
             OpenDocument unchanged = documents.open("unchanged", "secret");
             append(document, "before");
             append(unchanged, "once");
-            remove("shelves");
+            remove(store, "shelves");
             append(document, " and after");
             assertThat(unchanged.awaitStored(DISK)).isTrue();
             // Closing the document would write a snapshot, which a killed process does not.
@@ -117,7 +131,7 @@ final class GradualRemovalTest {
         }
         try (StateFolder folder = StateFolder.open(copy);
                 World world = RealWorld.open()) {
-            Documents documents = Documents.on(peer(world, folder));
+            Documents documents = Documents.on(peer(world, folder, folder.store()));
             assertThat(text(documents.open("edited", "secret"))).isEqualTo("before and after");
             assertThat(text(documents.open("unchanged", "secret"))).isEqualTo("once");
         }
@@ -125,21 +139,22 @@ final class GradualRemovalTest {
 
     @Test
     void a_caller_waits_for_the_snapshot_with_which_another_thread_has_restored_the_document() throws IOException {
+        Queue<Runnable> beforeRequests = new ConcurrentLinkedQueue<>();
         Queue<Runnable> beforeAnswers = new ConcurrentLinkedQueue<>();
         AtomicInteger answers = new AtomicInteger();
         try (StateFolder folder = StateFolder.open(state);
                 World world = RealWorld.open()) {
-            PeerStore store = intercept(folder.store(), () -> {
+            PeerStore store = folder.store();
+            PeerStore intercepted = intercept(store, () -> runNext(beforeRequests), () -> {
                 answers.incrementAndGet();
-                Optional.ofNullable(beforeAnswers.poll()).ifPresent(Runnable::run);
+                runNext(beforeAnswers);
             });
-            Peer peer =
-                    world.peer(folder.identity(), options -> options.srp(false).store(store));
+            Peer peer = peer(world, folder, intercepted);
             OpenDocument document = Documents.on(peer).open("edited", "secret");
             append(document, "start");
-            remove("shelves");
-            remove("lock");
             answers.set(0);
+            // After an earlier removal, a commit in the background could restore the folder before the caller waits.
+            beforeRequests.add(() -> remove(store, "shelves", "lock"));
             beforeAnswers.add(
                     () -> document.edit(content -> content.text("text").insert(0, "concurrent ")));
 
@@ -149,15 +164,20 @@ final class GradualRemovalTest {
         }
     }
 
-    /** Returns a store that runs an action after each commit for which a caller waits, before it answers that caller. */
-    private static PeerStore intercept(PeerStore store, Runnable action) {
+    private static void runNext(Queue<Runnable> actions) {
+        Optional.ofNullable(actions.poll()).ifPresent(Runnable::run);
+    }
+
+    /** Returns a store that runs one action before a caller's request for a commit, and another before it answers that caller. */
+    private static PeerStore intercept(PeerStore store, Runnable beforeRequest, Runnable beforeAnswer) {
         return (PeerStore) Proxy.newProxyInstance(
                 PeerStore.class.getClassLoader(), new Class<?>[] {PeerStore.class}, (proxy, method, arguments) -> {
                     if (!method.getName().equals("whenDurable")) {
                         return method.invoke(store, arguments);
                     }
+                    beforeRequest.run();
                     store.whenDurable(durable -> {
-                        action.run();
+                        beforeAnswer.run();
                         answer(arguments[0], durable);
                     });
                     return null;
