@@ -67,16 +67,16 @@ public final class ByteReader {
     }
 
     public long varUint() {
-        return varUint(0, 0);
+        return varUint(0, 0, NUMBER_MAX);
     }
 
     /** Continues a variable-length integer whose lowest bits have been read. */
-    private long varUint(long known, int bits) {
+    private long varUint(long known, int bits, long max) {
         long value = known;
         for (int shift = bits; ; shift += 7) {
             int next = u8();
             value += (long) (next & 0x7f) << shift;
-            if (value > NUMBER_MAX || shift > 56) {
+            if (value > max || shift > 56) {
                 throw new MalformedUpdate("a number is out of range");
             }
             if (next < 0x80) {
@@ -87,10 +87,19 @@ public final class ByteReader {
 
     /** Reads a signed variable-length integer. Negative zero is returned as {@link #NEGATIVE_ZERO}. */
     public long varInt() {
+        return varInt(NUMBER_MAX);
+    }
+
+    /** Like {@link #varInt()}, for a number that was shifted left to make room for a flag. */
+    long shiftedVarInt() {
+        return varInt(2 * NUMBER_MAX + 1);
+    }
+
+    private long varInt(long amountMax) {
         int first = u8();
         long amount = first & 0x3f;
         if (first >= 0x80) {
-            amount = varUint(amount, 6);
+            amount = varUint(amount, 6, amountMax);
         }
         boolean negative = (first & 0x40) != 0;
         return !negative ? amount : amount == 0 ? NEGATIVE_ZERO : -amount;

@@ -179,7 +179,7 @@ public final class Runs {
 
         long next() {
             if (left == 0) {
-                long read = in.varInt();
+                long read = in.shiftedVarInt();
                 long twice = read == ByteReader.NEGATIVE_ZERO ? 0 : read;
                 difference = Math.floorDiv(twice, 2);
                 left = (twice & 1) == 1 ? in.varUint() + 2 : 1;
