@@ -31,11 +31,13 @@ final class BlockUploader {
     private long sent;
     private long blocks;
     private long againNs = Env.NEVER;
+    /** The tokens that were already taken for a block that is still waiting. */
+    private int prepaidBytes;
 
     BlockUploader(long bytesPerSecond) {
         bucket = bytesPerSecond == 0
                 ? null
-                : TokenBucket.perSecond(bytesPerSecond, Math.max(bytesPerSecond, BLOCK_BYTES_MAX));
+                : TokenBucket.perSecond(bytesPerSecond, Math.max(bytesPerSecond, WireCodec.BLOCK_BYTES));
     }
 
     long sent() {
@@ -99,8 +101,7 @@ final class BlockUploader {
 
     private void serveOne(SwarmPeer to, Env<? super TorrentOutput> env) {
         Block block = to.uploads.requests.getFirst();
-        if (bucket != null && !bucket.take(block.length(), env.nowNs())) {
-            againNs = bucket.nextNs(block.length());
+        if (bucket != null && !pay(bucket, block.length(), env.nowNs())) {
             return;
         }
         to.uploads.requests.removeFirst();
@@ -110,6 +111,23 @@ final class BlockUploader {
         to.uploads.served = ++blocks;
         sent += block.length();
         env.out(new TorrentOutput.Serve(to.peer, block));
+    }
+
+    /**
+     * Takes the tokens for a block, or returns false and sets the time of the next attempt. A long block is paid in parts,
+     * because a bucket that could hold it would let a low limit be exceeded by minutes of traffic.
+     */
+    private boolean pay(TokenBucket limit, int bytes, long nowNs) {
+        while (prepaidBytes < bytes) {
+            int part = Math.min(bytes - prepaidBytes, WireCodec.BLOCK_BYTES);
+            if (!limit.take(part, nowNs)) {
+                againNs = limit.nextNs(part);
+                return false;
+            }
+            prepaidBytes += part;
+        }
+        prepaidBytes -= bytes;
+        return true;
     }
 
     /** Serves one block per peer while the rate limit allows it, starting with the peer that has waited longest. */
@@ -128,6 +146,10 @@ final class BlockUploader {
                 }
             }
             waiting.removeIf(one -> !isWaiting(one));
+        }
+        if (againNs == Env.NEVER) {
+            // No block is waiting, so any remainder was taken for a request that has been withdrawn.
+            prepaidBytes = 0;
         }
     }
 }
