@@ -19,6 +19,9 @@ final class BlockUploader {
     /** The limit on bytes in flight to one peer. */
     private static final int IN_FLIGHT_BYTES_MAX = 1 << 20;
 
+    /** The highest rate that a token bucket can count. A higher limit has the same effect. */
+    private static final long RATE_MAX = 8L << 30;
+
     /** The uploads to one peer. */
     static final class PeerQueue {
         private final ArrayDeque<Block> requests = new ArrayDeque<>();
@@ -35,9 +38,8 @@ final class BlockUploader {
     private int prepaidBytes;
 
     BlockUploader(long bytesPerSecond) {
-        bucket = bytesPerSecond == 0
-                ? null
-                : TokenBucket.perSecond(bytesPerSecond, Math.max(bytesPerSecond, WireCodec.BLOCK_BYTES));
+        long rate = Math.min(bytesPerSecond, RATE_MAX);
+        bucket = rate == 0 ? null : TokenBucket.perSecond(rate, Math.max(rate, WireCodec.BLOCK_BYTES));
     }
 
     long sent() {
@@ -126,7 +128,8 @@ final class BlockUploader {
             }
             prepaidBytes += part;
         }
-        prepaidBytes -= bytes;
+        // Any remainder was taken for a request that has been withdrawn. Keeping it would allow a long burst.
+        prepaidBytes = 0;
         return true;
     }
 
@@ -146,10 +149,6 @@ final class BlockUploader {
                 }
             }
             waiting.removeIf(one -> !isWaiting(one));
-        }
-        if (againNs == Env.NEVER) {
-            // No block is waiting, so any remainder was taken for a request that has been withdrawn.
-            prepaidBytes = 0;
         }
     }
 }

@@ -127,16 +127,26 @@ class UploadLimitTest {
     }
 
     @Test
-    void the_wait_for_a_cancelled_long_block_does_not_enlarge_a_later_burst() {
+    void the_wait_for_a_cancelled_long_block_pays_for_only_one_other_block() {
         Seeder seeder = new Seeder(4096);
         seeder.connect(1);
         seeder.request(1, 1, LONG_BLOCK_BYTES);
+        seeder.request(1, 20, BLOCK_BYTES);
         seeder.runFor(40);
         seeder.receive(1, new WireMessage.Cancel(new Block(0, 0, LONG_BLOCK_BYTES)));
-        seeder.runFor(10);
 
-        seeder.request(1, 20, BLOCK_BYTES);
+        seeder.runFor(4);
 
-        assertThat(seeder.uploadedBytes()).isEqualTo(BLOCK_BYTES);
+        assertThat(seeder.uploadedBytes()).isEqualTo(2L * BLOCK_BYTES);
+    }
+
+    @Test
+    void the_highest_limit_delays_nothing() {
+        Seeder seeder = new Seeder(Long.MAX_VALUE);
+        seeder.connect(1);
+
+        seeder.request(1, 400, LONG_BLOCK_BYTES);
+
+        assertThat(seeder.uploads).hasSize(400);
     }
 }
