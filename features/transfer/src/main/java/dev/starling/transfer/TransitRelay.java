@@ -1,7 +1,5 @@
 package dev.starling.transfer;
 
-import static dev.starling.util.Nanos.SECOND;
-
 import dev.starling.admission.AllowList;
 import dev.starling.admission.Refusal;
 import dev.starling.admission.ServicePolicy;
@@ -52,12 +50,24 @@ public final class TransitRelay implements AutoCloseable {
      * The limits of a relay.
      *
      * @param connections the maximum number of connections; a transfer needs two
-     * @param bytesPerSecond the rate limit for each side of a pair
+     * @param bytesPerSecond the rate limit for each side of a pair, with a burst of one second's worth; 0 for no limit
      * @param policy the networks that may connect, and the rate limit for all pairs together
      */
     public record Settings(int connections, long bytesPerSecond, ServicePolicy policy) {
         /** The default for the maximum number of connections. */
         public static final int CONNECTIONS_DEFAULT = 2_000;
+
+        /**
+         * Validates the limits.
+         *
+         * @throws IllegalArgumentException if the rate is negative
+         */
+        public Settings {
+            if (bytesPerSecond < 0) {
+                throw new IllegalArgumentException("the rate of a transit relay cannot be " + bytesPerSecond
+                        + " bytes per second; give a positive rate, or 0 for no limit");
+            }
+        }
     }
 
     private static final long WAITING_NS_MAX = 900_000_000_000L;
@@ -256,10 +266,10 @@ public final class TransitRelay implements AutoCloseable {
 
         private final AtomicLong unsent = new AtomicLong();
         private final ByteBudget.Backlog backlog;
-        /** The start of the current one-second interval. The next field counts its bytes. */
-        private long secondNs;
+        private final BandwidthLimiter ownRate = new BandwidthLimiter(() -> settings.bytesPerSecond());
+        /** The rest of the last read, which waits for the rate limits. It already counts as unsent data of the partner. */
+        private @Nullable ByteBuffer held;
 
-        private long bytes;
         private volatile boolean full;
         private boolean throttled;
         private boolean joined;
@@ -295,17 +305,22 @@ public final class TransitRelay implements AutoCloseable {
         /** Handles the timer: either the wait for a partner has timed out, or the rate limit's pause has ended. */
         private void due() {
             timer.at(Env.NEVER);
-            if (other == null) {
+            Client to = other;
+            if (to == null) {
                 link.abort();
             } else {
-                throttled = false;
-                link.reading(!full);
+                forward(to);
             }
         }
 
         /** Writes to this connection, from any thread. */
         void write(ByteBuffer data, boolean last) {
             unsent.addAndGet(data.remaining());
+            writeCounted(data, last);
+        }
+
+        /** Writes data that {@link #unsent} already includes. */
+        private void writeCounted(ByteBuffer data, boolean last) {
             link.loop().execute(() -> {
                 backlog.update(unsent.get());
                 link.write(data);
@@ -335,31 +350,41 @@ public final class TransitRelay implements AutoCloseable {
             }
             Client to = Objects.requireNonNull(other);
             int count = data.remaining();
-            to.write(ByteBuffer.allocate(count).put(data).flip(), false);
-            if (to.unsent.get() > unsentMax()) {
+            held = ByteBuffer.allocate(count).put(data).flip();
+            if (to.unsent.addAndGet(count) > unsentMax()) {
+                // The partner clears the flag when it has sent enough, at the latest after these bytes.
                 full = true;
-                // The partner may have sent everything before it could see the flag.
-                full = to.unsent.get() > 0;
-                link.reading(!full && !throttled);
             }
-            pace(count);
+            forward(to);
         }
 
-        private void pace(int count) {
-            long now = link.loop().nowNs();
-            if (now - secondNs >= SECOND) {
-                secondNs = now;
-                bytes = 0;
+        /** Forwards held data as far as the rate limits allow, and reads again only after all of it has been paid for. */
+        private void forward(Client to) {
+            long nowNs = link.loop().nowNs();
+            long resumeNs = nowNs;
+            while (held != null && resumeNs <= nowNs) {
+                int count = release(to, Math.min(ownRate.quantumBytes(), totalRate.quantumBytes()));
+                resumeNs = Math.max(ownRate.charge(count, nowNs), totalRate.charge(count, nowNs));
             }
-            bytes += count;
-            monitor.add("bytes", count);
-            long ownNs = bytes >= settings.bytesPerSecond() ? secondNs + SECOND : now;
-            long resumeNs = Math.max(ownNs, totalRate.charge(count, now));
-            if (resumeNs > now) {
-                throttled = true;
-                link.reading(false);
+            throttled = resumeNs > nowNs;
+            if (throttled) {
                 timer.at(resumeNs);
             }
+            link.reading(!full && !throttled);
+        }
+
+        /** Passes up to {@code bytesMax} held bytes to the partner, and returns their number. */
+        private int release(Client to, int bytesMax) {
+            ByteBuffer data = held;
+            if (data == null) {
+                return 0;
+            }
+            int count = Math.min(bytesMax, data.remaining());
+            to.writeCounted(data.slice(data.position(), count), false);
+            data.position(data.position() + count);
+            held = data.hasRemaining() ? data : null;
+            monitor.add("bytes", count);
+            return count;
         }
 
         @Override
@@ -418,6 +443,8 @@ public final class TransitRelay implements AutoCloseable {
             } else if (finished) {
                 to.link.loop().execute(to.link::finish);
             } else {
+                // The data that was accepted before the failure still reaches the partner.
+                totalRate.charge(release(to, Integer.MAX_VALUE), link.loop().nowNs());
                 to.link.loop().execute(to::drainAndReset);
             }
         }

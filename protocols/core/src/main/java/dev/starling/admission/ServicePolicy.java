@@ -4,8 +4,8 @@ package dev.starling.admission;
  * Which clients may use a server, and how much bandwidth they have together.
  *
  * @param allowed the clients that may use the server
- * @param totalBytesPerSecond the limit for the data of all clients together, with a burst of one second's worth; 0 for
- *     no limit
+ * @param totalBytesPerSecond the limit for the data of all clients together, or 0 for no limit. The burst is one second's
+ *     worth, and at least the largest message or datagram of the service
  */
 public record ServicePolicy(AllowList allowed, long totalBytesPerSecond) {
     /** The highest total rate, 8 GiB per second. */

@@ -9,7 +9,7 @@ package dev.starling.turn;
  * @param ofUser the maximum number of allocations per user; a whole office behind one address may count as one user
  * @param peers the maximum number of peers per allocation
  * @param bytesPerSecond the rate limit per user for both directions together. The burst size is one second's worth, and
- *     excess data is dropped
+ *     at least 64 KiB, so that the largest datagram can pass. Excess data is dropped
  * @param secondsMax the maximum lifetime of an allocation
  * @param requestsPerSecond the request rate limit for each /24 or /64; the burst size is four times as large
  */
