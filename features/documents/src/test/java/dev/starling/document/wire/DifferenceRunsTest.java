@@ -3,6 +3,7 @@ package dev.starling.document.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
 /** Format 2 doubles the difference between two clocks, so its numbers have one bit more than a clock. */
@@ -25,6 +26,15 @@ class DifferenceRunsTest {
         for (long clock : clocks) {
             assertThat(reader.next()).isEqualTo(clock);
         }
+    }
+
+    @Test
+    void only_a_shifted_number_has_the_additional_bit() {
+        // This is the signed encoding of 2^53.
+        byte[] number = HexFormat.of().parseHex("8080808080808020");
+
+        assertThat(new ByteReader(number).shiftedVarInt()).isEqualTo(CLOCK_MAX + 1);
+        assertThatExceptionOfType(MalformedUpdate.class).isThrownBy(new ByteReader(number)::varInt);
     }
 
     @Test
