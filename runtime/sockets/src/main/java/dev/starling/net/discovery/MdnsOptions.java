@@ -61,14 +61,8 @@ public record MdnsOptions(Set<String> interfaces, boolean ipv4, boolean ipv6, in
         return new MdnsOptions(interfaces, ipv4, ipv6, value, scanNs);
     }
 
-    boolean permits(NetworkInterface one) {
-        try {
-            return interfaces.isEmpty()
-                    ? LocalNetworks.isShared(one)
-                    : one.isUp() && interfaces.contains(one.getName());
-        } catch (SocketException goneMeanwhile) {
-            return false;
-        }
+    boolean permits(NetworkInterface one) throws SocketException {
+        return interfaces.isEmpty() ? LocalNetworks.isShared(one) : one.isUp() && interfaces.contains(one.getName());
     }
 
     private static boolean isLoopback(NetworkInterface one) {

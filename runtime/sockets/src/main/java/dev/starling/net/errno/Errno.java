@@ -106,6 +106,11 @@ public enum Errno {
         return failure instanceof UnsupportedAddressTypeException ? EAFNOSUPPORT : OTHER;
     }
 
+    /** Returns whether the process or the system has run out of file descriptors. */
+    public boolean isDescriptorShortage() {
+        return this == EMFILE || this == ENFILE;
+    }
+
     /** Returns a clause with a cause of this error that only this platform has, or an empty string. */
     public String hint() {
         return this == EHOSTUNREACH

@@ -54,7 +54,7 @@ public final class BindErrors {
         if (errno == Errno.EACCES || errno == Errno.EPERM) {
             return platform.deniedPortAdvice(local.port());
         }
-        if (errno == Errno.EMFILE || errno == Errno.ENFILE) {
+        if (errno.isDescriptorShortage()) {
             return "this process may open no more files; " + platform.openFilesAdvice() + " or open fewer peers";
         }
         return "use an address of this machine and a free port, 0 for any";

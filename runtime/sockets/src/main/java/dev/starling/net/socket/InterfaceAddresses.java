@@ -68,8 +68,7 @@ public final class InterfaceAddresses {
             listed = current;
             return current.stream();
         } catch (SocketException e) {
-            Errno errno = Errno.of(e);
-            return errno == Errno.EMFILE || errno == Errno.ENFILE ? listed.stream() : Stream.empty();
+            return Errno.of(e).isDescriptorShortage() ? listed.stream() : Stream.empty();
         }
     }
 }

@@ -81,7 +81,7 @@ final class InterfacePoller {
                 }
                 if (!due.isEmpty()) {
                     // Watchers retain the list, so they all share one instance while nothing changes.
-                    List<LocalNetwork> now = networks.now();
+                    List<LocalNetwork> now = networks.now(last);
                     last = now.equals(last) ? last : List.copyOf(now);
                     for (Watcher watcher : due) {
                         notifyWatcher(watcher, last);

@@ -2,6 +2,7 @@ package dev.starling.net.udp;
 
 import dev.starling.core.IpAddress;
 import dev.starling.core.Subnet;
+import dev.starling.net.errno.Errno;
 import dev.starling.peer.link.DatagramDriver.Watch;
 import dev.starling.peer.link.LocalNetwork;
 import java.net.NetworkInterface;
@@ -9,7 +10,6 @@ import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /**
  * Selects and lists the local networks to which this machine is attached.
@@ -19,36 +19,55 @@ import java.util.function.Predicate;
  * @param ipv6 whether IPv6 networks are included
  * @param scanNs the polling interval
  */
-public record LocalNetworks(Predicate<NetworkInterface> permitted, boolean ipv4, boolean ipv6, long scanNs) {
+public record LocalNetworks(Filter permitted, boolean ipv4, boolean ipv6, long scanNs) {
     /** The default interval, so that a peer that changes networks is discovered within two seconds. */
     private static final long SCAN_NS = 1_500_000_000L;
 
     /** All multicast-capable interfaces that are up, except loopback and point-to-point links. */
     public static final LocalNetworks DEFAULT = new LocalNetworks(LocalNetworks::isShared, true, true, SCAN_NS);
 
-    /** Tests whether an interface is a shared medium that supports multicast. */
-    public static boolean isShared(NetworkInterface one) {
-        try {
-            return one.isUp() && one.supportsMulticast() && !one.isLoopback() && !one.isPointToPoint();
-        } catch (SocketException goneMeanwhile) {
-            return false;
-        }
+    /** Selects interfaces by their properties, whose queries can fail. */
+    @FunctionalInterface
+    public interface Filter {
+        /** Tests whether the networks of an interface are included. */
+        boolean permits(NetworkInterface one) throws SocketException;
     }
 
-    /** Returns the current networks. */
-    List<LocalNetwork> now() {
+    /** Tests whether an interface is a shared medium that supports multicast. */
+    public static boolean isShared(NetworkInterface one) throws SocketException {
+        return one.isUp() && one.supportsMulticast() && !one.isLoopback() && !one.isPointToPoint();
+    }
+
+    /**
+     * Returns the current networks. The queries need a file descriptor, and the lack of one does not mean that the networks
+     * have gone, so this method then returns the previous ones.
+     */
+    List<LocalNetwork> now(List<LocalNetwork> previous) {
         List<LocalNetwork> all = new ArrayList<>();
         try {
-            for (NetworkInterface one :
-                    NetworkInterface.networkInterfaces().filter(permitted).toList()) {
-                List<Subnet> subnets = subnets(one);
-                add(all, one, subnets, true);
-                add(all, one, subnets, false);
+            for (NetworkInterface one : NetworkInterface.networkInterfaces().toList()) {
+                if (isPermitted(one)) {
+                    List<Subnet> subnets = subnets(one);
+                    add(all, one, subnets, true);
+                    add(all, one, subnets, false);
+                }
             }
-        } catch (SocketException unknownForNow) {
-            return List.of();
+        } catch (SocketException e) {
+            return Errno.of(e).isDescriptorShortage() ? previous : List.of();
         }
         return all;
+    }
+
+    private boolean isPermitted(NetworkInterface one) throws SocketException {
+        try {
+            return permitted.permits(one);
+        } catch (SocketException e) {
+            if (Errno.of(e).isDescriptorShortage()) {
+                throw e;
+            }
+            // The interface has gone since it was listed.
+            return false;
+        }
     }
 
     private void add(List<LocalNetwork> all, NetworkInterface one, List<Subnet> subnets, boolean v4) {

@@ -11,7 +11,10 @@ import dev.starling.net.errno.Errno;
 import dev.starling.net.http.ProxySettings;
 import dev.starling.net.loop.DriverLoop;
 import dev.starling.net.socket.InterfaceAddresses;
+import dev.starling.net.udp.LocalNetworks;
+import dev.starling.net.udp.UdpDatagramDriver;
 import dev.starling.net.udp.WorldClock;
+import dev.starling.peer.link.LocalNetwork;
 import dev.starling.platform.Platform;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -22,7 +25,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.crypto.Cipher;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -106,6 +111,40 @@ class ExhaustedDescriptorsTest {
         }
     }
 
+    /** Prints whether the watched networks stay the same when the descriptors run out in the middle of a poll. */
+    static final class WatchedNetworks {
+        private WatchedNetworks() {}
+
+        public static void main(String[] args) throws IOException, InterruptedException {
+            Errno.load();
+            List<FileInputStream> files = new ArrayList<>();
+            AtomicBoolean exhaust = new AtomicBoolean();
+            CountDownLatch exhausted = new CountDownLatch(1);
+            LocalNetworks.Filter loopback = one -> {
+                if (exhaust.getAndSet(false)) {
+                    files.addAll(Descriptors.exhaust());
+                    exhausted.countDown();
+                }
+                return one.isLoopback();
+            };
+            BlockingQueue<List<LocalNetwork>> polls = new LinkedBlockingQueue<>();
+            try (UdpDatagramDriver driver =
+                    new UdpDatagramDriver(WorldClock.system(), new LocalNetworks(loopback, true, true, 10_000_000))) {
+                driver.networks(polls::add);
+                List<LocalNetwork> before = polls.take();
+                exhaust.set(true);
+                exhausted.await();
+                // The poll in progress cannot query an interface, and the later ones cannot even list the interfaces.
+                boolean kept = !before.isEmpty();
+                for (int remaining = polls.size() + 3; remaining > 0; remaining--) {
+                    kept &= polls.take().equals(before);
+                }
+                Descriptors.release(files);
+                System.out.println(kept ? "kept" : "lost");
+            }
+        }
+    }
+
     /** Opens a peer, and prints the algorithm of the first cipher of the process, which it creates without a free descriptor. */
     static final class FirstCipher {
         private FirstCipher() {}
@@ -179,6 +218,11 @@ class ExhaustedDescriptorsTest {
     @Test
     void a_machine_whose_interfaces_cannot_be_listed_keeps_its_addresses() throws IOException, InterruptedException {
         assertThat(outputOf(OwnAddresses.class)).contains("kept: true");
+    }
+
+    @Test
+    void a_machine_whose_interfaces_cannot_be_queried_keeps_its_networks() throws IOException, InterruptedException {
+        assertThat(outputOf(WatchedNetworks.class)).contains("kept");
     }
 
     @Test
