@@ -15,10 +15,10 @@ import dev.starling.testing.Eventually;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -35,6 +35,7 @@ class ClusterTest {
 
     private final List<AutoCloseable> open = new ArrayList<>();
     private final BlockingQueue<String> notes = new LinkedBlockingQueue<>();
+    private final List<CountDownLatch> awaitedMembers = new CopyOnWriteArrayList<>();
 
     @AfterEach
     void close() throws Exception {
@@ -47,8 +48,8 @@ class ClusterTest {
         return Simulations.gossip(words.getFirst(), "forever", 1, Integer.parseInt(words.getLast()), 0, 0.1);
     }
 
-    private static Sweep sweep(String... words) {
-        return new Sweep(List.of(words), gossip(List.of(words)), 1, RUNS);
+    private Sweep sweep(String... words) {
+        return new Sweep(List.of(words), waiting(List.of(words)), 1, RUNS);
     }
 
     private ClusterMember member(Function<List<String>, Experiment> experiments, Endpoint... others) {
@@ -81,20 +82,38 @@ class ClusterTest {
         return outcomes;
     }
 
-    /** Counts the runs of a member. */
-    private static Function<List<String>, Experiment> counting(AtomicInteger runs) {
-        return words -> seed -> {
-            runs.incrementAndGet();
+    /** Starts a member whose runs count down a latch when they begin. */
+    private ClusterMember awaited(
+            CountDownLatch begun, Function<List<String>, Experiment> experiments, Endpoint... others) {
+        awaitedMembers.add(begun);
+        return member(
+                words -> seed -> {
+                    begun.countDown();
+                    return experiments.apply(words).run(seed);
+                },
+                others);
+    }
+
+    /** Returns runs that wait until the awaited members have begun, because fast machines could otherwise finish the sweep alone. */
+    private Experiment waiting(List<String> words) {
+        return seed -> {
+            try {
+                for (CountDownLatch begun : awaitedMembers) {
+                    assertThat(begun.await(30, TimeUnit.SECONDS)).isTrue();
+                }
+            } catch (InterruptedException closed) {
+                Thread.currentThread().interrupt();
+            }
             return gossip(words).run(seed);
         };
     }
 
     @Test
     void three_machines_give_what_one_gives_in_the_order_of_the_seeds() {
-        AtomicInteger first = new AtomicInteger();
-        AtomicInteger second = new AtomicInteger();
-        ClusterMember one = member(counting(first));
-        ClusterMember two = member(counting(second), Endpoint.parse(one.address()));
+        CountDownLatch first = new CountDownLatch(1);
+        CountDownLatch second = new CountDownLatch(1);
+        ClusterMember one = awaited(first, this::waiting);
+        ClusterMember two = awaited(second, this::waiting, Endpoint.parse(one.address()));
         assertThat(two.members()).isEqualTo(2);
 
         Crew crew = crew(1);
@@ -103,21 +122,16 @@ class ClusterTest {
         assertThat(cluster.threads()).isEqualTo(4);
         Sweep sweep = sweep("push", "1000");
         assertThat(outcomes(crew.ask(sweep))).isEqualTo(alone(sweep));
-        assertThat(first).hasPositiveValue();
-        assertThat(second).hasPositiveValue();
+        assertThat(first.getCount()).isZero();
+        assertThat(second.getCount()).isZero();
         assertThat(notes).isEmpty();
     }
 
     @Test
     void what_a_killed_member_did_not_finish_is_done_by_others() throws Exception {
         CountDownLatch begun = new CountDownLatch(2);
-        ClusterMember one = member(ClusterTest::gossip);
-        ClusterMember doomed = member(
-                words -> seed -> {
-                    begun.countDown();
-                    return never();
-                },
-                Endpoint.parse(one.address()));
+        ClusterMember one = member(this::waiting);
+        ClusterMember doomed = awaited(begun, words -> seed -> never(), Endpoint.parse(one.address()));
         Crew crew = crew(1);
         join(crew, one);
         Sweep sweep = sweep("pull", "1000");
@@ -144,10 +158,7 @@ class ClusterTest {
     @Tag("slow")
     void when_all_members_are_killed_this_machine_goes_on_alone() throws Exception {
         CountDownLatch begun = new CountDownLatch(1);
-        ClusterMember only = member(words -> seed -> {
-            begun.countDown();
-            return never();
-        });
+        ClusterMember only = awaited(begun, words -> seed -> never());
         Crew crew = crew(1);
         join(crew, only);
         Sweep sweep = sweep("push", "1000");
@@ -159,21 +170,21 @@ class ClusterTest {
 
     @Test
     void a_member_that_joins_later_gets_runs_too() throws Exception {
-        ClusterMember one = member(ClusterTest::gossip);
+        ClusterMember one = member(this::waiting);
         Crew crew = crew(1);
         Cluster cluster = join(crew, one);
-        AtomicInteger runs = new AtomicInteger();
-        member(counting(runs), Endpoint.parse(one.address()));
+        CountDownLatch begun = new CountDownLatch(1);
+        awaited(begun, this::waiting, Endpoint.parse(one.address()));
         Eventually.holds(() -> cluster.members() >= 2);
         assertThat(cluster.threads()).isEqualTo(4);
         Sweep sweep = sweep("push", "1000");
         assertThat(outcomes(crew.ask(sweep))).isEqualTo(alone(sweep));
-        assertThat(runs).hasPositiveValue();
+        assertThat(begun.getCount()).isZero();
     }
 
     @Test
     void a_member_that_cannot_do_a_run_gets_no_more_and_others_do_it() throws Exception {
-        ClusterMember small = member(words -> seed -> {
+        ClusterMember small = awaited(new CountDownLatch(1), words -> seed -> {
             throw new OutOfMemoryError("Java heap space");
         });
         Crew crew = crew(1);
@@ -188,10 +199,12 @@ class ClusterTest {
 
     @Test
     void a_member_that_computes_other_numbers_ends_the_work() {
-        ClusterMember wrong = member(words -> seed -> gossip(words).run(seed + 1));
+        ClusterMember wrong = member(given -> seed -> gossip(given).run(seed + 1));
         Crew crew = crew(1);
         join(crew, wrong);
-        Crew.Batch batch = crew.ask(sweep("push", "1000"));
+        // This machine cannot finish so many runs before the member's first result arrives.
+        List<String> words = List.of("push", "1000");
+        Crew.Batch batch = crew.ask(new Sweep(words, gossip(words), 1, 100_000));
         assertThatThrownBy(() -> outcomes(batch))
                 .isInstanceOf(Crew.Refused.class)
                 .hasMessageContaining("the member at " + wrong.address()
