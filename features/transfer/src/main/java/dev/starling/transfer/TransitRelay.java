@@ -404,8 +404,8 @@ public final class TransitRelay implements AutoCloseable {
             }
         }
 
-        private void drainAndReset() {
-            resetDelayNs = unsent.get() > 0 ? DRAIN_IDLE_NS : RESET_DELAY_NS;
+        private void drainAndReset(boolean slowReader) {
+            resetDelayNs = slowReader ? DRAIN_IDLE_NS : RESET_DELAY_NS;
             reset = link.loop().timer(link::abort);
             postponeReset();
         }
@@ -443,9 +443,10 @@ public final class TransitRelay implements AutoCloseable {
             } else if (finished) {
                 to.link.loop().execute(to.link::finish);
             } else {
-                // The data that was accepted before the failure still reaches the partner.
+                // Held data still reaches the partner, but it does not show that the partner reads slowly.
+                boolean slowReader = to.unsent.get() > (held == null ? 0 : held.remaining());
                 totalRate.charge(release(to, Integer.MAX_VALUE), link.loop().nowNs());
-                to.link.loop().execute(to::drainAndReset);
+                to.link.loop().execute(() -> to.drainAndReset(slowReader));
             }
         }
     }

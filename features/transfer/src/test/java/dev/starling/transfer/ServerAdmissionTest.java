@@ -220,6 +220,24 @@ class ServerAdmissionTest {
     }
 
     @Test
+    void data_that_waits_for_the_rate_limit_is_delivered_before_a_reset() {
+        TransitRelay relay = transit(2, new ServicePolicy(AllowList.OPEN, 10_000));
+        TransitClient one = new TransitClient(relay, "a");
+        TransitClient other = new TransitClient(relay, "a");
+        one.send(new byte[1_000_000]);
+        settle();
+        long paced = other.received;
+
+        one.link.loop().execute(one.link::abort);
+        world.run(Duration.ofSeconds(3));
+
+        assertThat(paced).isLessThan(25_000);
+        assertThat(other.received).isGreaterThan(paced + 5_000);
+        assertThat(other.closed).isTrue();
+        assertThat(other.finished).isFalse();
+    }
+
+    @Test
     void the_transit_relay_delivers_accepted_data_to_a_slow_reader_before_the_reset() {
         TransitRelay relay = transit(2, ServicePolicy.OPEN);
         TransitClient one = new TransitClient(relay, "a");
