@@ -50,24 +50,12 @@ public final class TransitRelay implements AutoCloseable {
      * The limits of a relay.
      *
      * @param connections the maximum number of connections; a transfer needs two
-     * @param bytesPerSecond the rate limit for each side of a pair, with a burst of one second's worth; 0 for no limit
+     * @param bytesPerSecond the rate limit for each side of a pair, with a burst of one second's worth; 0 or less for no limit
      * @param policy the networks that may connect, and the rate limit for all pairs together
      */
     public record Settings(int connections, long bytesPerSecond, ServicePolicy policy) {
         /** The default for the maximum number of connections. */
         public static final int CONNECTIONS_DEFAULT = 2_000;
-
-        /**
-         * Validates the limits.
-         *
-         * @throws IllegalArgumentException if the rate is negative
-         */
-        public Settings {
-            if (bytesPerSecond < 0) {
-                throw new IllegalArgumentException("the rate of a transit relay cannot be " + bytesPerSecond
-                        + " bytes per second; give a positive rate, or 0 for no limit");
-            }
-        }
     }
 
     private static final long WAITING_NS_MAX = 900_000_000_000L;
@@ -266,7 +254,7 @@ public final class TransitRelay implements AutoCloseable {
 
         private final AtomicLong unsent = new AtomicLong();
         private final ByteBudget.Backlog backlog;
-        private final BandwidthLimiter ownRate = new BandwidthLimiter(() -> settings.bytesPerSecond());
+        private final BandwidthLimiter ownRate = new BandwidthLimiter(() -> Math.max(0, settings.bytesPerSecond()));
         /** The rest of the last read, which waits for the rate limits. It already counts as unsent data of the partner. */
         private @Nullable ByteBuffer held;
 

@@ -1,7 +1,6 @@
 package dev.starling.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.starling.admission.AllowList;
 import dev.starling.admission.ServicePolicy;
@@ -120,10 +119,10 @@ class TransitRateTest {
         assertThat(intact.await(Duration.ofSeconds(5))).contains(true);
     }
 
-    @Test
-    void a_negative_rate_is_refused() {
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> new TransitRelay.Settings(100, -1, ServicePolicy.OPEN))
-                .withMessageContaining("-1");
+    @ParameterizedTest
+    @ValueSource(longs = {0, -1, Long.MAX_VALUE})
+    void a_relay_without_a_limit_delays_nothing(long rate) {
+        assertThat(transfer(relay(rate, 0), 4 << 20).await(Duration.ofSeconds(10)))
+                .contains(true);
     }
 }
