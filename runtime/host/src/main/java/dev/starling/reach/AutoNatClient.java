@@ -134,7 +134,8 @@ final class AutoNatClient implements HostProtocol, PartialDisconnectListener {
 
     private LinkLoop.@Nullable Timer next;
     private long plannedNs = Env.NEVER;
-    private boolean asking;
+    /** The handler of the request in flight. */
+    private @Nullable VerdictHandler inFlight;
     /** The nonce of the request in flight. */
     private volatile long nonce;
 
@@ -228,7 +229,7 @@ final class AutoNatClient implements HostProtocol, PartialDisconnectListener {
     }
 
     private void soon(long inNs) {
-        if (!asking) {
+        if (inFlight == null) {
             plan(host().eventLoop().nowNs() + inNs);
         }
     }
@@ -420,9 +421,9 @@ final class AutoNatClient implements HostProtocol, PartialDisconnectListener {
     }
 
     private void ask(HostConnection server, Multiaddr address, AddressState state) {
-        asking = true;
         boolean proves = server.supportsProtocol(DialRequestClient.PROTOCOL);
         VerdictHandler answer = new VerdictHandler(network(server).orElseThrow(), address, state, proves);
+        inFlight = answer;
         dialedBackByUdp = null;
         nonce = host().eventLoop().random().nextLong();
         StreamUse<DialBackResult> use = proves
@@ -458,7 +459,7 @@ final class AutoNatClient implements HostProtocol, PartialDisconnectListener {
         @Override
         public void ended(String code, String reason) {
             host().eventLoop().execute(() -> {
-                asking = false;
+                inFlight = null;
                 host().incrementCounter("reach-"
                         + outcome.name().toLowerCase(Locale.ROOT).replace('_', '-'));
                 boolean reachable = state.reachable;
