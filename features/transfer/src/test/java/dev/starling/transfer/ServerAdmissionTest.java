@@ -237,6 +237,37 @@ class ServerAdmissionTest {
         assertThat(other.finished).isFalse();
     }
 
+    /** Stalls a new pair's receiver until the relay has stopped or forwarded {@code bytesMax}, and returns how much it had forwarded. */
+    private long stallAndResume(TransitRelay relay, String token, long bytesMax) {
+        int bytes = 3_000_000;
+        TransitClient sender = new TransitClient(relay, token);
+        TransitClient receiver = new TransitClient(relay, token);
+        long handshake = receiver.received;
+        long start = relay.counters().getOrDefault("bytes", 0L);
+        receiver.link.loop().execute(() -> receiver.link.reading(false));
+        sender.send(new byte[bytes]);
+        long forwarded = 0;
+        for (long before = -1; forwarded > before && forwarded < bytesMax; ) {
+            before = forwarded;
+            settle();
+            forwarded = relay.counters().getOrDefault("bytes", 0L) - start;
+        }
+        receiver.link.loop().execute(() -> receiver.link.reading(true));
+        world.run(Duration.ofMinutes(5));
+        assertThat(receiver.received - handshake).isEqualTo(bytes);
+        return forwarded;
+    }
+
+    @Test
+    void a_stalled_receiver_stops_a_throttled_sender_and_loses_nothing_when_it_resumes() {
+        TransitRelay relay = transit(4, new ServicePolicy(AllowList.OPEN, 10_000));
+
+        long capacity = stallAndResume(relay, "a", Long.MAX_VALUE);
+        assertThat(capacity).isLessThan(2_500_000);
+        // This receiver resumes while a part of the relay's last read still waits for the rate limit.
+        stallAndResume(relay, "b", capacity - 40_000);
+    }
+
     @Test
     void the_transit_relay_delivers_accepted_data_to_a_slow_reader_before_the_reset() {
         TransitRelay relay = transit(2, ServicePolicy.OPEN);
