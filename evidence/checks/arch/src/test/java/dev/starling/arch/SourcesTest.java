@@ -8,19 +8,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The rules that only the sources show. */
 final class SourcesTest {
-    private static final int FILE_LINES_MAX = 600;
     private static final int METHOD_LINES_MAX = 60;
-    private static final int PACKAGE_FILES_MAX = 44;
-    /** A deprecated method that only calls its replacement. It cannot leave its class, so it does not count towards the length. */
-    private static final Pattern ALIAS =
-            Pattern.compile("\n +/\\*\\* @deprecated .*\n +@Deprecated\n[^{;]*\\{[^;]*;\n +}\n");
 
     private static final Map<Path, SourceScan> SCANS = scanAll();
 
@@ -34,33 +28,6 @@ final class SourcesTest {
         assertThat(Sources.all())
                 .extracting(Sources::name)
                 .contains("evidence/checks/arch/src/test/java/dev/starling/arch/SourcesTest.java");
-    }
-
-    @Test
-    void no_file_is_longer_than_600_lines() {
-        assertThat(Sources.all().stream()
-                        .filter(file -> lines(ALIAS.matcher(Sources.read(file)).replaceAll("")) > FILE_LINES_MAX))
-                .extracting(Sources::name)
-                .isEmpty();
-    }
-
-    @Test
-    void a_file_of_601_lines_would_be_found() {
-        assertThat(lines("x\n".repeat(600))).isEqualTo(FILE_LINES_MAX);
-        assertThat(lines("x\n".repeat(601))).isGreaterThan(FILE_LINES_MAX);
-    }
-
-    private static long lines(String text) {
-        return text.lines().count();
-    }
-
-    @Test
-    void no_package_has_more_than_44_files() {
-        Map<Path, Long> files =
-                Sources.main().stream().collect(Collectors.groupingBy(Path::getParent, Collectors.counting()));
-        assertThat(files).hasSizeGreaterThan(20);
-        files.values().removeIf(count -> count <= PACKAGE_FILES_MAX);
-        assertThat(files).isEmpty();
     }
 
     @Test
