@@ -16,6 +16,7 @@ import dev.starling.topics.TopicOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
@@ -134,11 +135,33 @@ public final class Documents {
      * @param name the name of the document
      * @param secret the secret that grants read and write access; peers that only forward updates see neither the name
      *     nor the content
+     * @throws IllegalArgumentException if the secret is empty
      * @throws PeerException with {@code CLOSED} if the peer is closed, or {@code INTERRUPTED} if the thread is interrupted
      *     before it loads the content
      */
     public OpenDocument open(String name, String secret) {
-        DocumentKeys keys = DocumentKeys.of(host.eventLoop(), name, secret);
+        return open(privateKeys(name, secret));
+    }
+
+    /** Like {@link #open}, for a document without a secret: anybody who knows or guesses its name can read and edit it. */
+    public OpenDocument openPublic(String name) {
+        return open(publicKeys(name));
+    }
+
+    private DocumentKeys privateKeys(String name, String secret) {
+        Objects.requireNonNull(name, "name");
+        if (Objects.requireNonNull(secret, "secret").isEmpty()) {
+            throw new IllegalArgumentException("the secret of the document \"" + name + "\" is empty. Pass a secret, or"
+                    + " call Documents.openPublic to admit everybody who knows the name");
+        }
+        return DocumentKeys.of(host.eventLoop(), name, secret);
+    }
+
+    private DocumentKeys publicKeys(String name) {
+        return DocumentKeys.of(host.eventLoop(), Objects.requireNonNull(name, "name"), "");
+    }
+
+    private OpenDocument open(DocumentKeys keys) {
         if (Thread.currentThread().isInterrupted()) {
             throw new PeerException(
                     PeerException.Code.INTERRUPTED,
