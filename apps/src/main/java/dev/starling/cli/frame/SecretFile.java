@@ -5,9 +5,12 @@ import dev.starling.text.Texts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** Reads a secret from a file or the environment, ignoring trailing line breaks. */
 public final class SecretFile {
+    public static final String VARIABLE = "STARLING_SECRET";
+
     private static final int BYTES_MAX = 64 * 1024;
 
     private SecretFile() {}
@@ -40,23 +43,30 @@ public final class SecretFile {
 
     /** Returns the secret in the variable {@code STARLING_SECRET}, or an empty string if it is not set and {@link OpenDefault} permits that. */
     public static String fromEnvironment(CliCommand command) {
-        String value = command.shell().environment().get("STARLING_SECRET");
-        if (value == null) {
+        return variable(command).orElseGet(() -> {
             OpenDefault.check(command, "admits every peer that knows the name, without a secret")
                     .ifPresent(warning -> note(command, warning));
             return "";
+        });
+    }
+
+    /** Returns the secret in {@link #VARIABLE}, if that is set. */
+    public static Optional<String> variable(CliCommand command) {
+        String value = command.shell().environment().get(VARIABLE);
+        if (value == null) {
+            return Optional.empty();
         }
         String secret = withoutLineEnds(value);
         if (secret.isEmpty()) {
             throw command.usage(
-                    "STARLING_SECRET is set but empty; put the secret into it, or unset it to admit every peer that knows the name");
+                    "STARLING_SECRET is set but empty; put the secret into it, or unset it");
         }
         // The JVM replaces the bytes that it cannot decode, so different secrets would become the same one.
         if (secret.indexOf('\ufffd') >= 0) {
             throw command.usage(
                     "STARLING_SECRET has characters that this locale cannot read; set LC_ALL=C.UTF-8, or use --secret-file");
         }
-        return checked(secret, "STARLING_SECRET", command);
+        return Optional.of(checked(secret, VARIABLE, command));
     }
 
     /** Warns of white space around a secret. It stays a part of the secret, because existing groups may depend on it. */

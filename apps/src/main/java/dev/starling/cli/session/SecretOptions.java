@@ -1,0 +1,101 @@
+package dev.starling.cli.session;
+
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.SecretFile;
+import dev.starling.cli.frame.TerminalText;
+import dev.starling.cli.profile.OptionTrait;
+import dev.starling.cli.profile.OptionTraits;
+import dev.starling.node.profile.NameFolder;
+import dev.starling.node.profile.UserFolders;
+import dev.starling.peer.PeerException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that decide who may join a room, a group or a job. Without them, each name has a generated secret in the user's profile. */
+public final class SecretOptions {
+    @OptionTraits(OptionTrait.RESTRICTS_ACCESS)
+    @Option(
+            names = "--secret-file",
+            paramLabel = "FILE",
+            order = 2,
+            description = "Read the secret from FILE. Default: the variable STARLING_SECRET, which an invitation sets,"
+                    + " or else a generated one.")
+    private @Nullable Path file;
+
+    @OptionTraits({})
+    @Option(names = "--open", order = 2, description = "Use no secret, and admit everyone who knows the name.")
+    private boolean open;
+
+    public SecretOptions() {}
+
+    /** Refuses options that contradict each other. */
+    public void check(CliCommand command) {
+        if (open && (file != null || command.shell().environment().containsKey(SecretFile.VARIABLE))) {
+            throw command.usage("--open uses no secret, but " + (file != null ? "--secret-file" : SecretFile.VARIABLE)
+                    + " gives one; leave out one of them");
+        }
+    }
+
+    /** Returns the admission that the options or the environment name, without using the profile. */
+    public Optional<Admission> given(CliCommand command) {
+        check(command);
+        if (open) {
+            return Optional.of(new Admission(Optional.empty(), Admission.Source.OPEN));
+        }
+        if (file != null) {
+            return Optional.of(new Admission(Optional.of(SecretFile.read(file, command)), Admission.Source.CHOSEN));
+        }
+        return SecretFile.variable(command)
+                .map(secret -> new Admission(
+                        Optional.of(secret),
+                        NameFolder.isGenerated(secret) ? Admission.Source.GENERATED : Admission.Source.CHOSEN));
+    }
+
+    /**
+     * Returns the admission for a name. Unless one is {@linkplain #given given}, that is the name's secret in the profile, which the
+     * first use generates. An invitation's secret becomes that of the name if the name has none yet.
+     *
+     * @throws CommandFailed if the profile is needed but cannot be used
+     */
+    public Admission resolve(CliCommand command, Console console, NameFolder.Kind kind, String name) {
+        Optional<Admission> given = given(command);
+        if (given.isPresent()) {
+            if (given.get().source() == Admission.Source.GENERATED) {
+                remember(given.get().secret().orElseThrow(), command, console, kind, name);
+            }
+            return given.get();
+        }
+        try {
+            String fresh = NameFolder.newSecret(new SecureRandom());
+            String secret = folder(command, kind, name).secretOr(fresh);
+            return new Admission(
+                    Optional.of(secret), secret.equals(fresh) ? Admission.Source.NEW : Admission.Source.GENERATED);
+        } catch (PeerException e) {
+            throw new CommandFailed("the " + kind.noun() + " needs a secret, which the profile cannot provide: "
+                    + e.getMessage() + "; or give one with --secret-file");
+        }
+    }
+
+    /** An invitation never replaces a stored secret, because the user would then write to its author when meaning other people. */
+    private static void remember(String secret, CliCommand command, Console console, NameFolder.Kind kind, String name) {
+        try {
+            NameFolder folder = folder(command, kind, name);
+            if (!folder.secretOr(secret).equals(secret)) {
+                console.note("you already have another " + kind.noun() + " named " + TerminalText.word(name)
+                        + ", so joining this one needs the invitation each time; that secret is in "
+                        + folder.secretFile());
+            }
+        } catch (PeerException e) {
+            console.note("joining again will need the invitation, because its secret is not stored: " + e.getMessage());
+        }
+    }
+
+    private static NameFolder folder(CliCommand command, NameFolder.Kind kind, String name) {
+        return new NameFolder(UserFolders.required(command.shell().environment()), kind, name);
+    }
+}
