@@ -67,7 +67,7 @@ final class GroupOptions {
         if (name == null || name.isEmpty()) {
             throw command.usage("missing option --cluster NAME: specify the group's name");
         }
-        ClusterKeys keys = ClusterKeys.derive(name, secretOr(name, command));
+        ClusterKeys keys = ClusterKeys.reference(name, secretOr(name, command));
         return strict ? keys.strict() : keys;
     }
 

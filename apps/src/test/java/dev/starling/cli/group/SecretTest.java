@@ -28,7 +28,7 @@ import picocli.CommandLine.Mixin;
 
 /** One secret is one group, however it was saved; two are two. */
 class SecretTest {
-    private static final ClusterKeys NEST = ClusterKeys.derive("birds", "nest-42é");
+    private static final ClusterKeys NEST = ClusterKeys.reference("birds", "nest-42é");
 
     @TempDir
     private Path folder;

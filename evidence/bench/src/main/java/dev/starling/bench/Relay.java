@@ -55,9 +55,9 @@ public abstract class Relay {
             Peer peer = world.peer(
                     options -> options.bootstrap(seed.srpEndpoint().toString()).tracing(tracing));
             if (i == 0) {
-                publisher = peer.joinGroup("bench");
+                publisher = peer.joinGroup("bench", "secret");
             } else if (i <= members()) {
-                peer.joinGroup("bench").subscribe(m -> received++);
+                peer.joinGroup("bench", "secret").subscribe(m -> received++);
             }
         }
         world.run(Duration.ofSeconds(20));

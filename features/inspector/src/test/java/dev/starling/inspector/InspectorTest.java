@@ -90,7 +90,7 @@ final class InspectorTest {
                     .peers(2, options -> options.bootstrap(hub.srpEndpoint().toString()));
             for (Peer peer : peers) {
                 call(peer, hub, ECHO, "x".repeat(20_000));
-                PeerGroup group = peer.joinGroup("team");
+                PeerGroup group = peer.joinGroup("team", "secret");
                 Topic topic = Gossip.on(peer).topic("news");
                 busy.run(SECOND.multipliedBy(3));
                 group.publish("to the group");
@@ -235,10 +235,10 @@ final class InspectorTest {
         Peer seed = world.peer(options -> options.label("seed").srpBootstrapNode(true));
         PeerGroup group = world.peer(options ->
                         options.label("alice").bootstrap(seed.srpEndpoint().toString()))
-                .joinGroup("team");
+                .joinGroup("team", "secret");
         Peer bob = world.peer(
                 options -> options.label("bob").bootstrap(seed.srpEndpoint().toString()));
-        bob.joinGroup("team");
+        bob.joinGroup("team", "secret");
         world.run(SECOND.multipliedBy(20));
         group.publish("x".repeat(bytes));
         group.sendUnicast(bob.srpId(), "event", "direct".getBytes(UTF_8));

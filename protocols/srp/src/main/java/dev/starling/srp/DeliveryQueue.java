@@ -4,7 +4,7 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.srp.cache.PacketLifetime;
 import dev.starling.srp.group.EventSignature;
-import dev.starling.srp.group.ReplayWindow;
+import dev.starling.srp.group.GroupCipher;
 import dev.starling.srp.group.StrictGroupCipher;
 import dev.starling.tables.ExpiringMap;
 import java.util.ArrayDeque;
@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decrypts the messages of joined groups and delivers them to the application. Decrypting takes a hundred times as long
- * as relaying, so it is deferred until the packet has been relayed, and only a few messages are decrypted between two
+ * Decrypts the messages of joined groups and delivers them to the application. Verifying takes far longer
+ * than relaying, so it is deferred until the packet has been relayed, and only a few messages are decrypted between two
  * socket polls. If the queue is full, the oldest message is decrypted immediately, so no message is dropped.
  */
 final class DeliveryQueue {
@@ -111,24 +111,37 @@ final class DeliveryQueue {
      * @param once whether a message of a strict group must be unexpired and not a replay
      */
     SrpEvent.@Nullable Delivered decrypt(EncryptedMessage sealed, boolean once) {
-        SrpPacket packet = sealed.packet();
-        JoinedGroups.StrictState strict = sealed.group().strict();
-        if (strict == null) {
-            byte[] plain = sealed.group().cipher().open(sealed.message().backingArray());
-            if (plain == null) {
-                context.reject(SrpRejection.UNSEALABLE);
-                return null;
-            }
-            boolean verified = EventSignature.verify(packet.usr2(), packet.sig(), Bytes.wrap(plain));
-            return event(sealed, context.followedBy(packet), packet.usr1(), packet.usr2(), verified, Bytes.wrap(plain));
+        return switch (sealed.group()) {
+            case JoinedGroups.Reference(GroupCipher cipher) -> decryptReference(cipher, sealed);
+            case StrictGroup strict -> decryptStrict(strict, sealed, once);
+        };
+    }
+
+    private SrpEvent.@Nullable Delivered decryptReference(GroupCipher cipher, EncryptedMessage sealed) {
+        byte[] plain = cipher.open(sealed.message().backingArray());
+        if (plain == null) {
+            context.reject(SrpRejection.UNSEALABLE);
+            return null;
         }
-        StrictGroupCipher.SignedContent signed = strict.seal().open(sealed.message());
-        if (signed == null || signed.content().direct()) {
+        SrpPacket packet = sealed.packet();
+        Bytes message = Bytes.wrap(plain);
+        Bytes signer = claimedSigner(packet, message);
+        return event(sealed, context.followedBy(packet), packet.usr1(), signer, /* verified= */ false, message);
+    }
+
+    /** Returns the signer of a message in the reference's format, unless even its partial signature is invalid (§13). */
+    static Bytes claimedSigner(SrpPacket packet, Bytes message) {
+        return EventSignature.verify(packet.usr2(), packet.sig(), message) ? packet.usr2() : SrpPacket.UNSET;
+    }
+
+    private SrpEvent.@Nullable Delivered decryptStrict(StrictGroup strict, EncryptedMessage sealed, boolean once) {
+        StrictGroupCipher.SignedContent signed = strict.open(StrictGroupCipher.Kind.PUBLICATION, sealed.message());
+        if (signed == null) {
             context.reject(SrpRejection.UNSEALABLE);
             return null;
         }
         StrictGroupCipher.Content content = signed.content();
-        return once && !isNew(context, strict, signed, () -> add(sealed))
+        return once && !strict.admit(context, signed, () -> add(sealed))
                 ? null
                 : event(
                         sealed,
@@ -137,33 +150,6 @@ final class DeliveryQueue {
                         signed.author(),
                         /* verified= */ true,
                         content.payload());
-    }
-
-    /**
-     * Returns whether a message of a strict group is unexpired and not a replay, and counts a rejection otherwise.
-     *
-     * @param retry runs later if the message has only seemed expired because the local clock was ahead
-     */
-    static boolean isNew(
-            SrpContext context,
-            JoinedGroups.StrictState strict,
-            StrictGroupCipher.SignedContent signed,
-            Runnable retry) {
-        if (ReplayWindow.isExpired(signed.content(), context.epochMs())) {
-            context.reject(SrpRejection.STALE, "strict message");
-            context.reached(SrpLimit.CLOCK_SKEW, ReplayWindow.CLOCK_SKEW_MS);
-            context.expired.hold(signed, context.now(), () -> {
-                if (context.groups.isJoined(strict)) {
-                    retry.run();
-                }
-            });
-            return false;
-        }
-        if (!(signed.content().direct() ? strict.direct() : strict.published()).admit(signed, context.epochMs())) {
-            context.reject(SrpRejection.DUPLICATE, "strict message");
-            return false;
-        }
-        return true;
     }
 
     /** Converts a field of a strict message to packet form, in which an all-zero value is {@link SrpPacket#UNSET}. */

@@ -5,8 +5,6 @@ import dev.starling.srp.group.GroupBloomFilter;
 import dev.starling.srp.group.GroupCipher;
 import dev.starling.srp.group.GroupId;
 import dev.starling.srp.group.GroupList;
-import dev.starling.srp.group.ReplayWindow;
-import dev.starling.srp.group.StrictGroupCipher;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -20,37 +18,11 @@ final class JoinedGroups {
     /** The maximum number of groups in one round of JOINs. A peer with more groups has a list (§22). */
     static final int PER_ROUND = 4;
 
-    /** A group's keys and cipher, plus the additional state of a strict group. */
-    record Group(
-            ClusterKeys keys, GroupCipher cipher, @Nullable StrictState strict) {
-        Group(ClusterKeys keys) {
-            this(
-                    keys,
-                    JoinedGroups.cipher(keys),
-                    keys.isStrict()
-                            ? new StrictState(
-                                    new StrictGroupCipher(keys.sharedKey(), idOf(keys)),
-                                    new ReplayWindow(),
-                                    new ReplayWindow())
-                            : null);
-        }
-    }
+    /** The cryptographic state of a group. */
+    sealed interface Group permits Reference, StrictGroup {}
 
-    /**
-     * The cipher and replay windows of a strict group.
-     *
-     * @param direct a separate window for messages addressed to this peer, which would otherwise evict the published
-     *     ones
-     */
-    record StrictState(StrictGroupCipher seal, ReplayWindow published, ReplayWindow direct) {
-        /** Marks a published message as seen, because this peer wrote it or received it earlier. */
-        void markSeen(Bytes sealed) {
-            Bytes name = seal.replayKey(sealed);
-            if (name != null) {
-                published.markSeen(name);
-            }
-        }
-    }
+    /** A group in the format of the reference implementation (§12). */
+    record Reference(GroupCipher cipher) implements Group {}
 
     private final Map<GroupId, Group> byId = new LinkedHashMap<>();
     private Bytes filter = GroupBloomFilter.of(List.of());
@@ -72,9 +44,13 @@ final class JoinedGroups {
         return new GroupCipher(keys.sharedKey(), keys.subclusterId());
     }
 
+    private static Group create(ClusterKeys keys) {
+        return keys.isStrict() ? new StrictGroup(keys) : new Reference(cipher(keys));
+    }
+
     /** Joins a group. Returns false if it was already joined. */
     boolean join(ClusterKeys keys) {
-        if (byId.putIfAbsent(idOf(keys), new Group(keys)) != null) {
+        if (byId.putIfAbsent(idOf(keys), create(keys)) != null) {
             return false;
         }
         turns.addFirst(idOf(keys));
@@ -128,9 +104,9 @@ final class JoinedGroups {
         turns.addFirst(id);
     }
 
-    /** Returns whether the strict group with this state has not been left. */
-    boolean isJoined(StrictState strict) {
-        return byId.values().stream().anyMatch(group -> strict.equals(group.strict()));
+    /** Returns whether the group has not been left. */
+    boolean isJoined(Group group) {
+        return byId.containsValue(group);
     }
 
     /** Returns the Bloom filter of the joined groups, which is sent to other peers. */
@@ -147,7 +123,7 @@ final class JoinedGroups {
     /** Returns the group for these keys, whether or not it is joined. */
     Group of(ClusterKeys keys) {
         Group joined = byId.get(idOf(keys));
-        return joined == null ? new Group(keys) : joined;
+        return joined == null ? create(keys) : joined;
     }
 
     /** Returns whether the group of a packet is joined. */

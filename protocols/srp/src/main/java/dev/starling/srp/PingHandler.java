@@ -204,6 +204,7 @@ final class PingHandler {
             context.reject(SrpRejection.SELF);
             return;
         }
+        context.learnClock(from, ping.timestamp());
         boolean isReflection = Boolean.TRUE.equals(ping.isReflection());
         boolean isConnection = Boolean.TRUE.equals(ping.isConnection());
         KnownPeer known = context.peers.get(ping.requesterPeerId());
@@ -217,6 +218,7 @@ final class PingHandler {
             Long timestamp = ping.timestamp();
             if (timestamp != null && timestamp >= 0) {
                 known.clockLagMs = Math.max(0, context.epochMs() - timestamp);
+                known.clockMs = timestamp - context.now() / MS;
             }
             if (known.choosesFeeders) {
                 // The pong counts as this peer's keep-alive.

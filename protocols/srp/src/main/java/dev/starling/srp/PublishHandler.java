@@ -300,10 +300,11 @@ final class PublishHandler {
             }
             // The cache detects duplicate packets, but an attacker can refragment a message, so add it to the replay
             // window.
-            JoinedGroups.StrictState strict = context.groups.of(keys).strict();
-            DeliveryQueue.EncryptedMessage sealed = strict == null ? null : completeMessage(packet);
-            if (strict != null && sealed != null) {
-                strict.markSeen(sealed.message());
+            if (context.groups.of(keys) instanceof StrictGroup strict) {
+                DeliveryQueue.EncryptedMessage sealed = completeMessage(packet);
+                if (sealed != null) {
+                    strict.markSeen(sealed.message());
+                }
             }
         }
         due.sort(Comparator.comparingLong(packet -> context.cache.insertionOrder(packet.packetId())));

@@ -23,8 +23,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Publisher {
     private static final int ID_LENGTH = 32;
-    /** The validity period of a message to a single peer in a strict group. */
-    private static final int DIRECT_LIFETIME_MS = 60_000;
 
     /** The maximum number of packets that wait for a connection or for send capacity. */
     private static final int OUTBOX_MAX = 8192;
@@ -130,8 +128,8 @@ final class Publisher {
     }
 
     /**
-     * Signs and encrypts a message. In an ordinary group, the event hash, signer and signature go into the packet's
-     * user fields (§13). In a strict group they are encrypted with the message (§19).
+     * Signs and encrypts a publication or a unicast. In the reference's format, the event hash, signer and signature go
+     * into the packet's user fields (§13). In a strict group they are encrypted with the message (§19).
      *
      * @param about the id of the preceding message, or of the single recipient
      */
@@ -142,27 +140,22 @@ final class Publisher {
             @Nullable String event,
             Bytes about,
             Bytes message) {
-        JoinedGroups.Group group = context.groups.of(keys);
-        JoinedGroups.StrictState strict = group.strict();
         Bytes eventHash = event == null ? SrpPacket.UNSET : EventSignature.eventHash(event);
-        Identity identity = context.setup.identity();
-        if (strict == null) {
-            if (event != null) {
-                packet.usr1(eventHash).usr2(identity.publicKey()).sig(EventSignature.sign(identity, message));
+        return switch (context.groups.of(keys)) {
+            case JoinedGroups.Reference(GroupCipher cipher) -> {
+                if (event != null) {
+                    Identity identity = context.setup.identity();
+                    packet.usr1(eventHash).usr2(identity.publicKey()).sig(EventSignature.sign(identity, message));
+                }
+                yield Bytes.wrap(cipher.seal(message.backingArray(), context.random()));
             }
-            return Bytes.wrap(group.cipher().seal(message.backingArray(), context.random()));
-        }
-        SrpPacket frame = packet.build();
-        boolean direct = frame.type() == SrpType.STREAM;
-        int lifetimeMs = direct ? DIRECT_LIFETIME_MS : (int) (PacketLifetime.ns(frame.ttlMs()) / 1_000_000);
-        lifetimeMs += context.clockEra.at(context.epochMs(), context.random());
-        StrictGroupCipher.Content content = new StrictGroupCipher.Content(
-                direct, context.epochMs() + lifetimeMs, lifetimeMs, eventHash, about, message);
-        Bytes sealed = strict.seal().seal(identity, content, context.random());
-        if (!direct) {
-            strict.markSeen(sealed);
-        }
-        return sealed;
+            case StrictGroup strict -> {
+                SrpPacket frame = packet.build();
+                yield frame.type() == SrpType.STREAM
+                        ? strict.sealUnicast(context, eventHash, about, message)
+                        : strict.sealPublication(context, frame.ttlMs(), eventHash, about, message);
+            }
+        };
     }
 
     /** Returns a clock that is one more than the predecessor's, or higher than those of its other successors (§2). */

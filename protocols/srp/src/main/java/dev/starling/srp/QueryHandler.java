@@ -6,6 +6,8 @@ import dev.starling.srp.body.BodyType;
 import dev.starling.srp.body.DecimalField;
 import dev.starling.srp.body.SrpBodies;
 import dev.starling.srp.body.SrpBody;
+import dev.starling.srp.group.StrictGroupCipher.Kind;
+import dev.starling.srp.group.StrictGroupCipher.SignedContent;
 import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.sending.SendClass;
 import dev.starling.tables.ExpiringMap;
@@ -27,8 +29,13 @@ final class QueryHandler {
     /** The next hop for the responses to a query. */
     private record Route(Endpoint to, int socket) {}
 
-    /** A local query: either the application's, or a fetch of one packet. */
-    private record LocalQuery(long token, boolean fetch) {}
+    /**
+     * A local query: either the application's, or a fetch of one packet.
+     *
+     * @param strict the group that must have sealed the responses, or null if they are plain
+     */
+    private record LocalQuery(
+            long token, boolean fetch, @Nullable StrictGroup strict) {}
 
     /** The callback for packets that arrive in response to a fetch. */
     interface FetchListener {
@@ -53,19 +60,28 @@ final class QueryHandler {
                 max -> context.reached(SrpLimit.REASSEMBLY, max));
     }
 
+    static int bytesMax(ClusterKeys keys) {
+        return keys.isStrict() ? SealedQuery.PLAINTEXT_MAX : SrpPacket.MESSAGE_MAX;
+    }
+
     /** Multicasts an application query. */
     void query(SrpCommand.Query command) {
         int bytes = command.json().length();
-        if (bytes > SrpPacket.MESSAGE_MAX) {
-            String reason = "a query must have at most " + SrpPacket.MESSAGE_MAX + " bytes, not " + bytes;
+        int most = bytesMax(command.keys());
+        if (bytes > most) {
+            String reason = "a query must have at most " + most + " bytes, not " + bytes;
             context.emit(new SrpEvent.Failed(command.token(), reason));
             return;
         }
         Bytes queryId = context.randomBytes(ID_LENGTH);
-        localQueries.put(queryId, new LocalQuery(command.token(), false), context.now() + OWN_NS);
-        SrpPacket packet = queryPacket(queryId, command.json())
-                .clusterId(command.clusterId())
-                .subclusterId(command.subclusterId())
+        StrictGroup strict = strictGroup(command.keys());
+        localQueries.put(queryId, new LocalQuery(command.token(), false, strict), context.now() + OWN_NS);
+        Bytes body = strict == null
+                ? command.json()
+                : SealedQuery.write(strict.sealForQuery(context, Kind.QUERY, queryId, command.json()));
+        SrpPacket packet = queryPacket(queryId, body)
+                .clusterId(command.keys().clusterId())
+                .subclusterId(command.keys().subclusterId())
                 .build();
         context.seenPackets.remember(
                 packet.packetId(), context.now() + context.config.timers().keepalive());
@@ -75,7 +91,7 @@ final class QueryHandler {
     /** Requests one packet from one neighbour. */
     void fetch(KnownPeer peer, Bytes packetId) {
         Bytes queryId = context.randomBytes(ID_LENGTH);
-        localQueries.put(queryId, new LocalQuery(0, true), context.now() + OWN_NS);
+        localQueries.put(queryId, new LocalQuery(0, true, null), context.now() + OWN_NS);
         Bytes json = Bytes.utf8("{\"packetId\":\"" + packetId.hex() + "\"}");
         SrpPacket packet = queryPacket(queryId, json).hops(SrpContext.HOPS_MAX).build();
         context.send(peer, packet, SendClass.CONTROL);
@@ -151,12 +167,42 @@ final class QueryHandler {
             return;
         }
         if (wanted == null) {
-            context.emit(
-                    new SrpEvent.Asked(packet.usr3(), packet.clusterId(), packet.subclusterId(), packet.message()));
+            ask(packet);
         }
         if (packet.hops() < SrpContext.HOPS_MAX) {
             multicast.send(packet, List.of(from), List.of());
         }
+    }
+
+    /** Passes a query to the application. In a strict group it must be a member's, and not a replay. */
+    private void ask(SrpPacket packet) {
+        Bytes queryId = packet.usr3();
+        if (!(context.groups.get(packet) instanceof StrictGroup strict)) {
+            context.emit(new SrpEvent.Asked(
+                    queryId, packet.clusterId(), packet.subclusterId(), /* verified= */ false, packet.message()));
+            return;
+        }
+        SignedContent signed = open(strict, Kind.QUERY, queryId, SealedQuery.read(packet.message()));
+        // A query that has seemed expired is not retried, because its route is gone by then.
+        if (signed != null && strict.admit(context, signed, () -> {})) {
+            Bytes json = signed.content().payload();
+            context.emit(
+                    new SrpEvent.Asked(queryId, packet.clusterId(), packet.subclusterId(), /* verified= */ true, json));
+        }
+    }
+
+    /** Opens a member's message for the given query. Returns null and counts a rejection for anything else. */
+    private @Nullable SignedContent open(StrictGroup strict, Kind kind, Bytes queryId, @Nullable Bytes sealed) {
+        SignedContent signed = sealed == null ? null : strict.open(kind, sealed);
+        if (signed == null || !signed.content().about().equals(queryId)) {
+            context.reject(SrpRejection.UNSEALABLE, "query");
+            return null;
+        }
+        return signed;
+    }
+
+    private @Nullable StrictGroup strictGroup(ClusterKeys keys) {
+        return keys.isStrict() && context.groups.of(keys) instanceof StrictGroup strict ? strict : null;
     }
 
     /** Sends the application's response along the reverse path of the query. */
@@ -168,8 +214,11 @@ final class QueryHandler {
         }
         SrpPacket template =
                 SrpPacket.of(SrpType.QUERY).usr3(command.queryId()).usr4(ANSWER).build();
-        for (SrpPacket packet : Fragments.split(
-                template, command.message(), context.epochMs(), Fragments.distinctMeta(command.message()))) {
+        StrictGroup strict = strictGroup(command.keys());
+        Bytes message = strict == null
+                ? command.message()
+                : strict.sealForQuery(context, Kind.RESPONSE, command.queryId(), command.message());
+        for (SrpPacket packet : Fragments.split(template, message, context.epochMs(), Fragments.distinctMeta(message))) {
             context.send(route.to(), route.socket(), packet, SendClass.STREAM);
         }
     }
@@ -223,8 +272,17 @@ final class QueryHandler {
 
     private void deliver(LocalQuery local, Endpoint from, SrpPacket packet) {
         Bytes message = packet.index() < 0 ? packet.message() : compose(packet);
-        if (message != null) {
+        if (message == null) {
+            return;
+        }
+        StrictGroup strict = local.strict();
+        if (strict == null) {
             context.emit(new SrpEvent.Answered(local.token(), from, message));
+            return;
+        }
+        SignedContent signed = open(strict, Kind.RESPONSE, packet.usr3(), message);
+        if (signed != null && strict.admitOnce(context, signed)) {
+            context.emit(new SrpEvent.Answered(local.token(), from, signed.content().payload()));
         }
     }
 

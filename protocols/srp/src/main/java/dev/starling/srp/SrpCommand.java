@@ -68,17 +68,17 @@ public sealed interface SrpCommand {
     record AwaitedStream(Stream stream) implements SrpCommand {}
 
     /**
-     * Multicasts a query. Responses arrive as {@link SrpEvent.Answered}.
+     * Multicasts a query. Responses arrive as {@link SrpEvent.Answered}. In a strict group, both are sealed.
      *
-     * @param json the query, a JSON object in ASCII
+     * @param json the query, a JSON object in ASCII of at most {@link SrpMachine#queryBytesMax} bytes
      */
-    record Query(long token, Bytes clusterId, Bytes subclusterId, Bytes json) implements SrpCommand {}
+    record Query(long token, ClusterKeys keys, Bytes json) implements SrpCommand {}
 
     /** Requests a packet by its id. If it arrives, it is verified, cached and delivered as usual. */
     record Fetch(Bytes packetId) implements SrpCommand {}
 
-    /** Responds to an {@link SrpEvent.Asked} event, which must happen within one tick. */
-    record Answer(Bytes queryId, Bytes message) implements SrpCommand {}
+    /** Responds to an {@link SrpEvent.Asked} event as a member of a group, which must happen within one tick. */
+    record Answer(ClusterKeys keys, Bytes queryId, Bytes message) implements SrpCommand {}
 
     /** Drops all connections and detects the NAT type again, for example after a network change. */
     record Reconnect() implements SrpCommand {}

@@ -1,5 +1,8 @@
 package dev.starling.srp;
 
+import static dev.starling.srp.peers.KnownPeer.NO_CLOCK;
+import static dev.starling.util.Nanos.MS;
+
 import dev.starling.core.Bytes;
 import dev.starling.core.DatagramOutput;
 import dev.starling.core.Endpoint;
@@ -49,6 +52,7 @@ final class SrpContext {
     static final long HOPS_MAX = 16;
 
     private static final int SALT_BYTES = 8;
+    private static final long CLOCK_LEAD_MIN_MS = 60_000;
     private static final int BACKLOG = 64;
     private static final int QUEUE_LOW = 256;
 
@@ -86,6 +90,9 @@ final class SrpContext {
 
     @Nullable
     Endpoint probeLocal;
+
+    /** The wall clock of a bootstrap peer, less the local monotonic time. */
+    private long bootstrapClockMs = NO_CLOCK;
 
     private long nowNs;
     private long busyNs = Long.MIN_VALUE;
@@ -191,6 +198,22 @@ final class SrpContext {
     long epochMsOf(Endpoint sender) {
         KnownPeer peer = peers.at(sender);
         return epochMs() - (peer == null ? 0 : peer.clockLagMs);
+    }
+
+    /** Notes the time in a ping, if it comes from a bootstrap peer that the user has configured. */
+    void learnClock(Endpoint from, @Nullable Long timestampMs) {
+        if (timestampMs != null && budget.isTrusted(from)) {
+            bootstrapClockMs = timestampMs - now() / MS;
+        }
+    }
+
+    /**
+     * Returns the time with which a message of a strict group is dated. If the local clock is far behind that of a
+     * bootstrap peer or of the recipient, it is the latest of them, because the message would otherwise seem expired.
+     */
+    long authorEpochMs(@Nullable KnownPeer recipient) {
+        long latestMs = now() / MS + Math.max(bootstrapClockMs, recipient == null ? NO_CLOCK : recipient.clockMs);
+        return latestMs > epochMs() + CLOCK_LEAD_MIN_MS ? latestMs : epochMs();
     }
 
     RandomGenerator random() {

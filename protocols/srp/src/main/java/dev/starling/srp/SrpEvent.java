@@ -38,10 +38,8 @@ public sealed interface SrpEvent {
      * @param previousId the id of the message that it follows, or {@link SrpPacket#UNSET}
      * @param nextId the field as it was sent, or {@link SrpPacket#UNSET}
      * @param eventHash the SHA-256 of the event name, or {@link SrpPacket#UNSET} for a bare packet
-     * @param signer the Ed25519 key that the sender claims, or {@link SrpPacket#UNSET}
-     * @param verified whether the signature is valid. The reference implementation leaves the first 64 bytes of a
-     *     message unsigned, so this authenticates only the rest. In a strict group it is always true and covers the
-     *     whole message
+     * @param signer the author's Ed25519 key, which is only a claim unless {@code verified}, or {@link SrpPacket#UNSET}
+     * @param verified whether the signer has signed the whole message, which holds in strict groups and only there
      * @param hops the hop count of the packet that completed the message
      */
     record Delivered(
@@ -70,8 +68,13 @@ public sealed interface SrpEvent {
             Bytes message)
             implements SrpEvent {}
 
-    /** A query for the application has arrived. Respond with {@link SrpCommand.Answer}. */
-    record Asked(Bytes queryId, Bytes clusterId, Bytes subclusterId, Bytes json) implements SrpEvent {}
+    /**
+     * A query for the application has arrived. Respond with {@link SrpCommand.Answer}.
+     *
+     * @param verified whether a member of the named strict group has sealed it; otherwise any peer may have sent it
+     */
+    record Asked(Bytes queryId, Bytes clusterId, Bytes subclusterId, boolean verified, Bytes json)
+            implements SrpEvent {}
 
     /** A response to a local {@link SrpCommand.Query}. */
     record Answered(long token, Endpoint from, Bytes message) implements SrpEvent {}

@@ -481,6 +481,11 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         return Math.min(next, Math.min(pushQueue.deadlineNs(), gaps.deadlineNs()));
     }
 
+    /** Returns the size of the largest query of a group, in bytes. */
+    public static int queryBytesMax(ClusterKeys keys) {
+        return QueryHandler.bytesMax(keys);
+    }
+
     /** Returns the counters sorted by name: datagrams by type, bytes, and rejections by reason. */
     public SortedMap<String, Long> counters() {
         return context.counters.snapshot();

@@ -4,7 +4,6 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.identity.Hashes;
-import dev.starling.srp.group.EventSignature;
 import dev.starling.srp.group.GroupCipher;
 import dev.starling.srp.group.StrictGroupCipher;
 import dev.starling.srp.peers.KnownPeer;
@@ -155,12 +154,14 @@ final class StreamPacketHandler {
             head = whole.head();
             sealed = whole.message();
         }
-        JoinedGroups.StrictState strict = group.strict();
-        if (strict != null) {
-            deliverStrict(strict, head, sealed, source);
-            return;
+        switch (group) {
+            case StrictGroup strict -> deliverStrict(strict, head, sealed, source);
+            case JoinedGroups.Reference(GroupCipher cipher) -> deliverReference(cipher, head, sealed, source);
         }
-        byte[] plain = decrypt(group.cipher(), sealed.backingArray(), source.starling ? 1 : SEALS_MAX);
+    }
+
+    private void deliverReference(GroupCipher cipher, SrpPacket head, Bytes sealed, KnownPeer source) {
+        byte[] plain = decrypt(cipher, sealed.backingArray(), source.starling ? 1 : SEALS_MAX);
         if (plain == null) {
             context.reject(SrpRejection.UNSEALABLE, "stream");
             return;
@@ -173,8 +174,8 @@ final class StreamPacketHandler {
                 head.packetId(),
                 source.id,
                 head.usr1(),
-                head.usr2(),
-                EventSignature.verify(head.usr2(), head.sig(), message),
+                DeliveryQueue.claimedSigner(head, message),
+                /* verified= */ false,
                 message));
     }
 
@@ -182,14 +183,13 @@ final class StreamPacketHandler {
      * Delivers a message of a strict group, in which the source must be the author and the author must have addressed
      * this peer.
      */
-    private void deliverStrict(JoinedGroups.StrictState strict, SrpPacket head, Bytes sealed, KnownPeer source) {
-        StrictGroupCipher.SignedContent signed = strict.seal().open(sealed);
+    private void deliverStrict(StrictGroup strict, SrpPacket head, Bytes sealed, KnownPeer source) {
+        StrictGroupCipher.SignedContent signed = strict.open(StrictGroupCipher.Kind.UNICAST, sealed);
         if (signed == null
-                || !signed.content().direct()
                 || !signed.content().about().equals(context.selfId)
                 || !source.id.equals(Bytes.wrap(Hashes.sha256(signed.author().backingArray())))) {
             context.reject(SrpRejection.UNSEALABLE, "stream");
-        } else if (DeliveryQueue.isNew(context, strict, signed, () -> deliverStrict(strict, head, sealed, source))) {
+        } else if (strict.admit(context, signed, () -> deliverStrict(strict, head, sealed, source))) {
             context.counters.delivered();
             context.emit(new SrpEvent.Streamed(
                     head.clusterId(),

@@ -224,7 +224,7 @@ class CongestionTest {
         }
         lan.run(MS);
         for (int i = 0; i < 200; i++) {
-            sender.command(new SrpCommand.Join(ClusterKeys.derive("test", "group " + i)));
+            sender.command(new SrpCommand.Join(ClusterKeys.reference("test", "group " + i)));
         }
         sender.command(new SrpCommand.Stop());
         assertThat(Puppet.sent(sender, SrpType.PING).getLast().packet().usr2()).isEqualTo(Heartbeats.BYE);

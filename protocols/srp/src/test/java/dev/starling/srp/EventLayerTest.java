@@ -44,7 +44,6 @@ class EventLayerTest {
         lan.run(100 * Lan.MS);
         SrpEvent.Delivered event = node.all(SrpEvent.Delivered.class).getLast();
         assertThat(event.message()).isEqualTo(Bytes.utf8(text));
-        assertThat(event.signer()).isEqualTo(signer);
         return event;
     }
 
@@ -85,7 +84,7 @@ class EventLayerTest {
     }
 
     @Test
-    void a_reader_gets_name_and_signer_and_knows_that_the_signature_holds() {
+    void a_reader_gets_name_and_signer_but_a_partial_signature_is_never_verified() {
         Lan.Node reader = lan.join(SrpConfig.DEFAULT);
         lan.run(15 * SECOND);
         published(node, "greeting", LONG);
@@ -94,7 +93,7 @@ class EventLayerTest {
         SrpEvent.Delivered event = reader.all(SrpEvent.Delivered.class).getFirst();
         assertThat(event.eventHash()).isEqualTo(EventSignature.eventHash("greeting"));
         assertThat(event.signer()).isEqualTo(node.identity.publicKey());
-        assertThat(event.verified()).isTrue();
+        assertThat(event.verified()).isFalse();
         assertThat(reader.all(SrpEvent.Delivered.class).getLast().verified()).isFalse();
         assertThat(reader.all(SrpEvent.Delivered.class).getLast().signer()).isEqualTo(SrpPacket.UNSET);
     }
@@ -110,56 +109,56 @@ class EventLayerTest {
             assertThat(stored.packet().sig()).isEqualTo(last.sig());
         });
         lan.run(SECOND);
-        assertThat(reader.all(SrpEvent.Delivered.class).getFirst().verified()).isTrue();
+        assertThat(reader.all(SrpEvent.Delivered.class).getFirst().signer()).isEqualTo(node.identity.publicKey());
     }
 
     @Test
     void a_change_from_byte_64_on_breaks_the_signature_and_is_delivered_without_trust() {
         String changed = LONG.substring(0, 64) + "!" + LONG.substring(65);
-        assertThat(deliver(LONG, SIGNER.publicKey(), signature(LONG)).verified())
-                .isTrue();
-        assertThat(deliver(changed, SIGNER.publicKey(), signature(LONG)).verified())
-                .isFalse();
+        assertThat(deliver(LONG, SIGNER.publicKey(), signature(LONG)).signer())
+                .isEqualTo(SIGNER.publicKey());
+        assertThat(deliver(changed, SIGNER.publicKey(), signature(LONG)).signer())
+                .isEqualTo(SrpPacket.UNSET);
     }
 
     @Test
     void a_change_in_the_first_64_bytes_goes_unnoticed_as_documented() {
         String changed = "!".repeat(64) + LONG.substring(64);
-        assertThat(deliver(changed, SIGNER.publicKey(), signature(LONG)).verified())
-                .isTrue();
+        assertThat(deliver(changed, SIGNER.publicKey(), signature(LONG)).signer())
+                .isEqualTo(SIGNER.publicKey());
     }
 
     @Test
     void short_messages_all_have_the_same_signature() {
         assertThat(signature("a")).isEqualTo(signature("b".repeat(64))).isNotEqualTo(signature("b".repeat(65)));
-        assertThat(deliver("short", SIGNER.publicKey(), signature("")).verified())
-                .isTrue();
+        assertThat(deliver("short", SIGNER.publicKey(), signature("")).signer())
+                .isEqualTo(SIGNER.publicKey());
     }
 
     @Test
     void without_a_signature_or_with_that_of_somebody_else_an_event_is_delivered_without_trust() {
         Identity other = Identity.generate(new SplittableRandom(98));
-        assertThat(deliver(LONG + "1", SIGNER.publicKey(), SrpPacket.UNSET).verified())
-                .isFalse();
-        assertThat(deliver(LONG + "2", SrpPacket.UNSET, SrpPacket.UNSET).verified())
-                .isFalse();
-        assertThat(deliver(LONG + "3", other.publicKey(), signature(LONG + "3")).verified())
-                .isFalse();
+        assertThat(deliver(LONG + "1", SIGNER.publicKey(), SrpPacket.UNSET).signer())
+                .isEqualTo(SrpPacket.UNSET);
+        assertThat(deliver(LONG + "2", SrpPacket.UNSET, SrpPacket.UNSET).signer())
+                .isEqualTo(SrpPacket.UNSET);
+        assertThat(deliver(LONG + "3", other.publicKey(), signature(LONG + "3")).signer())
+                .isEqualTo(SrpPacket.UNSET);
     }
 
     @Test
     void a_malformed_signer_leaves_the_message_whole() {
         for (int length : new int[] {0, 1, 31, 32}) {
             Bytes signer = Bytes.wrap(new byte[length]);
-            assertThat(deliver("odd " + length, signer, signature("")).verified())
-                    .isFalse();
+            assertThat(deliver("odd " + length, signer, signature("")).signer())
+                    .isEqualTo(SrpPacket.UNSET);
         }
         assertThat(node.all(SrpEvent.Delivered.class)).hasSize(4);
     }
 
     @Test
     void what_does_not_open_with_the_key_of_the_group_is_not_delivered() {
-        ClusterKeys foreign = ClusterKeys.derive("foreign", "foreign secret");
+        ClusterKeys foreign = ClusterKeys.reference("foreign", "foreign secret");
         puppet.say(
                 node,
                 Puppet.publish(foreign, "sealed for others", SrpPacket.UNSET)

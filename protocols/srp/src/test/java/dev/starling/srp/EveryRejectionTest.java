@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Each reason of a drop has an input that brings it about; a reason without one fails here. */
 final class EveryRejectionTest {
     private static final long SECOND = 1000 * Lan.MS;
-    private static final ClusterKeys OTHER = ClusterKeys.derive("other", "another secret");
+    private static final ClusterKeys OTHER = ClusterKeys.reference("other", "another secret");
 
     /** A victim among honest peers, and somebody who has proven his address to it. */
     private record Scene(Lan lan, Lan.Node victim, Attacker proven, Attacker stranger) {}

@@ -176,7 +176,7 @@ class GapRepairTest {
                 .doesNotHaveDuplicates();
         for (int i = 0; i < 2; i++) {
             node.command(
-                    new SrpCommand.Query(i, Lan.KEYS.clusterId(), Lan.KEYS.subclusterId(), Bytes.utf8("{\"who\":1}")));
+                    new SrpCommand.Query(i, Lan.KEYS, Bytes.utf8("{\"who\":1}")));
         }
         lan.run(SECOND);
         assertThat(puppet.got(SrpType.QUERY))
@@ -188,7 +188,7 @@ class GapRepairTest {
     @Test
     void links_of_packets_that_nobody_here_reads_are_not_followed() {
         Puppet puppet = puppets(1).getFirst();
-        ClusterKeys foreign = ClusterKeys.derive("foreign", "foreign secret");
+        ClusterKeys foreign = ClusterKeys.reference("foreign", "foreign secret");
         puppet.say(node, Puppet.publish(foreign, "second", MISSING));
         lan.run(10 * SECOND);
         assertThat(node.machine.cachePackets()).isEqualTo(1);

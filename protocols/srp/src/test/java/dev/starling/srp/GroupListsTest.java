@@ -21,7 +21,7 @@ class GroupListsTest {
     private static final Bytes PEER = PacketIds.first(Bytes.utf8("peer"));
 
     private static ClusterKeys keys(int number) {
-        return ClusterKeys.derive("group " + number, "secret");
+        return ClusterKeys.reference("group " + number, "secret");
     }
 
     private static GroupList range(long from, int count) {

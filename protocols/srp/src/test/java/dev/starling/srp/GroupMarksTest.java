@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** What a peer tells of its groups in 32 bytes (docs/protocol/srp.md, end). */
 class GroupMarksTest {
     private static GroupId group(String name, String secret) {
-        return JoinedGroups.idOf(ClusterKeys.derive(name, secret));
+        return JoinedGroups.idOf(ClusterKeys.reference(name, secret));
     }
 
     @Test

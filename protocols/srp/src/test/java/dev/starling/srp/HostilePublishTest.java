@@ -199,6 +199,6 @@ final class HostilePublishTest {
                 .extracting(SrpEvent.Delivered::verified)
                 .containsOnly(false);
         attacker.send(Attacker.publish(sealed).with().usr2(key).sig(signature).build());
-        assertThat(victim.all(SrpEvent.Delivered.class).getLast().verified()).isTrue();
+        assertThat(victim.all(SrpEvent.Delivered.class).getLast().signer()).isNotEqualTo(SrpPacket.UNSET);
     }
 }

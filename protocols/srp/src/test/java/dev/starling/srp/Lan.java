@@ -23,7 +23,7 @@ import java.util.random.RandomGenerator;
 /** Some SRP machines on one wire in virtual time, for tests of the protocol without the simulator. */
 final class Lan {
     static final long MS = 1_000_000L;
-    static final ClusterKeys KEYS = ClusterKeys.derive("test", "secret");
+    static final ClusterKeys KEYS = ClusterKeys.reference("test", "secret");
     private static final long EPOCH_MS = 1_767_225_600_000L;
 
     private record Event(long atNs, long order, Runnable action) {}

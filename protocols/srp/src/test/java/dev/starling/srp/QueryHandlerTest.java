@@ -49,13 +49,13 @@ class QueryHandlerTest {
     }
 
     private void ask() {
-        asker.command(new SrpCommand.Query(7, Lan.KEYS.clusterId(), Lan.KEYS.subclusterId(), QUESTION));
+        asker.command(new SrpCommand.Query(7, Lan.KEYS, QUESTION));
         lan.run(SECOND);
     }
 
     private void answer(Bytes message) {
         Bytes queryId = knower.all(SrpEvent.Asked.class).getFirst().queryId();
-        knower.command(new SrpCommand.Answer(queryId, message));
+        knower.command(new SrpCommand.Answer(Lan.KEYS, queryId, message));
         lan.run(SECOND);
     }
 
@@ -136,7 +136,7 @@ class QueryHandlerTest {
         answer(Bytes.utf8("I do"));
         answer(Bytes.utf8("I still do"));
         Bytes queryId = bystander.all(SrpEvent.Asked.class).getFirst().queryId();
-        bystander.command(new SrpCommand.Answer(queryId, Bytes.utf8("me too")));
+        bystander.command(new SrpCommand.Answer(Lan.KEYS, queryId, Bytes.utf8("me too")));
         lan.run(SECOND);
         assertThat(asker.all(SrpEvent.Answered.class))
                 .extracting(event -> event.message().text())

@@ -153,7 +153,7 @@ class RendezvousTest {
         Puppet relay = new Puppet(lan, 1).meet(member).meet(seed);
         Puppet node = new Puppet(lan, 3);
         relay.say(member, announced(lan, new Puppet(lan, 2), node, -1000));
-        ClusterKeys foreign = ClusterKeys.derive("foreign", "foreign secret");
+        ClusterKeys foreign = ClusterKeys.reference("foreign", "foreign secret");
         SrpPacket other = announced(lan, new Puppet(lan, 4), node, 20_000);
         relay.say(member, other.with().clusterId(foreign.clusterId()).build());
         relay.say(seed, announced(lan, new Puppet(lan, 5), node, 20_000));

@@ -108,7 +108,7 @@ class SealingVectorsTest {
     @Test
     void another_group_opens_nothing() {
         byte[] sealed = sealing.seal(new byte[10], new SplittableRandom(5));
-        assertThat(JoinedGroups.cipher(ClusterKeys.derive("TEST", "other")).open(sealed))
+        assertThat(JoinedGroups.cipher(ClusterKeys.reference("TEST", "other")).open(sealed))
                 .isNull();
     }
 

@@ -72,7 +72,7 @@ class StreamPacketHandlerTest {
         assertThat(event.from()).isEqualTo(from.id());
         assertThat(event.eventHash()).isEqualTo(EventSignature.eventHash("chat"));
         assertThat(event.signer()).isEqualTo(from.identity.publicKey());
-        assertThat(event.verified()).isTrue();
+        assertThat(event.verified()).isFalse();
         assertThat(streamed(lan.nodes.get(4))).isEmpty();
         List<Puppet.Sent> sent = Puppet.sent(from, SrpType.STREAM);
         assertThat(sent).extracting(Puppet.Sent::to).containsExactly(to.main);
@@ -214,7 +214,7 @@ class StreamPacketHandlerTest {
         Lan.Node node = lan.nodes.get(2);
         Puppet puppet = new Puppet(lan, 1).meet(node);
         SrpPacket packet = packets(puppet, node.id(), "hello").getFirst();
-        ClusterKeys foreign = ClusterKeys.derive("foreign", "foreign secret");
+        ClusterKeys foreign = ClusterKeys.reference("foreign", "foreign secret");
         puppet.say(node, packet.with().subclusterId(foreign.subclusterId()).build());
         SrpPacket unknown = packets(new Puppet(lan, 2), node.id(), "hello, too").getFirst();
         puppet.say(node, unknown);

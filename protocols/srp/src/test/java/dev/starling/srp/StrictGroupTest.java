@@ -188,4 +188,55 @@ class StrictGroupTest {
         lan.run(20 * SECOND);
         assertThat(bob.delivered()).isEmpty();
     }
+
+    private List<SrpPacket> queriesOf(Lan.Node node) {
+        return Puppet.sent(node, SrpType.QUERY).stream().map(Puppet.Sent::packet).toList();
+    }
+
+    private SrpPacket query(Bytes queryId, Bytes body) {
+        Bytes salt = queryId.slice(0, 8);
+        return SrpPacket.of(SrpType.QUERY)
+                .clusterId(KEYS.clusterId())
+                .subclusterId(KEYS.subclusterId())
+                .previousId(salt)
+                .message(body)
+                .packetId(PacketIds.control(salt, body, SrpPacket.UNSET))
+                .usr1(Bytes.utf8(Long.toString(lan.clockMs())))
+                .usr3(queryId)
+                .usr4(Bytes.utf8("1"))
+                .build();
+    }
+
+    @Test
+    void a_query_that_is_plain_replayed_or_moved_to_another_id_does_not_reach_the_application() {
+        eve.meet(bob);
+        ann.command(new SrpCommand.Query(1, KEYS, Bytes.utf8("{}")));
+        lan.run(SECOND);
+        SrpPacket real = queriesOf(ann).getFirst();
+        eve.say(bob, query(Bytes.fromHex("01".repeat(32)), Bytes.utf8("{}")));
+        eve.say(bob, query(Bytes.fromHex("02".repeat(32)), real.message()));
+        lan.run(100 * SECOND);
+        eve.meet(bob).say(bob, query(real.usr3(), real.message()));
+        long duplicates = bob.count("rejected.duplicate");
+        lan.run(SECOND);
+        assertThat(bob.all(SrpEvent.Asked.class)).extracting(SrpEvent.Asked::verified).containsExactly(true);
+        assertThat(bob.count("rejected.unsealable")).isEqualTo(2);
+        assertThat(bob.count("rejected.duplicate")).isGreaterThan(duplicates);
+    }
+
+    @Test
+    void a_response_that_is_plain_or_only_echoes_the_query_does_not_reach_the_application() {
+        eve.meet(ann);
+        ann.command(new SrpCommand.Query(1, KEYS, Bytes.utf8("{}")));
+        lan.run(SECOND);
+        SrpPacket query = queriesOf(ann).getFirst();
+        SrpPacket frame = SrpPacket.of(SrpType.QUERY).usr3(query.usr3()).usr4(Bytes.utf8("2")).build();
+        for (Bytes body : List.of(Bytes.utf8("forged"), Objects.requireNonNull(SealedQuery.read(query.message())))) {
+            Fragments.split(frame, body, 1, Fragments.NO_META).forEach(packet -> eve.say(ann, packet));
+        }
+        bob.command(new SrpCommand.Answer(KEYS, query.usr3(), Bytes.utf8("real")));
+        lan.run(SECOND);
+        assertThat(ann.all(SrpEvent.Answered.class)).extracting(answer -> answer.message().text()).containsExactly("real");
+        assertThat(ann.count("rejected.unsealable")).isEqualTo(2);
+    }
 }

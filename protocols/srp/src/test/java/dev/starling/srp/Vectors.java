@@ -72,7 +72,7 @@ final class Vectors {
     }
 
     static ClusterKeys testCluster() {
-        return ClusterKeys.derive("TEST", "TEST");
+        return ClusterKeys.reference("TEST", "TEST");
     }
 
     static List<Map<String, Object>> list(String section) {

@@ -13,9 +13,11 @@ import java.util.Optional;
  * @param previousId the id of the message that this one follows, if any
  * @param eventHash the SHA-256 hash of the event name, or empty bytes for a {@linkplain PublishOptions#withoutEventAndSignature() bare}
  *     packet
- * @param signer the Ed25519 public key that the sender claims, or empty bytes if the message is unsigned
- * @param verified whether the signature is valid. SRP version 6 leaves the first 64 bytes of a message unsigned, except
- *     in a {@linkplain dev.starling.srp.ClusterKeys#strict() strict} group, which delivers only fully signed messages
+ * @param signer the author's Ed25519 public key, which is only a claim unless {@code verified}, or empty bytes if the
+ *     message has no valid signature
+ * @param verified whether the signer has signed the whole message. This is always true, except in an open group or
+ *     another group in the {@linkplain dev.starling.srp.ClusterKeys#reference(String, String) reference's format}, where
+ *     it is always false
  * @param hops the number of peers that the message has passed through
  * @param payload the decrypted content
  */

@@ -96,20 +96,20 @@ public interface Peer extends AutoCloseable {
     void introduce(Endpoint endpoint);
 
     /**
-     * Joins the group whose name is also its secret, so anyone who knows the name can read its messages. See
-     * {@link #joinGroup(ClusterKeys)}.
+     * Joins a group that has no secret, so anyone who knows or guesses its name can read and write its messages. It has
+     * the {@linkplain ClusterKeys#reference(String, String) reference implementation's format}, with the name as its
+     * secret. See {@link #joinGroup(ClusterKeys)}.
      */
-    default PeerGroup joinGroup(String name) {
-        return cluster(name);
+    default PeerGroup joinOpenGroup(String name) {
+        return joinGroup(ClusterKeys.reference(name, name));
     }
 
-    /** @deprecated Use {@link #joinGroup(String)}. */
-    @Deprecated
-    default Cluster cluster(String name) {
-        return cluster(ClusterKeys.derive(name, name));
-    }
-
-    /** Joins the group with the given name and shared secret. See {@link #joinGroup(ClusterKeys)}. */
+    /**
+     * Joins the group with the given name and shared secret. See {@link ClusterKeys#derive} and
+     * {@link #joinGroup(ClusterKeys)}.
+     *
+     * @throws IllegalArgumentException if the secret is empty
+     */
     default PeerGroup joinGroup(String name, String secret) {
         return cluster(name, secret);
     }

@@ -40,7 +40,7 @@ public interface PeerGroup extends AutoCloseable {
     }
 
     /**
-     * Encrypts a message for the group and multicasts it. A message larger than 864 bytes is fragmented. This peer's
+     * Encrypts a message for the group and multicasts it. A message larger than 811 bytes is fragmented. This peer's
      * own subscriptions do not receive it. This method only queues the message, and {@link Peer#close} waits briefly until
      * another peer holds it. Use {@link Publication#awaitHolders} to learn the outcome.
      *
@@ -93,14 +93,14 @@ public interface PeerGroup extends AutoCloseable {
     }
 
     /**
-     * Rotates the keys of a {@linkplain ClusterKeys#strict() strict} group by sending the keys of a successor group to
+     * Rotates the keys of this group by sending the keys of a successor group to
      * selected members, which excludes all others. The members receive them through {@link #onRotation}, and the
      * message lives for seven days. The caller must join the successor group itself and persist its
      * {@link ClusterKeys#sharedKey()}.
      *
      * @param next the keys of the successor group, derived from an unguessable secret
      * @param members the Ed25519 public keys of at most 10,000 members, as returned by {@link Message#signer()}
-     * @throws IllegalArgumentException if either group is not strict, both have the same key, or the member list is too
+     * @throws IllegalArgumentException if either group has the reference's format, both have the same key, or the member list is too
      *     long or contains an invalid key
      */
     default Publication rotate(ClusterKeys next, Collection<Bytes> members) {
@@ -114,7 +114,7 @@ public interface PeerGroup extends AutoCloseable {
      * ignored. The handler also receives up to 16 earlier rotations that no handler has processed.
      *
      * @param owner the Ed25519 public key of the member that may rotate the keys
-     * @throws IllegalArgumentException if this group is not strict or {@code owner} is not a valid key
+     * @throws IllegalArgumentException if this group has the reference's format, or {@code owner} is not a valid key
      */
     default Subscription onRotation(Bytes owner, Consumer<ClusterKeys> handler) {
         throw new PeerException(
@@ -139,16 +139,17 @@ public interface PeerGroup extends AutoCloseable {
     Subscription onUnicast(Consumer<StreamMessage> handler);
 
     /**
-     * Sends a query to all peers and passes their responses to {@code handler} until the subscription is closed.
+     * Sends a query to the members and passes their responses to {@code handler} until the subscription is closed. In
+     * the {@linkplain ClusterKeys#reference(String, String) reference's format}, any peer can read both, and respond.
      *
      * @param json the query, a JSON object in ASCII
-     * @throws PeerException with {@code TOO_LARGE} if the query does not fit into one packet, or with {@code CLOSED} or
-     *     {@code BUSY}
+     * @throws PeerException with {@code TOO_LARGE} if the query exceeds 543 bytes, or 1,024 in the reference's format, or
+     *     with {@code CLOSED} or {@code BUSY}
      */
     Subscription query(String json, Consumer<Answer> handler);
 
     /**
-     * Registers a handler for the queries of other peers. The handler returns a response, or empty to send no response.
+     * Registers a handler for the queries of other members. The handler returns a response, or empty to send no response.
      */
     Subscription onQuery(Function<Question, Optional<byte[]>> handler);
 

@@ -8,7 +8,7 @@ import java.util.Optional;
  * The options for {@link PeerGroup#publish(PublishOptions, byte[])}. Start from {@link #DEFAULT}. Instances are immutable
  * and thread-safe.
  *
- * @param event the event name, or empty to publish a bare packet without a signature
+ * @param event the event name, or empty to publish a bare packet
  * @param after the id of the message that this one follows in causal order
  * @param ttl the time to live, counted from publication. Starling peers honour it across forwarding, excluding transit
  *     time, but the reference implementation restarts it at each hop. A value from 6 to 12 hours selects the default,
@@ -30,7 +30,7 @@ public record PublishOptions(Optional<String> event, Optional<Bytes> after, Dura
         return new PublishOptions(Optional.of(name), after, ttl, confirm);
     }
 
-    /** Returns a copy that publishes a bare packet, which has no event name and no signature. */
+    /** Returns a copy that publishes a bare packet, which has no event name and, in the reference's format, no signature. */
     public PublishOptions withoutEventAndSignature() {
         return new PublishOptions(Optional.empty(), after, ttl, confirm);
     }

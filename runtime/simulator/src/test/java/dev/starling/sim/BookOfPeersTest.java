@@ -103,7 +103,7 @@ class BookOfPeersTest {
         assertThat(plain.connect(other.addresses(), SOON).remote()).isEqualTo(other.peerId());
         assertThat(plain.status().counters()).containsEntry("swarm.now.connections.out", 1L);
         for (Runnable call : List.<Runnable>of(
-                () -> plain.cluster("x"),
+                () -> plain.cluster("x", "secret"),
                 plain::localEndpoint,
                 () -> plain.onPacket(message -> {}),
                 () -> plain.awaitLinks(1, SOON),

@@ -38,7 +38,7 @@ class ForeignThreadsTest {
             accounts = {"srp.Publisher", "srp.ReplicationTracker"},
             reason = "the message waits for a neighbour")
     void a_timer_that_publishes_between_two_runs_is_named() {
-        var group = world.peer(options -> {}).joinGroup("birds");
+        var group = world.peer(options -> {}).joinGroup("birds", "secret");
         onThread("timer", () -> group.publish("hello"));
         world.run(SECOND);
         assertThat(world.foreignThreads()).containsExactly("timer");

@@ -115,15 +115,15 @@ class GroupsTest {
     void a_peer_that_has_left_is_no_member_any_more() {
         Peer one = world.peer(this::known);
         Peer two = world.peer(this::known);
-        Cluster group = one.cluster("g");
-        two.cluster("g");
-        two.cluster("another");
+        Cluster group = one.cluster("g", "secret");
+        two.cluster("g", "secret");
+        two.cluster("another", "secret");
         assertThat(knows(group, MINUTE, two)).isTrue();
-        two.cluster("g").leave();
+        two.cluster("g", "secret").leave();
         assertThat(knows(group, Duration.ofSeconds(20))).isTrue();
         world.run(Duration.ofMinutes(5));
         assertThat(group.peers()).isEmpty();
-        two.cluster("g");
+        two.cluster("g", "secret");
         assertThat(knows(group, Duration.ofSeconds(20), two)).isTrue();
     }
 
@@ -134,8 +134,8 @@ class GroupsTest {
         Peer two = world.peer(this::known);
         List<Cluster> groups = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
-            groups.add(one.cluster("group " + i));
-            two.cluster("group " + (19 - i));
+            groups.add(one.cluster("group " + i, "secret"));
+            two.cluster("group " + (19 - i), "secret");
         }
         world.run(Duration.ofSeconds(40));
         assertThat(groups).allMatch(group -> group.peers().equals(List.of(two.id())));
@@ -146,8 +146,8 @@ class GroupsTest {
     void a_peer_on_a_port_below_1024_takes_part(int port) {
         Peer low = world.nextNat(NatKind.OPEN).peer(options -> known(options.listen("0.0.0.0:" + port)));
         Peer other = world.nextNat(NatKind.PRC).peer(this::known);
-        List<String> texts = heard(low.cluster("g"));
-        Cluster group = other.cluster("g");
+        List<String> texts = heard(low.cluster("g", "secret"));
+        Cluster group = other.cluster("g", "secret");
         assertThat(low.ready().await(Duration.ofSeconds(10))).isPresent();
         world.run(Duration.ofSeconds(10));
         group.publish("hello");
@@ -164,14 +164,14 @@ class GroupsTest {
             seeds.add(world.peer(options -> options.indexed(true).listen("0.0.0.0:" + port)));
         }
         for (int i = 0; i < 60; i++) {
-            between(i % 8, (i + 1 + i % 7) % 8).cluster("big");
+            between(i % 8, (i + 1 + i % 7) % 8).cluster("big", "secret");
             world.run(Duration.ofMillis(100));
         }
         world.run(Duration.ofSeconds(30));
         Peer one = between(0, 1);
         Peer two = between(6, 7);
-        Cluster small = one.cluster("small");
-        two.cluster("small");
+        Cluster small = one.cluster("small", "secret");
+        two.cluster("small", "secret");
         assertThat(knows(small, MINUTE, two)).isTrue();
     }
 

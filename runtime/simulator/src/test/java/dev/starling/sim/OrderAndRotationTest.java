@@ -148,8 +148,8 @@ class OrderAndRotationTest {
                 .hasMessageContaining("no member would be excluded");
         assertThatThrownBy(() -> bob.cluster(KEYS).onRotation(Bytes.utf8("ann"), bobs::add))
                 .hasMessageContaining("not an Ed25519 public key");
-        assertThatThrownBy(() -> ann.cluster("club", "secret").rotate(next, staying))
-                .hasMessageContaining("keys.strict()");
+        assertThatThrownBy(() -> ann.joinOpenGroup("club").rotate(next, staying))
+                .hasMessageContaining("ClusterKeys.derive");
     }
 
     @Test

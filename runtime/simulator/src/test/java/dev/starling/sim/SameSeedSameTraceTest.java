@@ -81,19 +81,19 @@ class SameSeedSameTraceTest {
                     options -> seeds.forEach(known -> options.listen("0.0.0.0:0")
                             .bootstrap(known.localEndpoint().toString())));
             List<String> log = new ArrayList<>();
-            peers.forEach(peer -> peer.cluster("news").subscribe(message -> {
+            peers.forEach(peer -> peer.cluster("news", "secret").subscribe(message -> {
                 world.sleep(Duration.ofMillis(100));
                 log.add(message.text());
             }));
             world.churn(
                     peers.subList(4, 12),
                     Churn.exponential(Duration.ofSeconds(15), Duration.ofSeconds(5)),
-                    peer -> peer.cluster("news").subscribe(message -> log.add(message.text())));
+                    peer -> peer.cluster("news", "secret").subscribe(message -> log.add(message.text())));
             world.at(Duration.ofSeconds(12), () -> world.partition(List.of(List.of(seeds.getFirst(), peers.get(1)))));
             world.at(Duration.ofSeconds(16), world::heal);
             for (int i = 0; i < 8; i++) {
                 world.run(Duration.ofSeconds(3));
-                peers.get(i % 4).cluster("news").publish("message " + i);
+                peers.get(i % 4).cluster("news", "secret").publish("message " + i);
             }
             world.run(Duration.ofSeconds(6));
             return world.traceHash() + " " + world.events() + " " + log.hashCode();

@@ -65,12 +65,12 @@ class SrpTraversalMatrixTest {
                 seeds.add(world.peer(options -> options.indexed(true).listen("0.0.0.0:9000")));
             }
             Peer one = member(world, first, seeds);
-            one.cluster("matrix").subscribe(message -> {});
+            one.cluster("matrix", "secret").subscribe(message -> {});
             assertThat(one.ready().await(PATIENCE)).isPresent();
             world.run(Duration.ofSeconds(5));
             Duration began = world.elapsed();
             Peer other = member(world, later, seeds);
-            other.cluster("matrix").subscribe(message -> {});
+            other.cluster("matrix", "secret").subscribe(message -> {});
             Duration until = began.plus(PATIENCE);
             while (path(one, other).equals("none") || path(other, one).equals("none")) {
                 if (world.elapsed().compareTo(until) > 0) {

@@ -26,10 +26,10 @@ class UnicastLatencyTest {
         String address = seed.srpEndpoint().toString();
         Peer host = world.nextNat(NatKind.PRC).peer(options -> options.bootstrap(address));
         Peer guest = world.nextNat(NatKind.PRC).peer(options -> options.bootstrap(address));
-        PeerGroup echo = host.joinGroup("game");
+        PeerGroup echo = host.joinGroup("game", "secret");
         echo.onUnicast(message ->
                 echo.sendUnicast(message.from(), "pong", message.payload().toArray()));
-        PeerGroup game = guest.joinGroup("game");
+        PeerGroup game = guest.joinGroup("game", "secret");
         game.onUnicast(message -> roundTripsMs.add(world.elapsed().toMillis()
                 - ByteBuffer.wrap(message.payload().toArray()).getLong()));
         world.run(ofSeconds(5));

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A reader with a store gets each message once, in whichever of its lives it asks for it. */
 class UnreadTest {
     private static final Duration MOMENT = Duration.ofSeconds(10);
-    private static final ClusterKeys KEYS = ClusterKeys.derive("club", "secret");
+    private static final ClusterKeys KEYS = ClusterKeys.reference("club", "secret");
     private static final List<String> SAID = List.of("one", "two ".repeat(600), "three");
 
     private final SimulatedWorld world = SimulatedWorld.seeded(1);

@@ -53,7 +53,7 @@ class WorldOfPeersTest {
     void a_handler_waits_in_virtual_time_for_what_peers_do() {
         List<String> log = new ArrayList<>();
         Peer reader = member();
-        reader.cluster("news").subscribe(message -> {
+        reader.cluster("news", "secret").subscribe(message -> {
             world.sleep(Duration.ofSeconds(3));
             log.add("read " + message.text() + " at " + world.elapsed().toSeconds());
         });
@@ -61,7 +61,7 @@ class WorldOfPeersTest {
             Peer writer = member();
             assertThat(writer.ready().await(SOON)).isPresent();
             world.sleep(Duration.ofSeconds(10).minus(world.elapsed()));
-            writer.cluster("news").publish("hello");
+            writer.cluster("news", "secret").publish("hello");
             log.add("published at " + world.elapsed().toSeconds());
         });
         world.run(Duration.ofSeconds(20));
@@ -73,17 +73,17 @@ class WorldOfPeersTest {
         MemoryStore store = new MemoryStore();
         Peer writer = world.peer(options -> known(options).store(store));
         assertThat(writer.ready().await(SOON)).isPresent();
-        assertThat(writer.cluster("news").publish("kept").stored().await(SOON)).isPresent();
+        assertThat(writer.cluster("news", "secret").publish("kept").stored().await(SOON)).isPresent();
         Absent absent = world.crash(writer);
         assertThat(world.contains(writer)).isFalse();
-        assertThatThrownBy(() -> writer.cluster("news").publish("more")).isInstanceOf(PeerException.class);
+        assertThatThrownBy(() -> writer.cluster("news", "secret").publish("more")).isInstanceOf(PeerException.class);
         world.run(Duration.ofMinutes(1));
         Peer again = world.restart(absent);
         assertThat(again.id()).isEqualTo(writer.id());
         assertThat(again.localEndpoint().ip()).isEqualTo(writer.localEndpoint().ip());
         List<String> read = new ArrayList<>();
-        member().cluster("news").subscribe(message -> read.add(message.text()));
-        again.cluster("news");
+        member().cluster("news", "secret").subscribe(message -> read.add(message.text()));
+        again.cluster("news", "secret");
         world.runUntil(() -> !read.isEmpty(), Duration.ofMinutes(2));
         assertThat(read).containsExactly("kept");
     }
@@ -93,7 +93,7 @@ class WorldOfPeersTest {
         MemoryStore store = new MemoryStore();
         Peer writer = world.peer(options -> known(options).store(store));
         assertThat(writer.ready().await(SOON)).isPresent();
-        assertThat(writer.cluster("news").publish("kept").stored().await(SOON)).isPresent();
+        assertThat(writer.cluster("news", "secret").publish("kept").stored().await(SOON)).isPresent();
         assertThat(store.load().packets()).hasSize(1);
         Absent absent = world.leave(writer);
         Peer again = world.restartWithoutState(absent);
@@ -137,12 +137,12 @@ class WorldOfPeersTest {
         Peer one = member();
         Peer other = member();
         List<String> read = new ArrayList<>();
-        one.cluster("news");
-        other.cluster("news").subscribe(message -> read.add(message.text()));
+        one.cluster("news", "secret");
+        other.cluster("news", "secret").subscribe(message -> read.add(message.text()));
         world.run(SOON);
         world.partition(List.of(List.of(one, seed), List.of(other, second)));
         long before = world.simulator().drops(Drop.PARTITION);
-        one.cluster("news").publish("through");
+        one.cluster("news", "secret").publish("through");
         world.run(SOON);
         assertThat(read).isEmpty();
         assertThat(world.simulator().drops(Drop.PARTITION)).isGreaterThan(before);

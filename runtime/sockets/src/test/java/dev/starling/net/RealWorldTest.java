@@ -60,9 +60,9 @@ class RealWorldTest {
         List<Peer> seeds = seeds();
         BlockingQueue<String> received = new LinkedBlockingQueue<>();
         Peer listening = world.peer(options -> seeds.forEach(seed -> options.bootstrap(bootstrap(seed))));
-        listening.cluster("birds").subscribe(message -> received.add(message.text()));
+        listening.cluster("birds", "secret").subscribe(message -> received.add(message.text()));
         Peer publishing = world.peer(options -> seeds.forEach(seed -> options.bootstrap(bootstrap(seed))));
-        Cluster birds = publishing.cluster("birds");
+        Cluster birds = publishing.cluster("birds", "secret");
         assertThat(listening.ready().await(PATIENCE)).isPresent();
         assertThat(publishing.ready().await(PATIENCE)).isPresent();
 
@@ -80,7 +80,7 @@ class RealWorldTest {
         int packets;
         try (StateFolder folder = StateFolder.open(path, warnings::add)) {
             Peer peer = world.peer(folder.identity(), options -> options.store(folder.store()));
-            assertThat(peer.cluster("birds").publish("chirp").stored().await(PATIENCE))
+            assertThat(peer.cluster("birds", "secret").publish("chirp").stored().await(PATIENCE))
                     .isPresent();
             packets = peer.status().cachePackets();
             assertThat(packets).isPositive();
@@ -119,7 +119,7 @@ class RealWorldTest {
         Eventually.holds(() -> loops() == 0);
         for (Peer peer : peers) {
             assertThatExceptionOfType(PeerException.class)
-                    .isThrownBy(() -> peer.cluster("birds"))
+                    .isThrownBy(() -> peer.cluster("birds", "secret"))
                     .satisfies(e -> assertThat(e.code()).isEqualTo(PeerException.Code.CLOSED));
         }
         assertThatExceptionOfType(PeerException.class)

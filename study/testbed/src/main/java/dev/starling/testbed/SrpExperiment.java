@@ -6,6 +6,7 @@ import dev.starling.peer.PeerGroup;
 import dev.starling.peer.PeerOptions;
 import dev.starling.sim.NatProfile;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.srp.ClusterKeys;
 import dev.starling.srp.SrpConfig;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -285,7 +286,7 @@ public final class SrpExperiment {
     private void start(boolean subscriber) {
         Peer peer = world.peer(options -> seeded(options.listen("0.0.0.0:0")));
         // Non-subscribers relay in the same cluster, but cannot read the group.
-        PeerGroup cluster = subscriber ? peer.joinGroup(APP, "subscribers") : peer.joinGroup(APP, "others");
+        PeerGroup cluster = subscriber ? peer.joinGroup(ClusterKeys.reference(APP, "subscribers")) : peer.joinGroup(ClusterKeys.reference(APP, "others"));
         Member member = new Member(peer, cluster, subscriber, world.elapsed().toNanos());
         if (subscriber) {
             cluster.subscribe(message -> member.received.putIfAbsent(

@@ -180,7 +180,7 @@ public final class SrpJob extends AbstractJob<SrpJob.Member> implements MainJob 
             options.tap(net.tap(number));
             bootstrap(options, behindNats ? List.of() : neighbours);
         });
-        PeerGroup cluster = peer.joinGroup("testbed");
+        PeerGroup cluster = peer.joinOpenGroup("testbed");
         Member member = new Member(number, peer, cluster, new Pinger(world, peer, cluster, Optional.of(traces)));
         cluster.subscribe(message -> {
             counts.received(message.packetId(), number);

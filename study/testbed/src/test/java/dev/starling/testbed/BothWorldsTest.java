@@ -93,7 +93,7 @@ class BothWorldsTest {
         Peer peer = world.peer(options -> options.label(name)
                 .listen(host + ":0")
                 .bootstrap(seed.localEndpoint().toString()));
-        Cluster cluster = peer.cluster("both worlds");
+        Cluster cluster = peer.cluster("both worlds", "secret");
         cluster.subscribe(message -> note(
                 name, message.text().length() > 100 ? "chunks " + message.text().hashCode() : message.text()));
         cluster.onStream(message -> note(name, message.text()));

@@ -81,11 +81,11 @@ final class DefaultsCases {
         String seed = PeerPair.startSeed(network);
         PeerGroup sender = network.add(NatKind.PRC)
                 .call(world -> world.peer(options -> more.accept(options.bootstrap(seed)))
-                        .joinGroup("birds"));
+                        .joinGroup("birds", "secret"));
         return network.add(NatKind.PRC).call(world -> {
             Pending<String> received = world.pending();
             world.peer(options -> options.bootstrap(seed))
-                    .joinGroup("birds")
+                    .joinGroup("birds", "secret")
                     .subscribe(message -> received.complete(message.text()));
             world.sleep(ofSeconds(5));
             sender.publish("hello");

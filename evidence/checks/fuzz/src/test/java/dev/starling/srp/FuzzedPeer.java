@@ -216,7 +216,7 @@ final class FuzzedPeer implements Env<DatagramOutput<SrpEvent>> {
             }
             case SrpEvent.Removed(List<Bytes> ids) ->
                 assertThat(cached.removeAll(ids)).isTrue();
-            case SrpEvent.Asked(Bytes id, Bytes cluster, Bytes subcluster, Bytes json) -> {
+            case SrpEvent.Asked(Bytes id, Bytes cluster, Bytes subcluster, boolean verified, Bytes json) -> {
                 queries.add(id);
                 if (queries.size() > 8) {
                     queries.removeFirst();

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MachineScript {
     private static final int STEPS_MAX = 256;
-    private static final ClusterKeys JOINED = ClusterKeys.derive("fuzz", "joined");
-    private static final ClusterKeys OTHER = ClusterKeys.derive("fuzz", "other");
+    private static final ClusterKeys JOINED = ClusterKeys.reference("fuzz", "joined");
+    private static final ClusterKeys OTHER = ClusterKeys.reference("fuzz", "other");
     private static final GroupCipher SEALING = JoinedGroups.cipher(JOINED);
     private static final List<Endpoint> ENDPOINTS = IntStream.of(9000, 9001, 53)
             .boxed()
@@ -444,12 +444,12 @@ public final class MachineScript {
                     case 7 ->
                         new SrpCommand.Query(
                                 token,
-                                keys.clusterId(),
-                                keys.subclusterId(),
+                                keys,
                                 script.flag() ? Bytes.utf8("{\"a\":1}") : Bytes.wrap(new byte[8 * script.number()]));
                     case 8 -> new SrpCommand.Fetch(script.flag() ? id() : script.bytes(script.number()));
                     case 9 ->
-                        new SrpCommand.Answer(peer.queries.isEmpty() ? id() : peer.queries.getLast(), script.text());
+                        new SrpCommand.Answer(
+                                keys, peer.queries.isEmpty() ? id() : peer.queries.getLast(), script.text());
                     case 10 -> new SrpCommand.Reconnect();
                     default ->
                         script.number() == 255

@@ -21,7 +21,7 @@ import java.util.SplittableRandom;
 
 /** What the package's own decoders promise; here, on the class path, because none of them is public. */
 public final class SrpParts {
-    private static final GroupCipher SEALING = JoinedGroups.cipher(ClusterKeys.derive("fuzz", "sealed"));
+    private static final GroupCipher SEALING = JoinedGroups.cipher(ClusterKeys.reference("fuzz", "sealed"));
     private static final Identity SIGNER = Identity.generate(new SplittableRandom(1));
     private static final int FRAGMENTS_MAX = 24;
 

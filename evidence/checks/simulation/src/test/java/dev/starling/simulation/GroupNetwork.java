@@ -3,12 +3,15 @@ package dev.starling.simulation;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 
+import dev.starling.core.Bytes;
+import dev.starling.identity.Hashes;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerGroup;
 import dev.starling.peer.PeerOptions;
 import dev.starling.sim.Absent;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.srp.ClusterKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -60,7 +63,9 @@ final class GroupNetwork implements AutoCloseable {
     }
 
     static PeerGroup join(Peer peer, int group) {
-        return peer.joinGroup("group " + group, "secret " + group);
+        // Stretching thousands of secrets would take longer than the tests.
+        Bytes key = Bytes.wrap(Hashes.sha256(Bytes.utf8("secret " + group).toArray()));
+        return peer.joinGroup(ClusterKeys.of(Bytes.wrap(Hashes.sha256(key.toArray())), key));
     }
 
     /** Joins the groups with the numbers below {@code count}. */

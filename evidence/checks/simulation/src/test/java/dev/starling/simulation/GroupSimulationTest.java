@@ -27,9 +27,9 @@ import org.junit.jupiter.api.Tag;
 
 @Tag("large")
 class GroupSimulationTest {
-    private static final ClusterKeys KEYS = ClusterKeys.derive("club", "secret");
+    private static final ClusterKeys KEYS = ClusterKeys.reference("club", "secret");
     private static final List<ClusterKeys> OTHER_KEYS = IntStream.range(0, 130)
-            .mapToObj(i -> ClusterKeys.derive("other " + i, "secret"))
+            .mapToObj(i -> ClusterKeys.reference("other " + i, "secret"))
             .toList();
     /** The default lifetime of a message, less the duration of a run. */
     private static final Duration LIFETIME = Duration.ofHours(12).minusMinutes(6);
@@ -163,7 +163,7 @@ class GroupSimulationTest {
             assertThat(sinceStart.add(text))
                     .withFailMessage("%s got %s twice", node, text)
                     .isTrue();
-            assertThat(message.verified()).isTrue();
+            assertThat(message.verified()).isEqualTo(group.keys().isStrict());
             received.get(node.name()).add(text);
             simulation.sometimes("a message arrives after a restart", node.starts() > 1);
         });

@@ -216,7 +216,7 @@ class RecoverySimulationTest {
             StateFolder folder = StateFolder.open(node.folder(), node::log);
             PeerGroup group = node.register(
                             simulation.world().peer(node.identity(), options -> options.store(folder.store())))
-                    .joinGroup("club");
+                    .joinGroup("club", "secret");
             Operations operations = new Operations(simulation, node);
             while (!simulation.isHealed()) {
                 String text = "at " + simulation.now();
@@ -230,7 +230,7 @@ class RecoverySimulationTest {
         int cached = ann.peer().orElseThrow().status().cachePackets();
         ann.crash(ofSeconds(1));
         simulation.world().run(ofSeconds(2));
-        PeerGroup group = ann.peer().orElseThrow().joinGroup("club");
+        PeerGroup group = ann.peer().orElseThrow().joinGroup("club", "secret");
         assertThat(ann.peer().orElseThrow().status().cachePackets())
                 .as("the cached packets after a power cut")
                 .isEqualTo(cached);

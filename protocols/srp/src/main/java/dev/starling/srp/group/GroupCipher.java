@@ -11,7 +11,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The encryption of an ordinary group (docs/protocol/srp.md §12). A message is put in a sealed box to the group's own
+ * The encryption of a group in the reference's format (docs/protocol/srp.md §12). A message is put in a sealed box to the group's own
  * key, signed with that key, and put in a second sealed box. This proves membership but not authorship, because every
  * member holds the same key.
  */

@@ -7,6 +7,7 @@ import dev.starling.identity.Identity;
 import dev.starling.identity.SecretBox;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -25,18 +26,26 @@ public final class StrictGroupCipher {
     /** The number of bytes that encryption adds. */
     public static final int OVERHEAD = SecretBox.OVERHEAD + PAYLOAD_AT;
 
+    /** The use for which a message was signed, so that it cannot be replayed as another. Its position is the wire value. */
+    public enum Kind {
+        PUBLICATION,
+        UNICAST,
+        QUERY,
+        RESPONSE
+    }
+
+    private static final List<Kind> KINDS = List.of(Kind.values());
+
     /**
      * The signed content of a message.
      *
-     * @param direct whether it is for one peer rather than for the group
      * @param expiresMs its expiry time in milliseconds since 1970
      * @param lifetimeMs the time from its creation to its expiry
      * @param eventHash the event hash of 32 bytes, all zero if there is no event
-     * @param about the id of the preceding message, or of the recipient of a direct message; 32 bytes, all zero if
-     *     there is no such id
+     * @param about the id of the preceding message, of the recipient of a unicast, or of the query; 32 bytes, all zero
+     *     if there is no such id
      */
-    public record Content(
-            boolean direct, long expiresMs, int lifetimeMs, Bytes eventHash, Bytes about, Bytes payload) {}
+    public record Content(Kind kind, long expiresMs, int lifetimeMs, Bytes eventHash, Bytes about, Bytes payload) {}
 
     /**
      * A message with its verified author.
@@ -54,7 +63,7 @@ public final class StrictGroupCipher {
         box = new SecretBox(Hashes.hkdfSha256(sharedKey.backingArray(), purpose.backingArray(), SecretBox.KEY_BYTES));
     }
 
-    /** Derives the id of the strict group for a secret. It cannot be linked to the id of the ordinary group. */
+    /** Derives the id of the strict group for a secret. It cannot be linked to the id in the reference's format. */
     public static Bytes subclusterId(Bytes sharedKey) {
         return Bytes.wrap(Hashes.hkdfSha256(
                 sharedKey.backingArray(),
@@ -69,7 +78,7 @@ public final class StrictGroupCipher {
         ByteBuffer.wrap(plain)
                 .put(author.publicKey().backingArray())
                 .position(SIGNED_AT)
-                .put((byte) (content.direct() ? 1 : 0))
+                .put((byte) KINDS.indexOf(content.kind()))
                 .putLong(content.expiresMs())
                 .putInt(content.lifetimeMs())
                 .put(Arrays.copyOf(content.eventHash().backingArray(), KEY_BYTES))
@@ -92,13 +101,18 @@ public final class StrictGroupCipher {
         byte[] plain = box.open(sealed.backingArray());
         return plain == null || plain.length < PAYLOAD_AT
                 ? null
-                : Bytes.concat(Bytes.of(plain, 0, KEY_BYTES), sealed.slice(0, SecretBox.NONCE_BYTES));
+                : replayKey(Bytes.of(plain, 0, KEY_BYTES), sealed);
     }
 
-    /** Decrypts and verifies a message. Returns null if it is not of this group or its signature is invalid. */
-    public @Nullable SignedContent open(Bytes sealed) {
+    /** Returns the replay key of a message whose author is known. */
+    public static Bytes replayKey(Bytes author, Bytes sealed) {
+        return Bytes.concat(author, sealed.slice(0, SecretBox.NONCE_BYTES));
+    }
+
+    /** Decrypts and verifies a message. Returns null if it is not of this group and kind, or its signature is invalid. */
+    public @Nullable SignedContent open(Kind kind, Bytes sealed) {
         byte[] plain = box.open(sealed.backingArray());
-        if (plain == null || plain.length < PAYLOAD_AT) {
+        if (plain == null || plain.length < PAYLOAD_AT || plain[SIGNED_AT] != KINDS.indexOf(kind)) {
             return null;
         }
         Bytes all = Bytes.wrap(plain);
@@ -110,7 +124,7 @@ public final class StrictGroupCipher {
         }
         int aboutAt = PAYLOAD_AT - KEY_BYTES;
         Content content = new Content(
-                plain[SIGNED_AT] != 0,
+                kind,
                 ByteBuffer.wrap(plain).getLong(SIGNED_AT + 1),
                 ByteBuffer.wrap(plain).getInt(SIGNED_AT + 1 + Long.BYTES),
                 all.slice(aboutAt - KEY_BYTES, aboutAt),

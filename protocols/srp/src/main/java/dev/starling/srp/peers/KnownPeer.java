@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The mutable state that this peer holds for another peer. It is an entry of the {@link PeerTable}. */
 public final class KnownPeer {
+    /** The value of {@link #clockMs} while it is unknown, which is earlier than any real clock. */
+    public static final long NO_CLOCK = Long.MIN_VALUE / 2;
+
     /**
      * The idle heartbeat period in sixteenths of the normal one: 25 s for a heartbeat of 15 s. Some routers drop a NAT
      * mapping after 30 s.
@@ -92,6 +95,9 @@ public final class KnownPeer {
 
     /** The time by which the peer's wall clock was behind the local one in its last ping. It is never negative. */
     public long clockLagMs;
+
+    /** The peer's wall clock in its last ping, less the local monotonic time. */
+    public long clockMs = NO_CLOCK;
 
     /** The number of packets in the peer's cache, as last reported. */
     public long packets;

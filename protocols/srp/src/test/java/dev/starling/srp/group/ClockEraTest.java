@@ -23,7 +23,8 @@ class ClockEraTest {
                 Bytes.utf8("author"),
                 Bytes.utf8("nonce " + nonces++),
                 new StrictGroupCipher.Content(
-                        false, atMs + lifetimeMs, lifetimeMs, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY));
+                        StrictGroupCipher.Kind.PUBLICATION,
+                        atMs + lifetimeMs, lifetimeMs, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY));
     }
 
     @Test

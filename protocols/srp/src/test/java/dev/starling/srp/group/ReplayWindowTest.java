@@ -13,7 +13,8 @@ class ReplayWindowTest {
                 Bytes.utf8(author),
                 Bytes.utf8(writtenMs + "/" + lifeMs),
                 new StrictGroupCipher.Content(
-                        false, writtenMs + lifeMs, lifeMs, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY));
+                        StrictGroupCipher.Kind.PUBLICATION,
+                        writtenMs + lifeMs, lifeMs, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY));
     }
 
     @Test

@@ -16,6 +16,7 @@ import dev.starling.peer.host.Mailbox;
 import dev.starling.srp.ClusterKeys;
 import dev.starling.srp.SrpCommand;
 import dev.starling.srp.SrpEvent;
+import dev.starling.srp.SrpMachine;
 import dev.starling.srp.SrpPacket;
 import java.time.Duration;
 import java.util.Collection;
@@ -242,7 +243,7 @@ final class JoinedCluster implements Cluster {
     private static void requireStrict(ClusterKeys keys) {
         if (!keys.isStrict()) {
             throw new IllegalArgumentException(
-                    "key rotation requires a strict group, but " + keys + " is not strict; use keys.strict()");
+                    "a group in the reference's format has no key rotation; use ClusterKeys.derive instead of " + keys);
         }
     }
 
@@ -279,11 +280,11 @@ final class JoinedCluster implements Cluster {
     public Subscription query(String json, Consumer<Answer> handler) {
         Objects.requireNonNull(handler, "handler");
         Bytes question = Bytes.utf8(json);
-        if (question.length() > SrpPacket.MESSAGE_MAX) {
+        int most = SrpMachine.queryBytesMax(keys);
+        if (question.length() > most) {
             throw new PeerException(
                     PeerException.Code.TOO_LARGE,
-                    "a query of " + question.length() + " bytes exceeds the limit of " + SrpPacket.MESSAGE_MAX
-                            + " bytes; shorten it");
+                    "a query of " + question.length() + " bytes exceeds the limit of " + most + " bytes; shorten it");
         }
         long token = peer.nextToken();
         Mailbox<Answer> mailbox = new Mailbox<>(peer.driver(), name("answers"), handler, closed -> {
@@ -292,7 +293,12 @@ final class JoinedCluster implements Cluster {
         });
         answers.add(mailbox);
         peer.requests().addQuery(token, mailbox::put);
-        peer.command(new SrpCommand.Query(token, keys.clusterId(), keys.subclusterId(), question));
+        try {
+            peer.command(new SrpCommand.Query(token, keys, question));
+        } catch (PeerException refused) {
+            mailbox.close();
+            throw refused;
+        }
         return mailbox;
     }
 
@@ -302,7 +308,8 @@ final class JoinedCluster implements Cluster {
                 peer.driver(),
                 name("questions"),
                 question -> handler.apply(question)
-                        .ifPresent(answer -> peer.command(new SrpCommand.Answer(question.queryId(), Bytes.of(answer)))),
+                        .ifPresent(answer ->
+                                peer.command(new SrpCommand.Answer(keys, question.queryId(), Bytes.of(answer)))),
                 questions::remove);
         questions.add(mailbox);
         return mailbox;
@@ -365,8 +372,10 @@ final class JoinedCluster implements Cluster {
     }
 
     void queryReceived(SrpEvent.Asked event) {
-        // A query without a cluster or subcluster id, as the reference implementation sends it, addresses all groups.
-        if (isFor(event.clusterId(), keys.clusterId()) && isFor(event.subclusterId(), keys.subclusterId())) {
+        // A query without ids, as the reference implementation sends it, addresses all groups in its format.
+        if (event.verified() == keys.isStrict()
+                && isFor(event.clusterId(), keys.clusterId())
+                && isFor(event.subclusterId(), keys.subclusterId())) {
             Question question = new Question(event.queryId(), event.json());
             questions.forEach(mailbox -> mailbox.putOrElse(question, peer::handlerIsSlow));
         }
@@ -389,7 +398,7 @@ final class JoinedCluster implements Cluster {
             fetches.clear();
         }
         open.forEach(wanted -> wanted.fail(new PeerException(
-                PeerException.Code.CLOSED, "the group has been left; join it again with cluster(keys)")));
+                PeerException.Code.CLOSED, "the group has been left; join it again with joinGroup")));
     }
 
     static Message messageOf(SrpEvent.Delivered event) {

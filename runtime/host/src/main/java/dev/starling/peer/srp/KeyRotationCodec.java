@@ -74,8 +74,7 @@ final class KeyRotationCodec {
                 byte[] box = message.slice(at + HINT_BYTES, at + ENTRY_BYTES).backingArray();
                 byte[] key = SealedBox.open(box, X25519.publicKey(secret), secret);
                 if (key != null) {
-                    return Optional.of(ClusterKeys.of(message.slice(0, KEY_BYTES), Bytes.wrap(key))
-                            .strict());
+                    return Optional.of(ClusterKeys.of(message.slice(0, KEY_BYTES), Bytes.wrap(key)));
                 }
             }
         }

@@ -444,7 +444,7 @@ public final class SrpHost {
         }
         throw new PeerException(
                 PeerException.Code.UNSUPPORTED,
-                "no group of cluster " + request.clusterId() + " was joined; call cluster(keys) first");
+                "no group of cluster " + request.clusterId() + " was joined; call joinGroup first");
     }
 
     /** Reads the machine's state on its event loop and blocks for the result. Returns empty after a timeout. */

@@ -126,7 +126,7 @@ final class SrpLimits {
                         "no action is needed, because the next comparison repeats it");
             case CLOCK_SKEW ->
                 new Text(
-                        "withheld a message of a strict group as expired",
+                        "withheld a group message as expired",
                         "ms of difference between clocks",
                         "check the clocks of this machine and of the message's author");
             default -> throw new IllegalArgumentException(limit + " is not a limit on messages");

@@ -38,8 +38,8 @@ final class OfflineDemo implements Demo {
 
     OfflineDemo(long seed) {
         network = new OfflineNetwork(seed);
-        ClusterKeys group = ClusterKeys.derive("lesson", "the secret of Alice and Bob");
-        ClusterKeys others = ClusterKeys.derive("lesson", "another secret");
+        ClusterKeys group = ClusterKeys.reference("lesson", "the secret of Alice and Bob");
+        ClusterKeys others = ClusterKeys.reference("lesson", "another secret");
         network.declare("alice", "Alice", group);
         network.declare("bob", "Bob", group);
         IntStream.rangeClosed(1, NUMBERED_PEERS).forEach(i -> network.declare(String.valueOf(i), "Peer " + i, others));

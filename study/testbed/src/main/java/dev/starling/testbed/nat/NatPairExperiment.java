@@ -14,6 +14,7 @@ import dev.starling.relay.RelayLimits;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.Rule;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.srp.ClusterKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -199,11 +200,11 @@ public final class NatPairExperiment {
                 List.of(seedOne.srpEndpoint().toString(), seedTwo.srpEndpoint().toString());
         Peer one = member(called, seeds);
         until(() -> one.natDetection().isDone(), world.elapsed(), BEGINNING);
-        one.joinGroup("pair", "of two");
+        one.joinGroup(ClusterKeys.reference("pair", "of two"));
         world.run(Duration.ofSeconds(1));
         Duration asked = world.elapsed();
         Peer other = member(caller, seeds);
-        other.joinGroup("pair", "of two");
+        other.joinGroup(ClusterKeys.reference("pair", "of two"));
         Optional<Duration> connected = until(() -> link(other, one).isPresent(), asked, TIMEOUT);
         Optional<Duration> direct = until(
                 () -> link(other, one).map(PeerStatus.Link::path).orElse("").equals("direct"), asked, TIMEOUT);

@@ -9,6 +9,7 @@ import dev.starling.reach.RelayService;
 import dev.starling.relay.CircuitLimit;
 import dev.starling.relay.RelayLimits;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.srp.ClusterKeys;
 import dev.starling.testbed.nat.NatPairExperiment.Transport;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -165,9 +166,9 @@ public final class NatRebindingExperiment {
             until(() -> home.natDetection().isDone());
             homes.add(home);
         }
-        PeerGroup hears = homes.getFirst().joinGroup("group", "of two");
+        PeerGroup hears = homes.getFirst().joinGroup(ClusterKeys.reference("group", "of two"));
         hears.subscribe(message -> receiveTimes.add(world.elapsed()));
-        PeerGroup speaks = homes.getLast().joinGroup("group", "of two");
+        PeerGroup speaks = homes.getLast().joinGroup(ClusterKeys.reference("group", "of two"));
         world.run(BEGINNING);
         repeatedly("speaks", () -> speaks.publish(new byte[] {1}));
         return asks ? homes.getLast() : homes.getFirst();

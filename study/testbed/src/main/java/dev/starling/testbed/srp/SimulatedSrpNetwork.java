@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  * with latencies of 20 to 120 ms and 1 % loss.
  */
 final class SimulatedSrpNetwork {
-    static final ClusterKeys SUBSCRIBERS = ClusterKeys.derive("claims", "subscribers");
+    static final ClusterKeys SUBSCRIBERS = ClusterKeys.reference("claims", "subscribers");
     /** A group of the same application with a different secret. */
-    static final ClusterKeys OTHERS = ClusterKeys.derive("claims", "others");
+    static final ClusterKeys OTHERS = ClusterKeys.reference("claims", "others");
 
     static final int SEEDS_KNOWN = 2;
     private static final double LOSS = 0.01;

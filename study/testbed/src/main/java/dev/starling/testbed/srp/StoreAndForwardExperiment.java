@@ -121,7 +121,7 @@ final class StoreAndForwardExperiment {
     private Day day(int peers, int packets, long junkBytes) {
         for (int i = 0; i < peers; i++) {
             if (i % GROUP_MEMBERS == 0) {
-                groups.add(ClusterKeys.derive("absence", "group " + i));
+                groups.add(ClusterKeys.reference("absence", "group " + i));
             }
             SimulatedSrpPeer home = network.createPeer(Identity.generate(network.random), config, NatKind.OPEN, null);
             home.kill();
