@@ -82,7 +82,6 @@ step bundles 100 600 dist/third-party/yjs/run
 
 part compat
 step newest 100 1200 evidence/compat/run newest
-step oldest 100 900 evidence/compat/run oldest
 step extended 90 900 evidence/compat/run extended
 step scenarios 140 900 evidence/compat/run scenarios
 step repeated 100 900 evidence/compat/run repeated

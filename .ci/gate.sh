@@ -42,6 +42,7 @@ step readme 100 1200 evidence/manual/run readme
 step tutorials 80 900 evidence/manual/run tutorials
 
 part compat
+step examples 130 1200 evidence/compat/run examples
 step stored 100 900 evidence/compat/run stored
 step listings 100 900 evidence/compat/run listings
 

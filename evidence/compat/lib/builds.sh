@@ -11,20 +11,11 @@ UNSHIPPED_MODULES=(features/junit runtime/micrometer)
 # Prints the releases, oldest first.
 releases() { cat "$COMPAT/releases/order.txt"; }
 
-# release_named oldest|newest|COMMIT
-release_named() {
-  case $1 in
-    oldest) releases | sed -n 1p ;;
-    newest) releases | tail -n 1 ;;
-    *) echo "$1" ;;
-  esac
-}
+newest_release() { releases | tail -n 1; }
 
 # jars TREE [GLOB [SEPARATOR]]: prints the class path of the tree's command line.
 # shellcheck disable=SC2086 # the glob is expanded here
 jars() { printf '%s\n' "$1"/apps/target/starling/lib/${2:-*}.jar | paste -sd "${3:-:}" -; }
-
-compile() { "$JAVA_HOME/bin/javac" -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC -proc:none -Xlint:all -Werror "$@"; }
 
 # compiled CLASS_PATH SOURCE…: compiles the files and folders once in each run, and prints the folder of their classes.
 compiled() {
@@ -60,11 +51,3 @@ run_java() {
 
 # run_tool FOLDER CLASS ARGUMENT…: runs a tool in src/ that does not depend on Starling's classes.
 run_tool() { run_java -cp "$(compiled "$TOOLS" "$COMPAT/src/$1")" "${@:2}"; }
-
-# api ACTION TREE [ARGUMENT…]: see src/api/Api.java.
-api() {
-  local declarations class_path
-  declarations=$(find "$2" -mindepth 1 \( -name target -o -name node_modules -o -name .git \) -prune \
-    -o -path '*/src/main/java/module-info.java' -print | paste -sd : -)
-  class_path=$(published_jars "$2") && run_tool api Api "$1" "$class_path" "$declarations" "${@:3}"
-}

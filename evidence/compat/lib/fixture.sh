@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The start of every script in stored/. The script defines two functions, and calls `write_or_read "$@"`:
 #
-#   write_fixture   has the program store something in the current folder, under fixture/; does nothing if it lacks the feature
+#   write_fixture   has the program store something in the current folder, under fixture/
 #   read_fixture    finds a copy in fixture/, and shows that the program reads all of it
 
 . "$(dirname -- "${BASH_SOURCE[0]}")/probe.sh"

@@ -28,15 +28,6 @@ fixture_format() {
   done | LC_ALL=C sort -u
 }
 
-# newest_fixture NAME [RELEASE]: prints the folder of the newest fixture with that name, or of the newest before the release.
-newest_fixture() {
-  local release
-  for release in $(releases); do
-    [[ $release != "${2:-}" ]] || break
-    [[ ! -d $COMPAT/releases/$release/stored/$1 ]] || echo "$COMPAT/releases/$release/stored/$1"
-  done | tail -n 1
-}
-
 # fixtures newest|repeated: prints RELEASE/stored/NAME for the newest fixture of each format, or for all others.
 fixtures() {
   local release folder

@@ -5,7 +5,6 @@ pom_version() { sed -n "s|.*<$1.version>\(.*\)</.*|\1|p" "$ROOT/pom.xml"; }
 
 JUNIT=org.junit.platform:junit-platform-console-standalone:$(pom_version junit)
 MICROMETER=io.micrometer:micrometer-core:$(pom_version micrometer)
-JAPICMP=com.github.siom79.japicmp:japicmp:0.26.2:jar:jar-with-dependencies
 
 # library LIBRARY: prints the path of the jar in Maven's default local repository if it is there, and otherwise in the cache.
 library() {

@@ -26,9 +26,6 @@ run_program() {
   run_java $STARLING_JAVA_OPTS -cp "$path:$(compiled "$path" "$COMPAT/src/programs/$1.java")" "$@"
 }
 
-# supports COMMAND [OPTION]: whether the release that is being recorded has it. Today's program must have everything.
-supports() { [[ -z ${RELEASE_OPTIONS:-} ]] || grep -q "^starling $*: " "$RELEASE_OPTIONS"; }
-
 # expect ACTUAL EXPECTED
 expect() {
   [[ $1 == "$2" ]] && return

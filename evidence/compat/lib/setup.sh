@@ -21,5 +21,5 @@ prepare() {
   mkdir -m 700 "$XDG_RUNTIME_DIR" "$XDG_DATA_HOME" "$XDG_CONFIG_HOME" "$OBSERVED" "$TOOLS"
 }
 
-# need_release oldest|newest|COMMIT
+# need_release COMMIT
 need_release() { isolated || "$COMPAT/release" "$1" >"$WORK/release.log" 2>&1 || abort "the release $1 cannot be built" "$WORK/release.log"; }

@@ -35,8 +35,8 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /** Finds the omissions in the declaration of a command or an option that the compiler cannot see. */
 class DeclarationsTest {
-    /** The options of 0.1.0-M5, which declare only the traits that they have. */
-    private static final Path RELEASED_OPTIONS = Path.of("../evidence/compat/releases/bf094f200/options.txt");
+    /** The options of 0.1.0-M6, which declare only the traits that they have. */
+    private static final Path RELEASED_OPTIONS = Path.of("../evidence/compat/releases/a8a3ed02b/options.txt");
 
     private static final CommandLine PROGRAM = CommandModel.tree(new Shell(
             InputStream.nullInputStream(),

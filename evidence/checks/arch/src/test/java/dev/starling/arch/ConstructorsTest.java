@@ -5,18 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A long parameter list is easy to get wrong and cannot grow compatibly, so only released constructors have one. */
+/** A long parameter list is easy to get wrong and cannot grow compatibly, so only the listed types have one. */
 @Tag("large")
 final class ConstructorsTest {
     private static final int PARAMETERS_MAX = 6;
-    /** The last release before this rule. */
-    private static final String RELEASED_API = "evidence/compat/releases/2d57926a/api.txt";
+    private static final String EXEMPT = "evidence/checks/arch/long-constructors.txt";
 
     public record Brief(int a, int b, int c, int d, int e, int f) {}
 
@@ -25,12 +24,12 @@ final class ConstructorsTest {
     @Test
     void no_new_exported_constructor_has_more_than_six_parameters() {
         Set<String> exported = ModulesTest.exported();
-        Set<String> released = released();
+        List<String> exempt = Sources.read(Sources.repositoryFile(EXEMPT)).lines().toList();
         assertThat(House.MAIN.stream()
                         .filter(type -> exported.contains(type.getPackageName()) && isPublic(type))
                         .flatMap(ConstructorsTest::longConstructors))
                 .isNotEmpty()
-                .filteredOn(constructor -> !released.contains(constructor))
+                .filteredOn(constructor -> !exempt.contains(constructor.substring(0, constructor.indexOf(' '))))
                 .as("constructors that need a builder instead")
                 .isEmpty();
     }
@@ -54,20 +53,5 @@ final class ConstructorsTest {
                         || one.getModifiers().contains(JavaModifier.PROTECTED))
                 .filter(one -> one.getRawParameterTypes().size() > PARAMETERS_MAX)
                 .map(one -> type.getName() + " <init>" + one.getDescriptor());
-    }
-
-    private static Set<String> released() {
-        Set<String> members = new HashSet<>();
-        String type = "";
-        for (String line :
-                Sources.read(Sources.repositoryFile(RELEASED_API)).lines().toList()) {
-            String[] words = line.strip().split(" ", -1);
-            if (words[0].equals("type")) {
-                type = words[1];
-            } else if (words[0].equals("method")) {
-                members.add(type + " " + words[1]);
-            }
-        }
-        return members;
     }
 }

@@ -1,3 +1,0 @@
-package dev.starling.stranded;
-
-public interface Stranded {}

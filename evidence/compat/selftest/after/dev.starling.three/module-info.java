@@ -1,3 +1,0 @@
-module dev.starling.three {
-    exports dev.starling.stranded;
-}

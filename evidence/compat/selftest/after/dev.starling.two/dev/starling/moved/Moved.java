@@ -1,3 +1,0 @@
-package dev.starling.moved;
-
-public interface Moved {}

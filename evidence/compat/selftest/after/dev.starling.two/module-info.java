@@ -1,3 +1,0 @@
-module dev.starling.two {
-    exports dev.starling.moved;
-}
