@@ -15,7 +15,7 @@ def chat(launcher, work, state, count, label):
     # The process writes to no file but its state, so the kernel's count of written bytes belongs to the state.
     with source.open() as lines:
         process = subprocess.Popen(
-            [launcher, "chat", "growth", "--state", str(work / state), "--timeout", "1s"],
+            [launcher, "chat", "growth", "--open", "--state", str(work / state), "--timeout", "1s"],
             stdin=lines, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True)
     notes = process.stderr.read()
     os.waitid(os.P_PID, process.pid, os.WEXITED | os.WNOWAIT)

@@ -3,6 +3,10 @@ from premises import paired_homes, start_seed
 from terminal import Terminal
 
 
+def _chat_of(cursors: Terminal) -> str:
+    return cursors.prints(r'STARLING_SECRET=\w+ starling cursors kitchen --bootstrap \S+(?=\s)').replace('cursors', 'chat')
+
+
 def _write(writer: Terminal, reader: Terminal) -> None:
     writer.prints('/who')
     writer.type('dinner is ready')
@@ -19,12 +23,19 @@ def chat_with_a_contact(network: Network) -> None:
 
 
 def chat_in_a_local_network(network: Network) -> None:
-    _write(*(machine.start('--name ann --mdns') for machine in network.lan('desktop', 'laptop')))
+    desktop, laptop = network.lan('desktop', 'laptop')
+    ann = desktop.start('--name ann --mdns')
+    network.placeholders['SECRET'] = ann.prints(r'STARLING_SECRET=(\w+) ')
+    _write(laptop.start('--name ben'), ann)
+    ann.type('/quit').exits()
+    desktop.run('starling rooms').prints('^kitchen ')
+    desktop.run('--delete')
+    desktop.run('starling rooms').prints('no room is stored')
 
 
 def chat_through_a_seed(network: Network) -> None:
     start_seed(network)
-    _write(*(network.home(name).start('--name ben') for name in ('desktop', 'laptop')))
+    _write(*(network.home(name).start('--name cas') for name in ('desktop', 'laptop')))
 
 
 def chat_with_a_secret(network: Network) -> None:
@@ -45,20 +56,21 @@ def share_a_web_page(network: Network) -> None:
     desktop, laptop = network.lan('desktop', 'laptop')
     cursors = desktop.start('starling cursors kitchen')
     network.placeholders['ADDR'] = cursors.prints(r'--bootstrap (\S+)\s')
-    address = cursors.shows(rf'http://{desktop.address}:\d+/kitchen')
-    laptop.shell(f'curl -sSfo /dev/null {address}')
-    _write(laptop.start('--bootstrap ADDR'), desktop.start('--bootstrap ADDR'))
+    address = cursors.shows(rf'https://{desktop.address}:\d+/kitchen')
+    laptop.shell(f'curl -ksSfo /dev/null {address}')
+    _write(laptop.start_shell(_chat_of(cursors)), desktop.start('--bootstrap ADDR'))
     cursors.interrupt()
 
     local_address = desktop.start('--host 127.0.0.1').prints(r'http://\S+/kitchen')
     desktop.shell(f'curl -sSfo /dev/null {local_address}')
-    laptop.shell(f'! curl -sS {address}')
+    laptop.shell(f'! curl -ksS {address}')
 
 
 def a_room_outlives_its_first_machine(network: Network) -> None:
     desktop, laptop = network.lan('desktop', 'laptop')
-    first, second = desktop.start('cursors kitchen --mdns'), laptop.start('cursors kitchen --mdns')
-    first_chat, second_chat = ('starling chat kitchen ' + cursors.prints(r'--bootstrap \S+(?=\s)') for cursors in (first, second))
+    first = desktop.start('cursors kitchen --mdns')
+    first_chat = _chat_of(first)
+    second_chat = _chat_of(laptop.start_shell(first_chat.split()[0] + ' starling cursors kitchen --mdns'))
     desktop.shell(f'echo "dinner is ready" | {first_chat}')
     reader = laptop.start_shell(second_chat)
     reader.prints('dinner is ready')

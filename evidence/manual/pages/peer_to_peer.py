@@ -43,7 +43,7 @@ def shared_state(network: Network) -> None:
     equal, edits, writers = numbers(laptop.start('simulate documents'), r'# of \d+ peers have the same .* of # edits by # .* 0 words missing')
     network.page.states('# peers make # edits', writers, edits)
     network.page.states('all # copies are equal', equal)
-    laptop.shell('curl -sSfo /dev/null ' + laptop.start('cursors kitchen').shows(r'http://\S+/kitchen'))
+    laptop.shell('curl -ksSfo /dev/null ' + laptop.start('cursors kitchen').shows(r'https?://\S+/kitchen'))
 
 
 def snapshots(network: Network) -> None:

@@ -70,8 +70,8 @@ def gossip_and_trees(network: Network) -> None:
 
 def cursor_chat(network: Network) -> None:
     desktop, phone = network.lan('desktop', 'phone')
-    address = desktop.start('cursors kitchen').shows(rf'http://{desktop.address}:\d+/kitchen')
-    phone.shell(f'curl -sSf {address} | grep -c Call')
+    address = desktop.start('cursors kitchen').shows(rf'https://{desktop.address}:\d+/kitchen#\w+')
+    phone.shell(f'curl -ksSf {address} | grep -c Call')
 
 
 def game(network: Network) -> None:

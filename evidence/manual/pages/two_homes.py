@@ -36,7 +36,9 @@ def ann_and_ben_reach_each_other(network: Network) -> None:
     login.prints('still at ann$')
 
     recipe = ann.write_random('recipe.txt')
-    anns_chat, bens_chat = ann.start('starling chat'), ben.start('starling chat')
+    anns_chat = ann.start('starling chat')
+    network.placeholders['SECRET'] = anns_chat.prints(r'STARLING_SECRET=(\w+) ')
+    bens_chat = ben.start('starling chat')
     bens_chat.prints('/who')
     bens_chat.type('hello from Ben')
     anns_chat.prints('hello from Ben')

@@ -49,6 +49,7 @@ import dev.starling.cli.simulate.SimulateCommand;
 import dev.starling.cli.testbed.TestbedCommand;
 import dev.starling.cli.topic.ChatCommand;
 import dev.starling.cli.topic.CursorsCommand;
+import dev.starling.cli.topic.RoomsCommand;
 import dev.starling.cli.topic.TopicCommand;
 import dev.starling.cli.torrent.TorrentCommand;
 import dev.starling.cli.torrent.TrackerCommand;
@@ -117,6 +118,7 @@ final class CommandTable {
                     "Chat and publish messages",
                     command("chat", HOST, ChatCommand::new),
                     command("cursors", HOST.and(ICE), CursorsCommand::new),
+                    command("rooms", NONE, RoomsCommand::new),
                     command("topic", HOST, TopicCommand::new),
                     command("subscribe", GROUP, SubscribeCommand::new),
                     command("publish", GROUP, PublishCommand::new)),

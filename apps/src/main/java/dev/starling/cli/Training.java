@@ -167,9 +167,10 @@ final class Training {
     private void rooms() throws InterruptedException {
         for (String kind : List.of("topic", "chat")) {
             List<Thread> threads = new ArrayList<>();
-            for (String address :
-                    awaitOutput(background(threads, kind, "room", "--listen", "/ip4/127.0.0.1/tcp/0"), INVITATION)) {
-                command("hello\n", kind, "room", "--bootstrap", address, "--timeout", "2s");
+            String room = kind.equals("chat") ? "chat room --open --ephemeral" : "topic room";
+            for (String address : awaitOutput(
+                    background(threads, (room + " --listen /ip4/127.0.0.1/tcp/0").split(" ")), INVITATION)) {
+                command("hello\n", (room + " --bootstrap " + address + " --timeout 2s").split(" "));
             }
             end(threads);
         }

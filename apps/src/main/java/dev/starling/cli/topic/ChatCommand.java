@@ -10,7 +10,6 @@ import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Output;
-import dev.starling.cli.frame.SecretFile;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.profile.OptionTrait;
@@ -47,19 +46,19 @@ import picocli.CommandLine.Parameters;
         header = "Chat with a contact or in a room, without a server.",
         description = {
             "Prints the room's history and new messages, and sends each line of stdin. A peer that joins later gets the history"
-                    + " from any member; with --state this peer also stores it. Only those who know the room's name and secret"
-                    + " can read and write. With --with, only you and that contact can, and messages wait on disk until they are delivered.",
+                    + " from any member. A room is private: the first use of its name generates a secret, which the printed invitation"
+                    + " carries. With --with, only you and that contact can read and write, and messages wait on disk until they are delivered.",
             "",
             "In a terminal: " + Conversation.COMMANDS + ".",
             "",
             "Runs until Ctrl-C. If it has sent lines or downloaded files and offers no files, it exits once stdin ends and all has arrived."
                     + " With --json"
-                    + " {\"event\":\"joined\",\"room\",\"peers\"}, {\"event\":\"message\",\"room\",\"from\",\"text\",\"at\",\"file\"},"
+                    + " {\"event\":\"joined\",\"room\",\"peers\",\"invitation\"}, {\"event\":\"message\",\"room\",\"id\",\"from\",\"text\",\"at\",\"new\",\"file\"},"
                     + " {\"event\":\"people\",\"room\",\"names\"} and {\"event\":\"received\",\"path\",\"bytes\"}."
         },
         footer = {
             "  starling chat --with laptop",
-            "  starling chat kitchen --listen /ip4/127.0.0.1/tcp/4001",
+            "  starling chat kitchen --mdns",
             "  starling chat kitchen --bootstrap /ip4/127.0.0.1/tcp/4001 --name ann --secret-file kitchen.txt",
             "  echo 'the build is green' | starling chat team --name ci --bootstrap /ip4/192.0.2.7/tcp/9001"
         })
@@ -90,14 +89,8 @@ public final class ChatCommand extends CliCommand {
             description = "Your display name in the room. Default: your user name.")
     private @Nullable String name;
 
-    @OptionTraits(OptionTrait.RESTRICTS_ACCESS)
-    @Option(
-            names = "--secret-file",
-            paramLabel = "FILE",
-            order = 2,
-            description =
-                    "Read the room's secret from the text file FILE. Default: the environment variable STARLING_SECRET (an error if empty); without a secret, anyone who knows the room's name can join.")
-    private @Nullable Path secret;
+    @Mixin
+    private final RoomOptions roomOptions = new RoomOptions();
 
     @Option(
             names = "--commands",
@@ -139,6 +132,7 @@ public final class ChatCommand extends CliCommand {
     @Override
     public void checkValues() {
         settings.check(this);
+        roomOptions.check(this, settings);
         name();
         mailbox();
     }
@@ -158,30 +152,31 @@ public final class ChatCommand extends CliCommand {
         }
         String roomName = room();
         String from = name();
-        String key = secret(roomName);
-        if (key.equals(roomName)) {
-            warnOfOpenRoom(roomName, console);
-        }
+        ContactTarget.nameIn(shell(), roomName)
+                .ifPresent(known -> console.note("this is a room; to chat with your contact of that name, use 'starling chat --with " + known + "'"));
         ChatFiles.Settings transfers = transfers();
         HeapGrowthLimit heap = HeapGrowthLimit.ofThisProcess();
-        try (HostSession session = HostSession.open(shell(), console, settings, company::apply)) {
+        try (LocalRoom local = roomOptions.open(this, console, settings, roomName);
+                HostSession session = HostSession.open(shell(), console, settings, options -> {
+                    company.apply(options);
+                    local.configure(options);
+                })) {
             session.drainOnSigterm(drain);
             company.joinTopics(session.peer(), shell());
-            try (OpenDocument document = Documents.on(session.peer())
-                            .onProblem(console::note)
-                            .open(roomName, key);
+            Documents documents = Documents.on(session.peer()).onProblem(console::note);
+            try (OpenDocument document = local.open(session, documents, roomName, local.secret());
                     ChatFiles files = new ChatFiles(
                             session.peer(),
                             new ChatRoom(document, from, session.peer()),
                             transfers,
                             new ChatEnvironment(shell().worlds(), console, into))) {
                 boolean acceptsCommands = commands || shell().worlds().isInteractive();
-                join(session, document, from, !key.equals(roomName), console);
+                join(session, document, from, local, console);
                 if (acceptsCommands) {
                     console.note(Conversation.COMMANDS);
                 }
                 Conversation conversation =
-                        new Conversation(shell(), console, session, roomName, files, acceptsCommands);
+                        new Conversation(shell(), console, session, local, files, acceptsCommands);
                 conversation.print();
                 document.onChange(byOthers -> {
                     heap.check();
@@ -191,7 +186,7 @@ public final class ChatCommand extends CliCommand {
                     print(session, conversation);
                 });
                 conversation.print();
-                return converse(session, document, conversation, files, key, console);
+                return converse(session, document, conversation, files, local, console);
             }
         }
     }
@@ -201,7 +196,7 @@ public final class ChatCommand extends CliCommand {
             throw usage("--with opens a private chat, which has no room; leave out \"" + room + "\" or --with");
         }
         ContactTarget target =
-                ContactTarget.of(this, "--with", contactName, List.of("--secret-file", "--into", "--relay-url"));
+                ContactTarget.of(this, "--with", contactName, List.of("--secret-file", "--open", "--ephemeral", "--into", "--relay-url"));
         try (ProfileSession session = target.open(this, console, settings)) {
             boolean acceptsCommands = commands || shell().worlds().isInteractive();
             return new ContactConversation(
@@ -212,23 +207,16 @@ public final class ChatCommand extends CliCommand {
         }
     }
 
-    private void warnOfOpenRoom(String roomName, Console console) {
-        console.note("this room has no secret, so anyone who knows its name can read it and write in it; "
-                + ContactTarget.nameIn(shell(), roomName)
-                        .map(known -> "for a private chat with your contact, use 'starling chat --with " + known + "'")
-                        .orElse("set one with --secret-file"));
-    }
-
     private int converse(
             HostSession session,
             OpenDocument document,
             Conversation conversation,
             ChatFiles files,
-            String key,
+            LocalRoom local,
             Console console) {
         ChatConfirmations confirmations = new ChatConfirmations(document, conversation::sentCount);
         session.continueAfterTakeover(successor -> {
-            OpenDocument replica = company.bridgeRoom(session, successor, shell(), room(), key);
+            OpenDocument replica = company.bridgeRoom(session, successor, shell(), room(), local.secret());
             replica.onChange(byOthers -> {
                 if (replica.peerCount() > 0) {
                     metOthers = true;
@@ -240,13 +228,15 @@ public final class ChatCommand extends CliCommand {
         try (confirmations) {
             confirmations.watch(session.world(), settings.timeout(), console::note);
             boolean quit = conversation.readInput();
-            return leave(session, document, conversation, confirmations, files, console, quit);
+            int exitCode = leave(session, document, conversation, confirmations, files, local, console, quit);
+            requireStored(session, document, local);
+            return exitCode;
         } catch (StopSignal.Stopped stopped) {
             if (!confirmations.confirm(LinePublisher.STOP_WAIT)) {
                 console.note(confirmations.warning()
                         + (document.awaitStored(DISK)
-                                ? "; sending continues when this peer runs again with the same --state"
-                                : ", which may be lost; --state stores lines until another peer joins"));
+                                ? "; sending continues when you join the room again"
+                                : ", which may be lost, because the room is not stored"));
             }
             throw stopped;
         }
@@ -286,15 +276,7 @@ public final class ChatCommand extends CliCommand {
         return given.isBlank() ? "anonymous" : given;
     }
 
-    private String secret(String otherwise) {
-        if (secret != null) {
-            return SecretFile.read(secret, this);
-        }
-        String variable = SecretFile.fromEnvironment(this);
-        return variable.isEmpty() ? otherwise : variable;
-    }
-
-    private void join(HostSession session, OpenDocument document, String from, boolean hasSecret, Console console) {
+    private void join(HostSession session, OpenDocument document, String from, LocalRoom local, Console console) {
         boolean there = session.await(
                 "peers", () -> document.awaitSynced(company.hasBootstrap() ? INITIAL_SYNC_WAIT : Duration.ZERO));
         if (there || document.peerCount() > 0) {
@@ -310,15 +292,18 @@ public final class ChatCommand extends CliCommand {
             company.warnIfUnconnected(session, console);
             if (session.peer().connections().stream().anyMatch(ChatCommand::hasRooms)) {
                 console.note("connected, but nobody else is in this room yet;"
-                        + " if you expect others, check the room's name and its secret");
+                        + " if you expect others, join with their invitation, which has the room's secret");
             }
-            console.note(Invitation.of("chat", room(), hasSecret, session.peer()));
+        }
+        if (!metOthers || shell().worlds().isInteractive()) {
+            console.note(Invitation.of("chat", local, session.peer()));
         }
         if (console.json()) {
             console.out()
                     .lineNow(JsonLine.event("joined")
                             .with("room", room())
                             .with("peers", document.peerCount())
+                            .with("invitation", Invitation.command("chat", local, session.peer()))
                             .end());
         }
     }
@@ -353,6 +338,7 @@ public final class ChatCommand extends CliCommand {
             Conversation conversation,
             ChatConfirmations confirmations,
             ChatFiles files,
+            LocalRoom local,
             Console console,
             boolean quit) {
         int failed = conversation.failed() + (files.hasDownloads() ? session.await("files", files::awaitDownloads) : 0);
@@ -360,29 +346,40 @@ public final class ChatCommand extends CliCommand {
         if (!quit && (files.isOffering() || onlyReads)) {
             session.stop().await();
         } else if (!session.await("arrival", () -> confirmations.confirm(settings.timeout()))) {
-            reportUnconfirmed(session, document, console);
+            reportUnconfirmed(session, document, local, console);
         }
         return failed == 0 ? ExitCode.DONE : ExitCode.FAILED;
     }
 
-    /** Reports that no peer confirmed the lines in time. That is a failure unless they are stored on disk. */
-    private void reportUnconfirmed(HostSession session, OpenDocument document, Console console) {
-        boolean mayHaveArrived = metOthers || document.peerCount() > 0;
-        String within = room() + " within " + Durations.text(settings.timeout());
-        if (session.await(
-                "the disk", () -> document.awaitStored(settings.timeout().plus(DISK)))) {
-            console.note((mayHaveArrived ? "delivery is not confirmed" : "nobody else is there")
-                    + "; others get it when this peer runs again with the same --state");
-            return;
+    private boolean isStored(HostSession session, OpenDocument document) {
+        return session.await(
+                "the disk", () -> document.awaitStored(settings.timeout().plus(DISK)));
+    }
+
+    private void requireStored(HostSession session, OpenDocument document, LocalRoom local) {
+        if (local.folder().isPresent() && !isStored(session, document)) {
+            throw new CommandFailed("the room could not be stored in " + local.folder().get()
+                    + "; make that folder writable and free some space, and join again to get the rest from a member");
         }
-        String problem = mayHaveArrived
+    }
+
+    /** Reports that no peer confirmed the lines in time. That is a failure, unless they are in the folder that the user has named. */
+    private void reportUnconfirmed(HostSession session, OpenDocument document, LocalRoom local, Console console) {
+        String within = room() + " within " + Durations.text(settings.timeout());
+        String problem = metOthers || document.peerCount() > 0
                 ? "delivery is not confirmed: no peer finished synchronizing the room " + within
                         + ". The lines may have arrived, so sending them again may repeat them; a large room needs a longer --timeout. "
-                : "nobody else came into the room " + within
-                        + ": the messages are lost. Check the room's name and secret. ";
-        throw new CommandFailed(problem
-                + (settings.state() == null
-                        ? "With --state they are stored until another peer joins."
-                        : "They could not be stored in " + settings.state() + "."));
+                : "nobody else came into the room " + within + "; check the room's name and secret. ";
+        if (!isStored(session, document)) {
+            throw new CommandFailed(problem
+                    + local.folder()
+                            .map(folder -> "The lines could not be stored in " + folder + ".")
+                            .orElse("The lines are not stored, because of --ephemeral."));
+        }
+        String stored = problem + "The lines are stored, and others get them when you join the room again.";
+        if (settings.state() == null) {
+            throw new CommandFailed(stored);
+        }
+        console.note(stored);
     }
 }

@@ -10,6 +10,7 @@ import dev.starling.cli.frame.PathConverter;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.session.HostSession;
+import dev.starling.node.profile.ReadMarks;
 import dev.starling.peer.PeerException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,6 +36,7 @@ final class Conversation implements ChatInput.Handler {
     private final Shell shell;
     private final Console console;
     private final String name;
+    private final Optional<ReadMarks> marks;
     private final ChatRoom room;
     private final ChatFiles files;
     private final HostSession session;
@@ -46,11 +48,12 @@ final class Conversation implements ChatInput.Handler {
     private final AtomicLong sent = new AtomicLong();
     private int failed;
 
-    Conversation(Shell shell, Console console, HostSession session, String name, ChatFiles files, boolean commands) {
+    Conversation(Shell shell, Console console, HostSession session, LocalRoom local, ChatFiles files, boolean commands) {
         this.shell = shell;
         this.console = console;
         this.session = session;
-        this.name = name;
+        name = local.name();
+        marks = local.readMarks();
         room = files.room();
         this.files = files;
         this.commands = commands;
@@ -65,6 +68,11 @@ final class Conversation implements ChatInput.Handler {
             console.note(from + " older messages are not shown; --json shows all");
         }
         lines.subList(from, lines.size()).forEach(this::print);
+        try {
+            marks.ifPresent(read -> read.add(lines.stream().map(ChatRoom.Line::id).toList()));
+        } catch (PeerException e) {
+            // The room's store is on the same disk, and reports the problem. The messages are only new once more.
+        }
     }
 
     private void print(ChatRoom.Line line) {
@@ -77,9 +85,11 @@ final class Conversation implements ChatInput.Handler {
                 () -> {
                     JsonLine json = JsonLine.event("message")
                             .with("room", name)
+                            .with("id", line.id())
                             .with("from", line.from())
                             .with("text", line.text())
-                            .with("at", line.at().toString());
+                            .with("at", line.at().toString())
+                            .with("new", marks.map(read -> read.isNew(line.id())).orElse(true));
                     file.ifPresent(number -> json.with("file", number));
                     return json;
                 },

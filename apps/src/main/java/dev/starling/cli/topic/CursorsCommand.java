@@ -7,11 +7,9 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.PageHost;
-import dev.starling.cli.frame.SecretFile;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.WebServer;
-import dev.starling.cli.profile.OptionTrait;
-import dev.starling.cli.profile.OptionTraits;
+import dev.starling.cli.session.Admission;
 import dev.starling.cli.session.DiscoveryOptions;
 import dev.starling.cli.session.DrainOptions;
 import dev.starling.cli.session.HostSession;
@@ -28,7 +26,6 @@ import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.util.Ports;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -50,11 +47,11 @@ import picocli.CommandLine.Parameters;
         header = "Serve a shared web page with live cursors, text and drawing.",
         description = {
             "Visitors of the page can point, write, draw and chat together; press / to type at your cursor."
-                    + " 'starling chat ROOM' joins the same room. No internet access is needed. If several peers serve a"
+                    + " The printed link carries the room's secret. 'starling chat ROOM' joins the same room. No internet access is needed. If several peers serve a"
                     + " room (--mdns, --bootstrap), browsers switch to another when theirs stops. Runs until Ctrl-C.",
             "",
             "Programs with Yjs find rooms at ws://HOST:PORT/ROOM (y-websocket) and signalling at ws://HOST:PORT (y-webrtc)."
-                    + " With --json {\"event\":\"page\",\"room\",\"url\",\"port\",\"peer\"} and"
+                    + " With --json {\"event\":\"page\",\"room\",\"url\",\"port\",\"peer\",\"invitation\"} and"
                     + " {\"event\":\"people\",\"room\",\"people\",\"browsers\"}."
         },
         footer = {
@@ -70,6 +67,8 @@ public final class CursorsCommand extends CliCommand {
     private static final int RECENT_NOTES_MAX = 100;
     private static final Pattern SITE =
             Pattern.compile("(?i)https?://(?:[a-z0-9.-]{1,114}|\\[[0-9a-f:.]{2,45}])(?::([1-9][0-9]{0,4}))?/?");
+
+    private static final Pattern LOOPBACK_SITE = Pattern.compile("http://(localhost|127(\\.[0-9]+){3}|\\[::1])(:[0-9]+)?");
 
     /** The messages that were printed recently, to suppress repetitions. */
     private final Set<String> recentNotes = new HashSet<>();
@@ -95,14 +94,8 @@ public final class CursorsCommand extends CliCommand {
                     "Local IP address to serve the page on; 127.0.0.1 restricts it to this machine. Default: all addresses.")
     private String host = PageHost.EVERYWHERE;
 
-    @OptionTraits(OptionTrait.RESTRICTS_ACCESS)
-    @Option(
-            names = "--secret-file",
-            paramLabel = "FILE",
-            order = 3,
-            description = "Read the room's secret from FILE; it becomes part of the printed URL. Default: the variable"
-                    + " STARLING_SECRET (an error if empty); without a secret, anyone can join.")
-    private @Nullable Path secret;
+    @Mixin
+    private final RoomOptions roomOptions = new RoomOptions();
 
     @Option(
             names = "--origin",
@@ -137,6 +130,7 @@ public final class CursorsCommand extends CliCommand {
     @Override
     public void checkValues() {
         settings.check(this);
+        roomOptions.check(this, settings);
         check();
         ice.check(this);
         // The command line may add a bootstrap peer.
@@ -150,20 +144,24 @@ public final class CursorsCommand extends CliCommand {
         if (webRtc.export(this, console)) {
             return ExitCode.DONE;
         }
-        String password = secret != null ? SecretFile.read(secret, this) : SecretFile.fromEnvironment(this);
-        if (password.length() > BrowserRooms.PASSWORD_CHARS_MAX) {
-            throw usage("the secret in " + (secret != null ? "--secret-file" : "STARLING_SECRET") + " has "
-                    + password.length() + " characters; browsers can use at most "
-                    + BrowserRooms.PASSWORD_CHARS_MAX);
+        try (LocalRoom local = roomOptions.open(this, console, settings, room)) {
+            return run(local, console);
         }
-        try (HostSession session = HostSession.open(
-                shell(), console, settings, options -> company.applyAt(IpAddress.parse(host), options))) {
+    }
+
+    private int run(LocalRoom local, Console console) {
+        String password = local.admission().secret().orElse("");
+        checkPassword(password);
+        try (HostSession session = HostSession.open(shell(), console, settings, options -> {
+            company.applyAt(IpAddress.parse(host), options);
+            local.configure(options);
+        })) {
             session.drainOnSigterm(new DrainOptions());
             company.joinTopics(session.peer(), shell());
             Documents documents = Documents.on(session.peer()).onProblem(problem -> noteOnce(problem, console));
             try (BrowserRooms rooms = BrowserRooms.on(
                             session.peer(),
-                            options -> options.secretResolver((name, given) -> open(documents, name, given, password))
+                            options -> options.secretResolver((name, given) -> open(session, documents, local, name, given))
                                     .signallingPasswords(given -> isAuthorized(given, password))
                                     // With a lower limit, rooms that a release has stored might not open.
                                     .memoryBytesMax(HeapBudgets.PROCESS.heapBytes() / 4));
@@ -178,11 +176,26 @@ public final class CursorsCommand extends CliCommand {
                                             at -> reachedAt(at).getFirst(),
                                             given -> isAuthorized(given, password) ? webRtc.iceJson(ice) : "",
                                             QrCodeRenderer::svg,
-                                            session.peer().identity()))) {
-                serve(session, rooms, server, password, console);
+                                            local.certificateKey(session)))) {
+                serve(session, rooms, server, local, console);
                 return ExitCode.DONE;
             }
         }
+    }
+
+    private void checkPassword(String password) {
+        if (password.length() > BrowserRooms.PASSWORD_CHARS_MAX) {
+            throw usage("the secret in --secret-file or STARLING_SECRET has " + password.length()
+                    + " characters; browsers can use at most " + BrowserRooms.PASSWORD_CHARS_MAX);
+        }
+        if (!password.isEmpty() && publicUrl != null && !isProtected(asOrigin(publicUrl))) {
+            throw usage("--public-url must be an https URL, because " + publicUrl
+                    + " would carry the room's secret unencrypted");
+        }
+    }
+
+    private static boolean isProtected(String origin) {
+        return origin.startsWith("https:") || LOOPBACK_SITE.matcher(origin).matches();
     }
 
     private void check() {
@@ -207,9 +220,10 @@ public final class CursorsCommand extends CliCommand {
     }
 
     /** Opens the room that {@code starling chat} uses for this name. Each password selects a different room. */
-    private static Optional<OpenDocument> open(Documents documents, String name, String given, String password) {
-        return isAuthorized(given, password)
-                ? Optional.of(documents.open(name, given.isEmpty() ? name : given))
+    private static Optional<OpenDocument> open(
+            HostSession session, Documents documents, LocalRoom local, String name, String given) {
+        return isAuthorized(given, local.admission().secret().orElse(""))
+                ? Optional.of(local.open(session, documents, name, given.isEmpty() ? name : given))
                 : Optional.empty();
     }
 
@@ -258,13 +272,16 @@ public final class CursorsCommand extends CliCommand {
                 .toList();
     }
 
-    private void serve(HostSession session, BrowserRooms rooms, WebServer server, String password, Console console) {
-        List<String> urls = reachedAt(String.valueOf(server.port()));
+    private void serve(HostSession session, BrowserRooms rooms, WebServer server, LocalRoom local, Console console) {
+        String password = local.admission().secret().orElse("");
+        List<String> urls = reachedAt(String.valueOf(server.port())).stream()
+                .map(url -> password.isEmpty() || isProtected(url) ? url : url.replaceFirst("^http", "https"))
+                .toList();
         rooms.publicUrls(urls);
         OpenDocument document = rooms.keepOpen(room, password).orElseThrow();
         session.continueAfterTakeover(successor ->
-                company.bridgeRoom(session, successor, shell(), room, password.isEmpty() ? room : password));
-        printAddresses(session.peer(), urls.getFirst(), server.port(), password, console);
+                company.bridgeRoom(session, successor, shell(), room, local.secret()));
+        printAddresses(session.peer(), urls.getFirst(), server.port(), local, console);
         if (console.json()) {
             Presence presence = document.presence();
             AtomicLong last = new AtomicLong();
@@ -282,26 +299,29 @@ public final class CursorsCommand extends CliCommand {
     }
 
     /** The addresses come last, so that a large QR code cannot scroll them off the screen. */
-    private void printAddresses(Peer peer, String origin, int boundPort, String password, Console console) {
+    private void printAddresses(Peer peer, String origin, int boundPort, LocalRoom local, Console console) {
         String path = "/" + encoded(room);
-        String fragment = password.isEmpty() ? "" : "#" + encoded(password);
+        String fragment = local.admission().secret().map(secret -> "#" + encoded(secret)).orElse("");
         String url = origin + path + fragment;
-        console.note(Invitation.of("cursors", room, !password.isEmpty(), peer));
+        console.note(Invitation.of("cursors", local, peer));
         console.result(
                 () -> JsonLine.event("page")
                         .with("room", room)
                         .with("url", url)
                         .with("port", boundPort)
-                        .with("peer", Invitation.address(peer).toString()),
+                        .with("peer", Invitation.address(peer).toString())
+                        .with("invitation", Invitation.command("cursors", local, peer)),
                 () -> (shell().outIsTerminal() ? QrCodeRenderer.lines(url) : "")
                         + console.paint().strong(url));
-        // A log must not contain the secret. The page asks for it.
-        String rest = shell().errIsTerminal() ? path + fragment : path;
+        // A log must not contain a secret that the user may use elsewhere. The page asks for it.
+        String rest = shell().errIsTerminal() || local.admission().source() != Admission.Source.CHOSEN ? path + fragment : path;
         if (host.equals(PageHost.EVERYWHERE)) {
             console.note("on this machine, open http://localhost:" + boundPort + rest);
         }
         if (publicUrl == null && !IpAddress.parse(host).isLoopback()) {
-            console.note("other devices call at " + origin.replaceFirst("^http", "https") + rest);
+            console.note(local.admission().isOpen()
+                    ? "other devices call at " + origin.replaceFirst("^http", "https") + rest
+                    : "other devices ask once whether to accept this machine's own certificate, which encrypts the room");
         }
     }
 

@@ -21,19 +21,21 @@ final class Invitation {
         return address.endpoint().map(at -> at.ip().isLoopback()).orElse(false);
     }
 
-    /**
-     * Returns the invitation. It mentions the secret, because without it the command would open a different room of the
-     * same name.
-     */
-    static String of(String command, String room, boolean secret, Peer peer) {
+    /** Returns the shell command, which carries a generated secret. */
+    static String command(String command, LocalRoom room, Peer peer) {
+        return room.admission()
+                .invitation(command + " " + TerminalText.word(room.name()) + " "
+                        + JoinAddresses.of(peer).options());
+    }
+
+    /** Returns a sentence that says who can use the command. */
+    static String of(String command, LocalRoom room, Peer peer) {
         JoinAddresses join = JoinAddresses.of(peer);
         String who = switch (join.scope()) {
             case INTERNET -> "another peer";
             case LOCAL_NETWORK -> "a peer in this network (other networks need a 'starling seed --relay')";
             case THIS_MACHINE -> "a peer on this machine (for other machines add --mdns or --listen)";
         };
-        return who + " can join with  starling " + command + " " + TerminalText.word(room)
-                + (secret ? " --secret-file FILE " : " ")
-                + join.options();
+        return who + " can join with  " + command(command, room, peer);
     }
 }

@@ -145,10 +145,6 @@ final class RoomWebRtcOptions {
             InvitedBrowsers invited = new InvitedBrowsers(room, peer, seed.orElseThrow());
             invited.serve(rtc, () -> iceServers(ice));
             print(invited.link(staticUrl), room.name(), command, console);
-            if (!room.hasSecret()) {
-                console.note("the room has no secret, so any peer that knows its name can also join without the link;"
-                        + " add --secret-file to prevent that");
-            }
         }
     }
 

@@ -38,7 +38,7 @@ class LostSettingsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {SEED, "chat room", "cursors", "publish --cluster a text", "subscribe --cluster a"})
+    @ValueSource(strings = {SEED, "publish --cluster a text", "subscribe --cluster a"})
     void a_blank_file_stops_a_command_that_would_admit_every_peer(String command) {
         Cli.Result result = cli.call(command.split(" "));
         assertThat(result.exitCode()).isEqualTo(ExitCode.USAGE);

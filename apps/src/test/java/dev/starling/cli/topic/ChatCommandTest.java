@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.assertj.core.api.Assertions;
@@ -30,22 +31,30 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code starling chat}, among processes that know one address. */
 @Timeout(60)
 class ChatCommandTest {
+    private int profiles;
+
     @TempDir
     private Path folder;
 
+    /** Returns the program with a new profile, and with the secret that the rooms of these tests share. */
+    private Cli cli() {
+        Path home = folder.resolve("home-" + profiles++);
+        return new Cli().variables(Map.of("STARLING_HOME", home.toString(), "STARLING_SECRET", "kitchen"));
+    }
+
     @Test
     void what_one_says_others_read_and_who_comes_later_reads_it_too() throws Exception {
-        Running ann = new Cli().start("chat", "kitchen", "--name", "ann", "--listen", "/ip4/127.0.0.1/tcp/0", "--json");
+        Running ann = cli().start("chat", "kitchen", "--name", "ann", "--listen", "/ip4/127.0.0.1/tcp/0", "--json");
         ann.until("\"joined\"");
         String at = ann.notes().replaceAll("(?s).*--bootstrap (\\S+).*", "$1");
-        Result ben = new Cli()
+        Result ben = cli()
                 .reads("soup is ready\r\n\u001b[2Jnot a trick\n")
                 .call("chat", "kitchen", "--name", "ben", "--bootstrap", at);
         assertThat(ben.exitCode()).as(ben.err()).isZero();
         assertThat(ann.until("not a trick"))
                 .contains("\"text\":\"soup is ready\"")
                 .doesNotContain("\u001b[2J");
-        Running cas = new Cli().start("chat", "kitchen", "--bootstrap", at, "--json");
+        Running cas = cli().start("chat", "kitchen", "--bootstrap", at, "--json");
         String history = cas.until("not a trick");
         assertThat(Json.object(history.lines().skip(1).findFirst().orElseThrow()))
                 .containsEntry("event", "message")
@@ -60,13 +69,13 @@ class ChatCommandTest {
     @Test
     @Tag("system")
     void what_was_said_to_nobody_is_lost_or_kept_and_either_is_said() throws Exception {
-        Result lost = new Cli().reads("anybody?\n").call("chat", "attic", "--timeout", "300ms");
+        Result lost = cli().reads("anybody?\n").call("chat", "attic", "--timeout", "300ms");
         assertThat(lost.exitCode()).isEqualTo(1);
-        assertThat(lost.err()).contains("nobody else came into the room attic within 300 ms", "--state");
+        assertThat(lost.err()).contains("nobody else came into the room attic within 300 ms", "The lines are stored");
         String state = folder.resolve("peer").toString();
-        Result kept = new Cli().reads("later!\n").call("chat", "attic", "--timeout", "300ms", "--state", state);
+        Result kept = cli().reads("later!\n").call("chat", "attic", "--timeout", "300ms", "--state", state);
         assertThat(kept.exitCode()).as(kept.err()).isZero();
-        Running again = new Cli().start("chat", "attic", "--state", state, "--json");
+        Running again = cli().start("chat", "attic", "--state", state, "--json");
         assertThat(again.until("later!")).contains("\"text\":\"later!\"");
         again.stop();
     }
@@ -75,7 +84,7 @@ class ChatCommandTest {
     @Tag("system")
     void a_missing_download_folder_is_created() {
         Path into = folder.resolve("new/downloads");
-        Result result = new Cli().reads("/quit\n").call("chat", "attic", "--commands", "--into", into.toString());
+        Result result = cli().reads("/quit\n").call("chat", "attic", "--commands", "--into", into.toString());
         assertThat(result.exitCode()).as(result.err()).isZero();
         assertThat(into).isEmptyDirectory();
     }
@@ -85,16 +94,16 @@ class ChatCommandTest {
     @Tag("system")
     void a_secret_keeps_others_out() throws Exception {
         Path secret = Files.writeString(folder.resolve("secret"), "only we\n");
-        Running ann = new Cli().start("chat", "den", "--secret-file", secret.toString(), "--json");
+        Running ann = cli().start("chat", "den", "--secret-file", secret.toString(), "--json");
         ann.until("\"joined\"");
         String at = ann.notes().replaceAll("(?s).*--bootstrap (\\S+).*", "$1");
-        Result eve = new Cli().reads("hi\n").call("chat", "den", "--bootstrap", at, "--timeout", "500ms");
+        Result eve = cli().reads("hi\n").call("chat", "den", "--bootstrap", at, "--timeout", "500ms");
         assertThat(eve.exitCode()).isEqualTo(1);
         assertThat(eve.err())
                 .containsAnyOf(
-                        "connected, but nobody else is in this room yet; if you expect others, check the room's name and its secret",
+                        "connected, but nobody else is in this room yet; if you expect others, join with their invitation, which has the room's secret",
                         "no bootstrap peer is connected");
-        Result ben = new Cli().reads("hi\n").call("chat", "den", "--bootstrap", at, "--secret-file", secret.toString());
+        Result ben = cli().reads("hi\n").call("chat", "den", "--bootstrap", at, "--secret-file", secret.toString());
         assertThat(ben.exitCode()).as(ben.err()).isZero();
         ann.stop();
     }
@@ -107,11 +116,11 @@ class ChatCommandTest {
         Files.writeString(given.resolve("profile"), "words");
         Path into = Files.createDirectory(folder.resolve("into"));
         Running ann =
-                new Cli().reads("/send " + given + "\n/who\n").start("chat", "kitchen", "--name", "ann", "--commands");
+                cli().reads("/send " + given + "\n/who\n").start("chat", "kitchen", "--name", "ann", "--commands");
         ann.until("here: ann");
         String at = ann.notes().replaceAll("(?s).*--bootstrap (\\S+).*", "$1");
         PipedOutputStream typing = new PipedOutputStream();
-        Running ben = new Cli()
+        Running ben = cli()
                 .reads(new PipedInputStream(typing))
                 .start(
                         "chat",
@@ -158,16 +167,16 @@ class ChatCommandTest {
         Files.writeString(into.resolve("the recipe.txt"), "mine");
         Running ann =
                 // As a terminal writes what is dragged into it.
-                new Cli()
+                cli()
                         .reads("/send '" + recipe + "' \n/who\n")
                         .start("chat", "kitchen", "--name", "ann", "--commands");
         ann.until("here: ann");
         String at = ann.notes().replaceAll("(?s).*--bootstrap (\\S+).*", "$1");
-        Result said = new Cli().reads("/get 1\n").call("chat", "kitchen", "--bootstrap", at, "--into", into.toString());
+        Result said = cli().reads("/get 1\n").call("chat", "kitchen", "--bootstrap", at, "--into", into.toString());
         assertThat(said.exitCode()).as(said.err()).isZero();
         ann.until("/get 1");
         PipedOutputStream typing = new PipedOutputStream();
-        Running ben = new Cli()
+        Running ben = cli()
                 .reads(new PipedInputStream(typing))
                 .start(
                         "chat",
@@ -196,12 +205,12 @@ class ChatCommandTest {
     @Test
     @Tag("system")
     void quit_ends_it_and_a_line_that_was_not_said_is_in_the_exit_code() {
-        assertThat(new Cli()
+        assertThat(cli()
                         .reads("/quit\nunsaid\n")
                         .call("chat", "attic", "--commands")
                         .exitCode())
                 .isZero();
-        Result broken = new Cli()
+        Result broken = cli()
                 .reads(new ByteArrayInputStream(new byte[] {'a', -1, '\n'}))
                 .call("chat", "attic");
         assertThat(broken.err()).contains("not sent: a line is not text in UTF-8");
@@ -212,9 +221,9 @@ class ChatCommandTest {
     @Tag("slow")
     @Tag("system")
     void the_first_person_at_a_seed_is_not_told_that_something_is_wrong() throws Exception {
-        Running seed = new Cli().start("seed", "--listen", "127.0.0.1:0", "--relay", "--json");
+        Running seed = cli().start("seed", "--listen", "127.0.0.1:0", "--relay", "--json");
         String at = (String) ((List<?>) Json.object(seed.firstLine()).get("relay")).getFirst();
-        Running ann = new Cli().start("chat", "kitchen", "--bootstrap", at, "--json");
+        Running ann = cli().start("chat", "kitchen", "--bootstrap", at, "--json");
         ann.until("\"joined\"");
         assertThat(ann.stop().err()).contains("nobody else is there yet").doesNotContain("check the");
         seed.stop();
@@ -230,7 +239,7 @@ class ChatCommandTest {
             String at = slow.addresses().getFirst().toString();
             // While this peer is inside an edit, it stays in the room but cannot synchronize.
             Result ben = document.with(
-                    _ -> new Cli().reads("hello\n").call("chat", "kitchen", "--bootstrap", at, "--timeout", "4s"));
+                    _ -> cli().reads("hello\n").call("chat", "kitchen", "--bootstrap", at, "--timeout", "4s"));
             assertThat(ben.exitCode()).isEqualTo(1);
             assertThat(ben.err())
                     .contains("fetching the history", "not confirmed")

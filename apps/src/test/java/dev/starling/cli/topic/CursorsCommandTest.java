@@ -31,7 +31,7 @@ class CursorsCommandTest {
 
     @Test
     void serves_a_page_and_all_that_it_needs() throws Exception {
-        Running running = new Cli().start("cursors", "our kitchen", "--host", "127.0.0.1", "--port", "0", "--json");
+        Running running = new Cli().start("cursors", "our kitchen", "--host", "127.0.0.1", "--port", "0", "--json", "--open", "--ephemeral");
         Map<String, Object> page =
                 Json.object(running.until("\"page\"").lines().findFirst().orElseThrow());
         String door = "http://127.0.0.1:" + page.get("port");
@@ -43,7 +43,7 @@ class CursorsCommandTest {
         }
         assertThat(get(door + "/-/invite.svg?room=our%20kitchen")).startsWith("<svg ");
         assertThat(get(door + "/-/invite.json")).isEqualTo("{\"address\":\"" + door + "\"}");
-        Result taken = new Cli().call("cursors", "x", "--host", "127.0.0.1", "--port", "" + page.get("port"));
+        Result taken = new Cli().call("cursors", "x", "--host", "127.0.0.1", "--port", "" + page.get("port"), "--open", "--ephemeral");
         assertThat(taken.exitCode()).isEqualTo(1);
         assertThat(taken.err()).contains("is taken", "--port");
         assertThat(running.stop().exitCode()).isEqualTo(130);
@@ -56,7 +56,7 @@ class CursorsCommandTest {
         Path password = Files.writeString(folder.resolve("password"), "ours\n");
         Running running = new Cli()
                 .start(
-                        ("cursors --host 127.0.0.1 --port 0 --json --ice stun:192.0.2.7:3478 --ice turn:ann:x:y@192.0.2.7:3478"
+                        ("cursors --host 127.0.0.1 --port 0 --ephemeral --json --ice stun:192.0.2.7:3478 --ice turn:ann:x:y@192.0.2.7:3478"
                                         + " --ice turn:192.0.2.8:3478 --turn-secret-file " + secret + " --secret-file "
                                         + password)
                                 .split(" "));
@@ -75,7 +75,7 @@ class CursorsCommandTest {
     @Test
     @Tag("system")
     void the_same_port_serves_https_and_a_client_that_rejects_the_certificate_is_not_reported() throws Exception {
-        Running running = new Cli().start("cursors", "--host", "127.0.0.1", "--port", "0", "--json");
+        Running running = new Cli().start("cursors", "--host", "127.0.0.1", "--port", "0", "--json", "--open", "--ephemeral");
         Object port = Json.object(running.until("\"page\"").lines().findFirst().orElseThrow())
                 .get("port");
         assertThat(get("http://127.0.0.1:" + port + "/-/server.json")).isEqualTo("{\"httpsPort\":" + port + "}");
@@ -88,7 +88,7 @@ class CursorsCommandTest {
     @Test
     @Tag("system")
     void a_terminal_gets_a_code_for_cameras() throws Exception {
-        Running running = new Cli().onTerminal().start("cursors", "--host", "127.0.0.1", "--port", "0");
+        Running running = new Cli().onTerminal().start("cursors", "--host", "127.0.0.1", "--port", "0", "--open", "--ephemeral");
         assertThat(running.until("/lobby")).contains("▀");
         running.stop();
     }
@@ -98,7 +98,7 @@ class CursorsCommandTest {
     void a_secret_with_which_no_browser_comes_in_is_refused_at_the_start(@TempDir Path folder) throws Exception {
         Path secret = Files.writeString(folder.resolve("secret"), "x".repeat(257));
         Result result =
-                new Cli().call("cursors", "--host", "127.0.0.1", "--port", "0", "--secret-file", secret.toString());
+                new Cli().call("cursors", "--host", "127.0.0.1", "--port", "0", "--ephemeral", "--secret-file", secret.toString());
         assertThat(result.exitCode()).isEqualTo(2);
         assertThat(result.err()).contains("--secret-file", "256");
     }
@@ -114,6 +114,8 @@ class CursorsCommandTest {
                         "--port",
                         "0",
                         "--json",
+                        "--open",
+                        "--ephemeral",
                         "--public-url",
                         "https://Example.org:443/");
         Map<String, Object> page =

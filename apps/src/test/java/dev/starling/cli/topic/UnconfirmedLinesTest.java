@@ -19,7 +19,7 @@ class UnconfirmedLinesTest {
         try (PipedOutputStream typing = new PipedOutputStream()) {
             Running alone = new Cli()
                     .reads(new PipedInputStream(typing))
-                    .start(command, "attic", "--listen", "/ip4/127.0.0.1/tcp/0", "--timeout", "100ms");
+                    .start((command + " attic --listen /ip4/127.0.0.1/tcp/0 --timeout 100ms").split(" "));
             typing.write("anybody?\n".getBytes(UTF_8));
             typing.flush();
             alone.until(note);
@@ -29,7 +29,7 @@ class UnconfirmedLinesTest {
 
     @Test
     void chat_warns_of_an_unconfirmed_line_while_it_runs_and_when_it_is_stopped() throws Exception {
-        assertThat(stopAfterNote("chat", "still trying"))
+        assertThat(stopAfterNote("chat --open --ephemeral", "still trying"))
                 .contains("no peer has confirmed your last line, which may be lost");
     }
 

@@ -177,7 +177,7 @@ class ContactCommandsTest {
     void a_room_that_is_named_after_a_contact_warns_and_suggests_the_private_chat() {
         Cli.Running room = start("laptop", "chat", "desktop", "--json");
         room.until("\"joined\"");
-        assertThat(room.notes()).contains("anyone who knows its name can read it", "starling chat --with desktop");
+        assertThat(room.notes()).contains("this is a room", "starling chat --with desktop");
     }
 
     @Test

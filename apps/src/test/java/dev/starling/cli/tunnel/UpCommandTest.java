@@ -448,10 +448,10 @@ class UpCommandTest {
             throws IOException, InterruptedException {
         PipedOutputStream keyboard = new PipedOutputStream();
         Cli.Running member = member(command, keyboard, "20s");
-        assertThat(as("laptop").reads("hello\n").call(command, "room").exitCode())
+        assertThat(as("laptop").reads("hello\n").call(inRoom(command)).exitCode())
                 .isZero();
         member.until("hello");
-        Cli.Running reader = start("laptop", "\"peers\":", command, "room", "--json");
+        Cli.Running reader = start("laptop", "\"peers\":", inRoom(command, "--json"));
         keyboard.write("welcome\n".getBytes(UTF_8));
         keyboard.close();
         reader.until("welcome");
@@ -472,13 +472,18 @@ class UpCommandTest {
         keyboard.close();
         Cli.Result result = member.end();
         assertThat(result.exitCode()).isEqualTo(1);
-        assertThat(result.err()).contains("messages are lost");
+        assertThat(result.err()).contains(command.equals("chat") ? "nobody else came" : "messages are lost");
+    }
+
+    private static String[] inRoom(String command, String... options) {
+        String line = command + (command.equals("chat") ? " room --open " : " room ") + String.join(" ", options);
+        return line.strip().split(" ");
     }
 
     private Cli.Running member(String command, PipedOutputStream keyboard, String timeout) throws IOException {
         Cli.Running member = as("desktop")
                 .reads(new PipedInputStream(keyboard))
-                .start(command, "room", "--json", "--timeout", timeout);
+                .start(inRoom(command, "--json", "--timeout", timeout));
         running.push(member);
         member.until("\"joined\"");
         takeOver(member);

@@ -26,7 +26,7 @@ public final class ChatRoom {
      *
      * @param at the time by the author's clock
      */
-    public record Line(String from, String text, Instant at, Optional<Offer> offer) {}
+    public record Line(String id, String from, String text, Instant at, Optional<Offer> offer) {}
 
     /**
      * An offer of files.
@@ -81,13 +81,18 @@ public final class ChatRoom {
     public List<Line> read() {
         return history.readNew().stream()
                 .filter(entry -> !entry.own() && entry.fields().get("text") instanceof String)
-                .map(History.Entry::fields)
-                .map(fields -> new Line(
-                        name(fields.get("from")),
-                        String.valueOf(fields.get("text")),
-                        time(fields.get("at")),
-                        offer(fields.get("file"))))
+                .map(ChatRoom::line)
                 .toList();
+    }
+
+    private static Line line(History.Entry entry) {
+        Map<String, @Nullable Object> fields = entry.fields();
+        return new Line(
+                entry.id(),
+                name(fields.get("from")),
+                String.valueOf(fields.get("text")),
+                time(fields.get("at")),
+                offer(fields.get("file")));
     }
 
     private static String name(@Nullable Object given) {

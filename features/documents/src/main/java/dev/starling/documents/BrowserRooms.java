@@ -101,14 +101,16 @@ public final class BrowserRooms implements AutoCloseable {
         BiFunction<String, String, Optional<OpenDocument>> given = options.opening();
         opening = given != null
                 ? given
-                : (room, password) -> Optional.of(documents.open(room, password.isEmpty() ? room : password));
+                : (room, password) -> password.isEmpty() && !options.hasOpenRooms()
+                        ? Optional.empty()
+                        : Optional.of(documents.open(room, password.isEmpty() ? room : password));
         signals = new SignallingServer(host, peer.peerId(), Gossip.on(peer), options.roomsMax());
         idleChecks = host.inbox("rooms", this::closeIdleRooms, now -> 0, ended -> {});
         timer = host.eventLoop().timer(this::scheduleIdleCheck);
         host.eventLoop().execute(this::scheduleIdleCheck);
     }
 
-    /** Creates the rooms with default options, which let every client open any room. */
+    /** Creates the rooms with default options, with which a client needs a room's name and its password. */
     public static BrowserRooms on(Peer peer) {
         return on(peer, options -> {});
     }

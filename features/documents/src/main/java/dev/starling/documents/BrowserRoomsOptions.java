@@ -19,6 +19,7 @@ public final class BrowserRoomsOptions {
 
     private @Nullable BiFunction<String, String, Optional<OpenDocument>> opening;
     private @Nullable Predicate<String> signalling;
+    private boolean openRooms;
     private RoomConfig limits = RoomConfig.DEFAULT;
     private int roomsMax = ROOMS_MAX;
     private Duration idle = IDLE;
@@ -31,12 +32,25 @@ public final class BrowserRoomsOptions {
      * Sets the function that maps a room name and a password, which may be empty, to a document. An empty result
      * refuses the client. The document is closed together with the room.
      *
-     * <p>By default, a room is the document of that name, and its secret is the password, or the name if there is no
-     * password. A client with a different password therefore enters a different room.
+     * <p>By default, a room is the document of that name, and its secret is the password. A client with a different
+     * password therefore enters a different room, and one without a password is refused.
      */
     public BrowserRoomsOptions secretResolver(BiFunction<String, String, Optional<OpenDocument>> value) {
         opening = value;
         return this;
+    }
+
+    /**
+     * Admits a client without a password to the room whose secret is its name, which everyone who knows that name can read and change.
+     * This has no effect together with {@link #secretResolver}.
+     */
+    public BrowserRoomsOptions openRooms() {
+        openRooms = true;
+        return this;
+    }
+
+    boolean hasOpenRooms() {
+        return openRooms;
     }
 
     /**

@@ -141,9 +141,9 @@ class BrowserRoomsTest {
     void browsers_at_different_peers_share_text_and_see_each_other_and_the_application_too() {
         Peer first = open();
         Peer second = open(first);
-        Client ann = new Client(10, BrowserRooms.on(first), "plan", "");
+        Client ann = new Client(10, BrowserRooms.on(first, BrowserRoomsOptions::openRooms), "plan", "");
         ann.document.text("t").insert(0, "hello");
-        Client ben = new Client(20, BrowserRooms.on(second), "plan", "");
+        Client ben = new Client(20, BrowserRooms.on(second, BrowserRoomsOptions::openRooms), "plan", "");
         OpenDocument here = Documents.on(open(second)).open("plan", "plan");
         here.presence().show(Map.of("user", "an application"));
         assertThat(until(() -> ben.text().equals("hello")
@@ -165,9 +165,9 @@ class BrowserRoomsTest {
         Peer first = open();
         Peer second = open(first);
         Peer third = open(first, second);
-        Client ann = new Client(10, BrowserRooms.on(first), "plan", "");
-        Client ben = new Client(20, BrowserRooms.on(second), "plan", "");
-        BrowserRooms last = BrowserRooms.on(third);
+        Client ann = new Client(10, BrowserRooms.on(first, BrowserRoomsOptions::openRooms), "plan", "");
+        Client ben = new Client(20, BrowserRooms.on(second, BrowserRoomsOptions::openRooms), "plan", "");
+        BrowserRooms last = BrowserRooms.on(third, BrowserRoomsOptions::openRooms);
         Client cas = new Client(30, last, "plan", "");
         assertThat(until(() ->
                         clients.stream().allMatch(one -> one.awareness.states().size() == 3)))
@@ -198,7 +198,7 @@ class BrowserRoomsTest {
         Peer first = open();
         Documents.on(first).open("plan", "plan").presence();
         List<Peer> others = List.of(open(first), open(first), open(first));
-        others.forEach(peer -> new Client(10 * clients.size() + 10, BrowserRooms.on(peer), "plan", ""));
+        others.forEach(peer -> new Client(10 * clients.size() + 10, BrowserRooms.on(peer, BrowserRoomsOptions::openRooms), "plan", ""));
         assertThat(until(() ->
                         clients.stream().allMatch(one -> one.awareness.states().size() == 3)))
                 .isTrue();
@@ -213,10 +213,20 @@ class BrowserRoomsTest {
     }
 
     @Test
+    void by_default_a_name_without_a_password_admits_no_browser() {
+        BrowserRooms rooms = BrowserRooms.on(open());
+        assertThat(new Client(10, rooms, "plan", "").dismissed).startsWith("4403 ");
+        Client ann = new Client(20, rooms, "plan", "secret");
+        ann.document.text("t").insert(0, "private");
+        Client ben = new Client(30, rooms, "plan", "secret");
+        assertThat(until(() -> ben.text().equals("private"))).isTrue();
+    }
+
+    @Test
     void another_password_is_another_room_unless_the_application_says_who_comes_in() {
         Peer peer = open();
-        Client ann = new Client(10, BrowserRooms.on(peer), "plan", "secret");
-        Client eve = new Client(20, BrowserRooms.on(peer), "plan", "guess");
+        Client ann = new Client(10, BrowserRooms.on(peer, BrowserRoomsOptions::openRooms), "plan", "secret");
+        Client eve = new Client(20, BrowserRooms.on(peer, BrowserRoomsOptions::openRooms), "plan", "guess");
         ann.document.text("t").insert(0, "private");
         assertThat(until(() -> !eve.text().isEmpty())).isFalse();
         BrowserRooms strict = BrowserRooms.on(
@@ -232,7 +242,7 @@ class BrowserRoomsTest {
     @Test
     void there_are_as_many_rooms_and_browsers_as_may_be_and_empty_rooms_make_way() {
         BrowserRooms rooms =
-                BrowserRooms.on(open(), options -> options.roomsMax(2).limits(RoomConfig.DEFAULT.visitorsMax(1)));
+                BrowserRooms.on(open(), options -> options.openRooms().roomsMax(2).limits(RoomConfig.DEFAULT.visitorsMax(1)));
         Client ann = new Client(10, rooms, "a", "");
         new Client(20, rooms, "b", "");
         assertThat(new Client(30, rooms, "a", "").dismissed).isEqualTo("1013 the room is full");
@@ -246,7 +256,7 @@ class BrowserRoomsTest {
     @Test
     void a_room_with_unstored_content_is_closed_last_and_its_loss_is_reported() {
         Peer peer = open();
-        BrowserRooms rooms = BrowserRooms.on(peer, options -> options.roomsMax(2));
+        BrowserRooms rooms = BrowserRooms.on(peer, options -> options.openRooms().roomsMax(2));
         Client ann = new Client(10, rooms, "written", "");
         ann.document.text("t").insert(0, "kept");
         ann.visit.left();
@@ -262,7 +272,7 @@ class BrowserRoomsTest {
     @Test
     @Tag("slow")
     void rooms_that_strangers_fill_take_nothing_from_one_that_is_kept() {
-        BrowserRooms rooms = BrowserRooms.on(open(), options -> options.weightMax(100_000));
+        BrowserRooms rooms = BrowserRooms.on(open(), options -> options.openRooms().weightMax(100_000));
         rooms.keep("ours", "");
         Client stranger = new Client(10, rooms, "theirs", "");
         Client ann = new Client(20, rooms, "ours", "");
@@ -274,7 +284,7 @@ class BrowserRoomsTest {
     @Test
     void all_rooms_together_take_only_so_much_memory_and_one_that_is_closed_gives_it_back() {
         BrowserRooms rooms =
-                BrowserRooms.on(open(), options -> options.roomsMax(2).weightMax(100_000));
+                BrowserRooms.on(open(), options -> options.openRooms().roomsMax(2).weightMax(100_000));
         Client ann = new Client(10, rooms, "a", "");
         Client ben = new Client(20, rooms, "b", "");
         ann.document.text("t").insert(0, "x".repeat(30_000));
@@ -295,7 +305,7 @@ class BrowserRoomsTest {
         while (peers.size() < 5) {
             peers.add(open(peers.get(random.nextInt(peers.size()))));
         }
-        List<BrowserRooms> rooms = peers.stream().map(BrowserRooms::on).toList();
+        List<BrowserRooms> rooms = peers.stream().map(peer -> BrowserRooms.on(peer, BrowserRoomsOptions::openRooms)).toList();
         for (int i = 0; i < 20; i++) {
             new Client(100 + i, rooms.get(i % 5), "plan", "");
         }
@@ -329,11 +339,11 @@ class BrowserRoomsTest {
     void rooms_of_strangers_take_only_so_much_of_a_store_also_in_its_next_life_and_the_own_is_kept_all_the_same() {
         MemoryStore store = new MemoryStore();
         Peer first = world.peer(options -> options.srp(false).store(store));
-        leaveText(BrowserRooms.on(first, options -> options.keptBytesMax(128 << 10)), "a", "first");
+        leaveText(BrowserRooms.on(first, options -> options.openRooms().keptBytesMax(128 << 10)), "a", "first");
         Peer second = world.restart(world.crash(first));
         List<String> said = new ArrayList<>();
         Documents.on(second).onProblem(said::add);
-        BrowserRooms rooms = BrowserRooms.on(second, options -> options.keptBytesMax(128 << 10));
+        BrowserRooms rooms = BrowserRooms.on(second, options -> options.openRooms().keptBytesMax(128 << 10));
         leaveText(rooms, "b\033", "second");
         assertThat(said).singleElement().asString().contains("\"b?\" is no longer stored on disk");
         rooms.keep("ours", "");
@@ -348,7 +358,7 @@ class BrowserRoomsTest {
     void a_room_that_nobody_has_opened_for_a_month_makes_way_in_the_store_unless_it_is_the_peers_own() {
         MemoryStore store = new MemoryStore();
         Peer first = world.peer(options -> options.srp(false).store(store));
-        BrowserRooms before = BrowserRooms.on(first, options -> options.keptBytesMax(256 << 10));
+        BrowserRooms before = BrowserRooms.on(first, options -> options.openRooms().keptBytesMax(256 << 10));
         leaveText(before, "ours", "first");
         leaveText(before, "a", "second");
         Documents.on(first).open("ours", "ours").close();
@@ -357,7 +367,7 @@ class BrowserRoomsTest {
         Peer second = world.restart(crashed);
         List<String> said = new ArrayList<>();
         Documents.on(second).onProblem(said::add);
-        leaveText(BrowserRooms.on(second, options -> options.keptBytesMax(128 << 10)), "b", "third");
+        leaveText(BrowserRooms.on(second, options -> options.openRooms().keptBytesMax(128 << 10)), "b", "third");
         assertThat(said).singleElement().asString().contains("30 days was removed");
         Peer third = world.restart(world.crash(second));
         assertThat(List.of(kept(third, "ours"), kept(third, "a"), kept(third, "b")))
@@ -369,11 +379,11 @@ class BrowserRoomsTest {
     void what_a_store_had_of_rooms_counts_as_memory_while_they_are_open() {
         MemoryStore store = new MemoryStore();
         Peer peer = world.peer(options -> options.srp(false).store(store));
-        try (BrowserRooms before = BrowserRooms.on(peer)) {
+        try (BrowserRooms before = BrowserRooms.on(peer, BrowserRoomsOptions::openRooms)) {
             leaveText(before, "a", "x".repeat(30_000));
             leaveText(before, "b", "x".repeat(30_000));
         }
-        BrowserRooms rooms = BrowserRooms.on(peer, options -> options.weightMax(100_000));
+        BrowserRooms rooms = BrowserRooms.on(peer, options -> options.openRooms().weightMax(100_000));
         Client ann = new Client(10, rooms, "a", "");
         assertThat(new Client(20, rooms, "b", "").dismissed).startsWith("1013");
         ann.visit.left();
@@ -398,8 +408,8 @@ class BrowserRoomsTest {
     @Test
     void a_room_at_one_peer_alone_learns_the_doors_of_a_kept_one_with_its_password() {
         Peer first = open();
-        BrowserRooms here = BrowserRooms.on(first);
-        BrowserRooms there = BrowserRooms.on(open(first));
+        BrowserRooms here = BrowserRooms.on(first, BrowserRoomsOptions::openRooms);
+        BrowserRooms there = BrowserRooms.on(open(first), BrowserRoomsOptions::openRooms);
         there.doors(List.of("http://there"));
         here.keep("lobby", "ours");
         there.keep("lobby", "ours");

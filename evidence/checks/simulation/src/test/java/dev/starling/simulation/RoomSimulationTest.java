@@ -13,6 +13,7 @@ import dev.starling.document.wire.ByteReader;
 import dev.starling.document.wire.ByteWriter;
 import dev.starling.documents.Browser;
 import dev.starling.documents.BrowserRooms;
+import dev.starling.documents.BrowserRoomsOptions;
 import dev.starling.documents.Visit;
 import dev.starling.junit.FaultKind;
 import dev.starling.junit.Node;
@@ -42,7 +43,7 @@ class RoomSimulationTest {
     @SimulationTest(seeds = 2)
     void all_pages_get_each_edit_once_and_show_exactly_the_visitors_that_are_present(Simulation simulation) {
         Variety variety = new Variety(simulation);
-        Node.Program program = node -> serve(simulation, node, BrowserRooms.on(variety.openPeer(node)));
+        Node.Program program = node -> serve(simulation, node, BrowserRooms.on(variety.openPeer(node), BrowserRoomsOptions::openRooms));
         List<Node> nodes = new ArrayList<>(variety.nodes("peer", 2, 3, program));
         // One run in ten has more peers than the degree of a topic's mesh.
         int further = variety.between("crowding", 1, 10) == 1 ? 6 : 0;
@@ -75,7 +76,7 @@ class RoomSimulationTest {
     void two_pages_get_the_only_edit_and_the_presence_of_each_other_whichever_step_fails(Simulation simulation) {
         Scenario scenario = new Scenario(simulation);
         Node.Program program = node -> {
-            BrowserRooms rooms = BrowserRooms.on(scenario.openPeer(node));
+            BrowserRooms rooms = BrowserRooms.on(scenario.openPeer(node), BrowserRoomsOptions::openRooms);
             Page page = pages.computeIfAbsent(node, _ -> new Page(++clients, simulation));
             scenario.awaitFaults();
             Session session = new Session(rooms, page);

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +49,18 @@ abstract class ProcessFixture {
     /** Starts a command of Starling that prints JSON events. */
     final Child starling(Host host, String... arguments) {
         return closeLater(new Child(host.starling(concat(arguments, "--json"))));
+    }
+
+    /** Starts {@code chat} or {@code cursors} in a room that is open and ephemeral, unless the arguments name a secret or a state folder. */
+    final Child inRoom(Host host, String... arguments) {
+        List<String> all = new ArrayList<>(List.of(arguments));
+        if (!all.contains("--secret-file")) {
+            all.add("--open");
+        }
+        if (!all.contains("--state")) {
+            all.add("--ephemeral");
+        }
+        return starling(host, all.toArray(String[]::new));
     }
 
     /** Starts a script on Node.js, and waits until it is ready. */

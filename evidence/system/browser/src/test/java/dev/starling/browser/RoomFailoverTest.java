@@ -41,14 +41,14 @@ final class RoomFailoverTest extends RoomFixture {
         awaitValue(ben, "doc.getText('long').length", 100_000);
 
         js(cas, "starlingRoom.say('kept')");
-        Child chat = starling(Host.LOCAL, "chat", "hall", "--bootstrap", second.address());
+        Child chat = inRoom(Host.LOCAL, "chat", "hall", "--bootstrap", second.address());
         chat.report("message", "text", "kept");
         eventually(() -> Host.LOCAL.run("grep", "-rq", "kept", state));
         await(cas, "starlingRoom.people.size > 1");
         second.process().kill();
         chat.kill();
         awaitDeparture(cas, "starlingRoom.people.size", 1);
-        starling(Host.LOCAL, "chat", "hall", "--state", state).report("message", "text", "kept");
+        inRoom(Host.LOCAL, "chat", "hall", "--state", state).report("message", "text", "kept");
     }
 
     @Test

@@ -58,7 +58,7 @@ abstract class RoomFixture extends ProcessFixture {
 
     final Server serveAt(int port, String room, String... options) {
         String[] command = {"cursors", room, "--host", "127.0.0.1", "--port", String.valueOf(port)};
-        Child process = starling(Host.LOCAL, concat(command, options));
+        Child process = inRoom(Host.LOCAL, concat(command, options));
         JsonNode page = process.report("page");
         return new Server(
                 process,

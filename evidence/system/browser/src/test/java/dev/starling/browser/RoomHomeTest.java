@@ -10,7 +10,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.WaitUntilState;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -30,7 +32,7 @@ final class RoomHomeTest extends RoomFixture {
     @Test
     @Tag("quick")
     void a_guest_at_the_printed_address_sees_the_call_and_joins_it_with_https() {
-        starling(Host.LOCAL, "cursors", "kitchen").report("page", "url", HTTP);
+        inRoom(Host.LOCAL, "cursors", "kitchen").report("page", "url", HTTP);
         Page owner = open(LOCALHOST);
         awaitAcknowledged(owner);
         assertThat(invitation(owner)).isEqualTo(HTTP);
@@ -60,9 +62,36 @@ final class RoomHomeTest extends RoomFixture {
     }
 
     @Test
+    @Tag("quick")
+    void a_private_room_is_used_only_with_https_and_keeps_what_it_has_confirmed() {
+        Child first = starling(Host.LOCAL, "cursors", "pantry");
+        String link = first.report("page").get("url").asString();
+        assertThat(link).matches("https://192.168.7.2:8800/pantry#[a-z2-7]{26}");
+
+        Page guest = open("about:blank");
+        List<String> sockets = new CopyOnWriteArrayList<>();
+        guest.onWebSocket(socket -> sockets.add(socket.url()));
+        guest.navigate(link.replace("https:", "http:"), new Page.NavigateOptions().setWaitUntil(WaitUntilState.COMMIT));
+        guest.waitForURL(link);
+        guest.fill("#text", "flour");
+        awaitAcknowledged(guest);
+        assertThat(sockets).isNotEmpty().allMatch(url -> url.startsWith("wss:"));
+        assertThat(invitation(guest)).isEqualTo(link);
+        guest.close();
+
+        Page uninvited = open("http://192.168.7.2:8800/pantry");
+        uninvited.waitForSelector("#locked[open]");
+        assertThat(uninvited.url()).startsWith("https:");
+
+        first.kill();
+        starling(Host.LOCAL, "cursors", "pantry").report("page", "url", link);
+        RoomPage.awaitText("flour", open(link));
+    }
+
+    @Test
     @Tag("chromium")
     void a_guest_can_continue_past_the_warning_of_the_certificate() {
-        starling(Host.LOCAL, "cursors", "kitchen").report("page");
+        inRoom(Host.LOCAL, "cursors", "kitchen").report("page");
         Page guest = browser.page(Browsers.chromium(Host.LOCAL), new Browser.NewContextOptions());
         guest.navigate(HTTP);
         List.of("#call", "#secure-link", "#details-button", "#proceed-link").forEach(guest::click);
@@ -72,7 +101,7 @@ final class RoomHomeTest extends RoomFixture {
 
     @Test
     void behind_a_proxy_without_tls_the_page_says_what_is_missing() {
-        starling(Host.LOCAL, "cursors", "kitchen", "--public-url", "http://192.168.7.2:8080")
+        inRoom(Host.LOCAL, "cursors", "kitchen", "--public-url", "http://192.168.7.2:8080")
                 .report("page");
         Page guest = open(HTTP);
         guest.click("#call");
@@ -85,10 +114,10 @@ final class RoomHomeTest extends RoomFixture {
         String screen = Child.output(
                 Host.LOCAL.command("bash", "-c", """
                 touch "$0"
-                { for _ in {1..600}; do grep -q https: "$0" && break; sleep 0.1; done; printf '\\3'; } |
+                { for _ in {1..600}; do grep -q certificate "$0" && break; sleep 0.1; done; printf '\\3'; } |
                   script -qfc 'stty cols 80 rows 24 -echo; exec "$STARLING" cursors kitchen' "$0"
                 """, folder.resolve("screen").toString()));
-        assertThat(screen).contains(HTTP, HTTPS, LOCALHOST, "▀");
+        assertThat(screen).contains(HTTPS + "#", LOCALHOST + "#", "▀").doesNotContain(HTTP);
         int rows = screen.replaceAll("\\e\\[[0-9;]*m", "")
                 .lines()
                 .mapToInt(line -> Math.max(1, Math.ceilDiv(line.length(), 80)))

@@ -26,7 +26,7 @@ final class RoomSharingTest extends RoomFixture {
         Page ann = open(peers.getFirst().url(), DESKTOP);
         Page ben = open(peers.getLast().url(), new Screen(820, 1100, ColorScheme.DARK));
         awaitPeople(2, ann, ben);
-        Child chat = starling(
+        Child chat = inRoom(
                 Host.LOCAL,
                 "chat",
                 "kitchen",

@@ -29,7 +29,7 @@ final class RoomTerminalTest extends RoomFixture {
     @CsvSource({"C, 130", "D, 0"})
     void a_line_is_edited_and_has_any_length_and_the_terminal_is_restored(char key, int exitCode) {
         Server peer = serve("desk");
-        Child ben = starling(Host.LOCAL, "chat", "desk", "--bootstrap", peer.address());
+        Child ben = inRoom(Host.LOCAL, "chat", "desk", "--bootstrap", peer.address());
         ProcessBuilder command = Host.LOCAL.command("script", "-qc", """
                 trap : INT; stty cols 80 rows 24; before=$(stty -g)
                 "$STARLING" chat desk --bootstrap "$PEER"; code=$?

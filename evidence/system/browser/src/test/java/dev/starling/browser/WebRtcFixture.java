@@ -185,7 +185,7 @@ abstract class WebRtcFixture extends ProcessFixture {
 
     /** Checks that a peer in a y-webrtc room passes one member's edit to a member that joins after it has left. */
     final void keepsTheDocument(Map<String, ?> provider, String... options) {
-        starling(OTHER, concat(new String[] {"cursors", "notes"}, options)).report("page");
+        inRoom(OTHER, concat(new String[] {"cursors", "notes"}, options)).report("page");
         Page first = joinWithYWebrtc(provider);
         js(first, """
                 {

@@ -49,10 +49,6 @@ public final class WebRtcRoom implements AutoCloseable {
         return closed;
     }
 
-    public boolean hasSecret() {
-        return !password.isEmpty();
-    }
-
     /**
      * Answers an offer, and serves the connection's channels in the background.
      *

@@ -30,6 +30,10 @@ final class OriginPolicy {
             return "a page addresses this machine by the unknown host name \"" + host
                     + "\"; use the printed address, or set the public URL";
         }
+        if (!target.query().getOrDefault("password", "").isEmpty() && !isEncrypted(request)) {
+            return "a client on another machine has sent a password unencrypted; use https:// or wss:// with the same port,"
+                    + " or let a TLS proxy set X-Forwarded-Proto";
+        }
         boolean restricted = request.hasHeader("upgrade") || target.path().startsWith(ICE);
         if (!restricted || !request.hasHeader("origin")) {
             return "";
@@ -43,5 +47,16 @@ final class OriginPolicy {
                 ? "a page without a site, such as a file, tried to connect; serve it by HTTP and allow that origin"
                 : SettingHint.ORIGINS.after(
                         "a page of " + origin + " tried to connect, but that origin is not allowed");
+    }
+
+    /**
+     * Tests whether a request has crossed no network in the clear, or has come through a TLS proxy. A client could forge those headers,
+     * but the purpose is only that a wrong URL fails at once, instead of exposing the password with each connection.
+     */
+    private static boolean isEncrypted(HttpExchange request) {
+        return request.isEncrypted()
+                || request.remote().getAddress().isLoopbackAddress()
+                || request.head().has("x-forwarded-proto", "https")
+                || request.header("origin").orElse("").startsWith("https://");
     }
 }

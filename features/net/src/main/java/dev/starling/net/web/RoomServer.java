@@ -18,6 +18,7 @@ import dev.starling.net.websocket.WsHandshake;
 import dev.starling.peer.flow.HeapBudgets;
 import java.io.IOException;
 import java.net.ServerSocket;
+import java.security.SecureRandom;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,8 +36,10 @@ import java.util.function.Consumer;
 /**
  * The room server for browsers. It serves pages over HTTP, {@code y-websocket} at
  * {@code ws://HOST:PORT/ROOM?password=…}, and {@code y-webrtc} signalling at {@code ws://HOST:PORT/?password=…}. Its
- * own page sends the password in headers instead (docs/protocol/rooms.md). It is meant for a trusted network; on the
- * internet it needs a reverse proxy with TLS.
+ * own page sends the password in headers instead (docs/protocol/rooms.md).
+ *
+ * <p>The same port serves HTTPS with a self-signed certificate, which another machine must use if it sends a password. On the internet,
+ * the server needs a reverse proxy with a certificate that browsers trust.
  *
  * <p>It sends a WebSocket ping after every 32 KiB, also within a message, so that a slow reader's pongs keep its connection alive.
  */
@@ -105,7 +108,6 @@ public final class RoomServer implements AutoCloseable {
     private final Settings settings;
     private final BrowserRooms rooms;
     private final Site site;
-    private volatile boolean https;
     private final List<String> addresses;
     private final OriginPolicy originPolicy;
     private final Set<WebSocketConnection> connections = ConcurrentHashMap.newKeySet();
@@ -154,16 +156,15 @@ public final class RoomServer implements AutoCloseable {
     }
 
     static RoomServer open(BrowserRooms rooms, Settings settings, Site site, MemoryBudget backlog) throws IOException {
-        return start(rooms, settings, site, backlog, Optional.empty());
+        return start(rooms, settings, site, backlog, Identity.generate(new SecureRandom()));
     }
 
     /**
-     * Starts like {@link #open}, and also serves HTTPS on the same port, because browsers permit calls only in a secure context.
-     * The certificate is self-signed, so browsers warn of it. It stays the same for one identity.
+     * Starts like {@link #open}, with a certificate that stays the same for one identity, so that a browser asks its user only once.
      */
     public static RoomServer openWithHttps(BrowserRooms rooms, Settings settings, Site site, Identity identity)
             throws IOException {
-        return start(rooms, settings, site, defaultBacklog(), Optional.of(identity));
+        return start(rooms, settings, site, defaultBacklog(), identity);
     }
 
     private static MemoryBudget defaultBacklog() {
@@ -171,12 +172,11 @@ public final class RoomServer implements AutoCloseable {
     }
 
     private static RoomServer start(
-            BrowserRooms rooms, Settings settings, Site site, MemoryBudget backlog, Optional<Identity> tls)
+            BrowserRooms rooms, Settings settings, Site site, MemoryBudget backlog, Identity tls)
             throws IOException {
         ServerSocket socket = ListeningSocket.open(settings.host(), settings.port());
         RoomServer opened = new RoomServer(socket, settings, rooms, site, backlog);
-        opened.https = tls.isPresent();
-        tls.ifPresent(opened.server::acceptTls);
+        opened.server.acceptTls(tls);
         rooms.updateListenUrls(opened.addresses, true);
         opened.server.start("room server", opened.new Requests());
         return opened;
@@ -258,7 +258,7 @@ public final class RoomServer implements AutoCloseable {
         }
         if (target.path().equals("/-/server.json")) {
             return WebAnswer.json(
-                    Bytes.utf8("{\"httpsPort\":" + (https ? port() : 0) + "}").toArray());
+                    Bytes.utf8("{\"httpsPort\":" + port() + "}").toArray());
         }
         try {
             return site.answer(new WebRequest("GET", target.path(), target.query(), ""));

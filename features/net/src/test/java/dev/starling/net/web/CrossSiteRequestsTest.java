@@ -3,6 +3,7 @@ package dev.starling.net.web;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.documents.BrowserRooms;
+import dev.starling.documents.BrowserRoomsOptions;
 import dev.starling.net.RealWorld;
 import dev.starling.net.page.FilePage;
 import dev.starling.peer.World;
@@ -40,7 +41,7 @@ class CrossSiteRequestsTest implements FilePage.Listener {
         RoomPage page = new RoomPage(() -> "", room -> "", password -> "[\"turnpass\"]");
         try (World world = RealWorld.open();
                 WebDoor server = WebDoor.open(
-                        BrowserRooms.on(world.peer(options -> options.srp(false)), options -> {}),
+                        BrowserRooms.on(world.peer(options -> options.srp(false)), BrowserRoomsOptions::openRooms),
                         WebDoor.Settings.of("127.0.0.1", 0),
                         page)) {
             String host = "127.0.0.1:" + server.port();

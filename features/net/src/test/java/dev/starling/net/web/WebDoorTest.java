@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import dev.starling.document.Document;
 import dev.starling.document.SyncMessages;
 import dev.starling.documents.BrowserRooms;
+import dev.starling.documents.BrowserRoomsOptions;
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
 import dev.starling.net.RealWorld;
@@ -53,7 +54,7 @@ class WebDoorTest {
         RoomServer.Settings settings =
                 new RoomServer.Settings("127.0.0.1", 0, Set.of("https://example.org"), refused::add);
         door = RoomServer.open(
-                BrowserRooms.on(peer),
+                BrowserRooms.on(peer, BrowserRoomsOptions::openRooms),
                 settings,
                 request -> new WebAnswer.Content(
                         request.path().equals("/") ? 200 : 404,
@@ -193,7 +194,7 @@ class WebDoorTest {
     void of_slow_browsers_that_hold_too_much_together_the_slowest_goes_first_and_who_reads_stays() throws Exception {
         door.close();
         MemoryBudget backlog = new MemoryBudget(64 << 20, 20 << 20);
-        BrowserRooms rooms = BrowserRooms.on(peer);
+        BrowserRooms rooms = BrowserRooms.on(peer, BrowserRoomsOptions::openRooms);
         RoomServer.Settings settings = new RoomServer.Settings("127.0.0.1", 0, Set.of(), refused::add);
         door = RoomServer.open(rooms, settings, request -> WebAnswer.refusal(404, ""), backlog);
         Client reader = new Client();

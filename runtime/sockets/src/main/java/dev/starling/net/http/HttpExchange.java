@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLSocket;
 
 /**
  * One request and its response. Both bodies can be streamed, and reads and writes block. Only {@link #close} is thread-safe.
@@ -82,6 +83,11 @@ public final class HttpExchange implements AutoCloseable {
 
     public InetSocketAddress remote() {
         return (InetSocketAddress) connection.socket().getRemoteSocketAddress();
+    }
+
+    /** Tests whether the request arrived over TLS. */
+    public boolean isEncrypted() {
+        return connection.socket() instanceof SSLSocket;
     }
 
     /** Returns the Content-Length, or 0 if there is none. */

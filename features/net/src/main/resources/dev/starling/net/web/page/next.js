@@ -17,7 +17,7 @@ export function findNext(provider) {
       const length = uint()
       return new TextDecoder().decode(message.arr.subarray(message.pos, (message.pos += length))).replace(/^http/, 'ws')
     })
-    doors = [...new Set([provider.serverUrl, ...told.filter(door => isUsable(door, first)), ...doors])].slice(0, DOORS_MAX)
+    doors = [...new Set([provider.serverUrl, ...told.filter(door => isUsable(door, first, provider.params?.password)), ...doors])].slice(0, DOORS_MAX)
   }
   const ask = () => {
     if (!provider.wsconnected) return

@@ -1,7 +1,6 @@
 // The origins at which other devices reach the server of a room.
-import { isUsable } from './way.js'
+import { isLoopback, isUsable, protectsPassword } from './way.js'
 
-const LOOPBACK = /^(localhost|127\.[\d.]+|\[::1])$/
 const TIMEOUT_MS = 5000
 
 /** Older servers lack some of these resources. */
@@ -9,17 +8,18 @@ const read = (room, name) => fetch(`${room.server}/-/${name}`, { signal: AbortSi
 const portOf = ({ port, protocol }) => Number(port || (protocol === 'https:' ? 443 : 80))
 
 /**
- * Returns three origins: `announced` is the one that the server names, `ordinary` opens without a warning, and `selfSigned` has the
- * server's own certificate. The last one is missing behind a proxy.
+ * Returns three origins: `announced` is the one that the server names, `ordinary` opens without a warning unless that would expose
+ * the room's password, and `selfSigned` has the server's own certificate. The last one is missing behind a proxy.
  */
 export async function originsOf(room) {
   const [{ address: announced }, { httpsPort }] = await Promise.all([read(room, 'invite.json'), read(room, 'server.json')])
   const current = new URL(room.server), named = new URL(announced || room.server)
   if (announced?.startsWith('https:') || portOf(current) !== httpsPort || portOf(named) !== httpsPort) {
     // Behind a proxy, a peer may know only its internal address.
-    return { announced, ordinary: isUsable(announced, location.origin) ? announced : room.server }
+    return { announced, ordinary: isUsable(announced, location.origin, room.password) ? announced : room.server }
   }
   // A server with several addresses can only guess, but the one that this page uses is known to work.
-  const { hostname } = LOOPBACK.test(current.hostname) ? named : current
-  return { announced, ordinary: `http://${hostname}:${httpsPort}`, selfSigned: `https://${hostname}:${httpsPort}` }
+  const { hostname } = isLoopback(current.hostname) ? named : current
+  const plain = `http://${hostname}:${httpsPort}`, selfSigned = `https://${hostname}:${httpsPort}`
+  return { announced, ordinary: room.password && !protectsPassword(plain) ? selfSigned : plain, selfSigned }
 }

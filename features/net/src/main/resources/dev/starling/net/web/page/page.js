@@ -6,6 +6,7 @@ import { colourOf, enter, nameOf, rename, showCursors, suggestName } from './cur
 import { originsOf } from './origins.js'
 import { OVERDUE_MS } from './outbox.js'
 import { showStatus } from './status.js'
+import { protectsPassword } from './way.js'
 
 const $ = id => document.getElementById(id)
 const showError = error => { $('error').textContent = `An error occurred in this page: ${error.message ?? error}. Reload it if it does not work.` }
@@ -17,6 +18,13 @@ const link = exported ? (await import('./link.js')).parseLink(location.hash) : n
 if (exported) addEventListener('hashchange', () => location.reload())
 if (exported && !link) {
   $('status').textContent = "This page needs a complete invitation link. 'starling cursors --static-url' prints one."
+  await new Promise(() => {})
+}
+// The same port serves https, without which the network could read the password.
+const continueWithTls = () => location.replace(location.href.replace(/^http:/, 'https:'))
+const needsTls = !exported && !protectsPassword(location.origin)
+if (needsTls && location.hash) {
+  continueWithTls()
   await new Promise(() => {})
 }
 const name = link?.name ?? (decodeURIComponent(location.pathname.slice(1)) || 'lobby')
@@ -56,6 +64,7 @@ room.addEventListener('unsent', () => {
 })
 room.addEventListener('refused', ({ detail: { code } }) => {
   if (code !== FORBIDDEN) return
+  if (needsTls) return continueWithTls()
   $('why').textContent = room.password ? 'That is not the password of this room' : 'This room has a password'
   $('locked').showModal()
   $('password').select()

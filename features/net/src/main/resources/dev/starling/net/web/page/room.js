@@ -16,7 +16,7 @@
 //
 // A page ignores the fields that it does not know, so pages of different releases can share a room.
 import { Outbox } from './outbox.js'
-import { PIECE, concatenate, isUsable, joining } from './way.js'
+import { PIECE, concatenate, isUsable, joining, protectsPassword } from './way.js'
 
 const SYNC = 0, AWARENESS = 1, QUERY = 3, GLIMPSE = 64, DOORS = 65
 const STEP_1 = 0, STEP_2 = 1, UPDATE = 2
@@ -163,16 +163,22 @@ export class Room extends EventTarget {
     return btoa(String.fromCharCode(...text.encode(this.password))).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '')
   }
 
+  /** Returns the current server's origin for a request that carries the password, or throws if the network could read it. */
+  get #serverForPassword() {
+    if (this.password && !protectsPassword(this.server)) throw new Error(`${this.server} would receive the password unencrypted; use https`)
+    return this.server
+  }
+
   #webSocket(path) {
-    const url = `${this.server.replace(/^http/, 'ws')}/${path}`
+    const url = `${this.#serverForPassword.replace(/^http/, 'ws')}/${path}`
     if (!this.password) return new WebSocket(url)
     if (this.needsQuery) return new WebSocket(`${url}?password=${encodeURIComponent(this.password)}`)
     return new WebSocket(url, [PASSWORD_IN_QUERY, PASSWORD_READ, `${PASSWORD_READ}.${this.#encodedPassword()}`])
   }
 
   /** Fetches a resource below /-/ from the current server, with the password in a header. */
-  fetchWithPassword(path) {
-    return fetch(`${this.server}/-/${path}`, { headers: this.password ? { 'Starling-Password': this.#encodedPassword() } : {} })
+  async fetchWithPassword(path) {
+    return fetch(`${this.#serverForPassword}/-/${path}`, { headers: this.password ? { 'Starling-Password': this.#encodedPassword() } : {} })
   }
 
   /** Returns a new socket to the peer's signalling server, which speaks the protocol of y-webrtc. */
@@ -185,7 +191,7 @@ export class Room extends EventTarget {
     try {
       socket = this.#link?.socket('room') ?? this.#webSocket(encodeURIComponent(this.name))
     } catch (error) {
-      // The browser forbids this URL.
+      // The browser forbids this URL, or it would expose the password.
       this.#failed({ kind: 'local', detail: error.message })
       return this.#next()
     }
@@ -413,7 +419,7 @@ export class Room extends EventTarget {
     const doors = []
     for (let left = message.uint(); left > 0; left--) doors.push(message.text())
     const here = this.server
-    this.#doors = [here, ...new Set([...doors.filter(door => isUsable(door, this.#first)), ...this.#doors].filter(door => door !== here))].slice(0, 32)
+    this.#doors = [here, ...new Set([...doors.filter(door => isUsable(door, this.#first, this.password)), ...this.#doors].filter(door => door !== here))].slice(0, 32)
     this.#at = 0
     this.#tell('status')
   }
@@ -425,7 +431,7 @@ export class Room extends EventTarget {
   /** Returns this peer's STUN and TURN servers, for the application's own RTCPeerConnection. */
   async iceServers() {
     if (this.#link) return this.#link.iceServers
-    const answer = await (this.needsQuery ? fetch(`${this.server}/-/ice.json?password=${encodeURIComponent(this.password)}`) : this.fetchWithPassword('ice.json'))
+    const answer = await (this.needsQuery ? fetch(`${this.#serverForPassword}/-/ice.json?password=${encodeURIComponent(this.password)}`) : this.fetchWithPassword('ice.json'))
     return answer.ok ? answer.json() : []
   }
 

@@ -31,6 +31,13 @@ export function unsentText(room) {
     : 'Your latest changes are not sent, and this browser cannot store them. They are lost if you close this page.'
 }
 
+/** A browser cannot switch to a peer with a self-signed certificate until its user has opened that peer's page. */
+function linkToOtherPeer(room) {
+  const other = room.doors.find(door => door.startsWith('https:') && door !== location.origin)
+  if (!other || room.connected || room.unsent || !['ended', 'silent'].includes(room.failure?.kind)) return null
+  return Object.assign(document.createElement('a'), { href: `${other}${location.pathname}${location.hash}`, textContent: 'Open the room at another peer.' })
+}
+
 /** Keeps the state of the room in an element. */
 export function showStatus(room, element) {
   let failover = 0, wasConnected = false
@@ -40,7 +47,8 @@ export function showStatus(room, element) {
     // On a slow link the warning comes and goes, which must not move the board under the pen.
     element.classList.toggle('floating', room.connected)
     // A screen reader announces every assignment.
-    if (element.textContent !== text) element.textContent = text
+    const link = connection ? linkToOtherPeer(room) : null, parts = link ? [`${text} `, link] : [text]
+    if (element.textContent !== parts.map(part => part.textContent ?? part).join('')) element.replaceChildren(...parts)
   }
   room.addEventListener('status', () => {
     if (wasConnected && !room.connected) {

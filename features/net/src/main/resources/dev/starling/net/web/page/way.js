@@ -24,10 +24,19 @@ export function joining(whole) {
   }
 }
 
-/** Tests whether a URL may be used for failover. A connection that began with TLS must not continue without it. */
-export function isUsable(door, first) {
+export const isLoopback = hostname => /^((.+\.)?localhost|127(\.\d+){3}|\[::1])$/.test(hostname)
+
+/** Tests whether a password for this server is encrypted on its way, or stays on this machine. */
+export function protectsPassword(server) {
+  const { protocol, hostname } = new URL(server)
+  return /^(https|wss):/.test(protocol) || isLoopback(hostname)
+}
+
+/** Tests whether a URL may be used for failover. A connection that began with TLS must not continue without it, nor may it expose a password. */
+export function isUsable(door, first, password = '') {
   const secure = address => /^(https|wss):/.test(address)
   try {
+    if (password && !protectsPassword(door)) return false
     return secure(new URL(door).protocol) || !(secure(first) || secure(globalThis.location?.protocol))
   } catch {
     return false
