@@ -20,7 +20,7 @@ public class Example10 {
             History orders = Documents.on(first).open("shop", "secret").messageLog("orders");
             orders.add(Map.of("text", "two loaves"));
             orders.add(Map.of("text", "make that three"));
-        
+
             Peer late = world.peer(options -> options.bootstrap(first.addresses().getFirst().toString()));
             OpenDocument shop = Documents.on(late).open("shop", "secret");
             shop.awaitSynced(Duration.ofSeconds(10));

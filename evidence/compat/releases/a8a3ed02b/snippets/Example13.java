@@ -23,13 +23,13 @@ public class Example13 {
             PeerHttpServer.start(server, friends::contains)
                     .route("/hello", exchange -> exchange.respond(200, "Hello, " + exchange.caller()))
                     .protocol("/echo/1", "/echo", exchange -> exchange.body().transferTo(exchange.respondStreaming(200, -1)));
-        
+
             PeerHttpClient http = PeerHttpClient.on(client);
             var address = server.addresses().getFirst();
             try (PeerHttpResponse response = http.send(PeerHttpRequest.to("multiaddr:" + address + "/http-path/hello"))) {
                 assertThat(response.text()).isEqualTo("Hello, " + client.peerId());
             }
-        
+
             String echoPath = http.protocols(address).get("/echo/1"); // From /.well-known/libp2p/protocols.
             PeerHttpRequest upload = PeerHttpRequest.to(server.peerId(), echoPath)
                     .method("POST")

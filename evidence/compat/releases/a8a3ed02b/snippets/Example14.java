@@ -20,7 +20,7 @@ public class Example14 {
             Peer client = world.peer(options -> {});
             var serverSockets = PeerServerSocketFactory.of(server, "/x/greeting", client.peerId()::equals);
             var sockets = PeerSocketFactory.of(client, server.addresses().getFirst(), "/x/greeting");
-        
+
             try (var listener = serverSockets.createServerSocket(0);
                     var outbound = sockets.createSocket("127.0.0.1", 80);
                     var inbound = listener.accept()) {

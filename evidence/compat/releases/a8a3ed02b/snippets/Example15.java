@@ -20,7 +20,7 @@ public class Example15 {
             inspector.add("alice", alice);
             inspector.add("bob", bob);
             bob.handle("/greet/1.0.0", stream -> inspector.log("bob", "got " + new String(stream.readAll(100), UTF_8)));
-        
+
             try (Stream stream = alice.open(bob.addresses().getFirst(), "/greet/1.0.0")) {
                 stream.write("hello".getBytes(UTF_8));
             }

@@ -20,7 +20,7 @@ public class Example17 {
             IpfsOptions direct = IpfsOptions.defaults().withoutDht();
             Peer ann = world.peer(options -> options.srp(false).listen("/ip4/0.0.0.0/tcp/4001"));
             var root = Ipfs.on(ann, direct).add(Source.directory(Map.of("hello.txt", Source.file("hello world".getBytes(UTF_8)))));
-        
+
             Ipfs bob = Ipfs.on(world.peer(options -> options.srp(false)), direct);
             bob.addProvider(ann.addresses().getFirst());
             System.out.println(bob.list(IpfsPath.of(root)).getFirst().cid());

@@ -28,9 +28,9 @@ public class Example19 {
             Pending<String> quick = work.callAsync(client, address, "3", Duration.ofMinutes(1));
             work.callAsync(client, address, "50", Duration.ofMinutes(1));
             world.sleep(Duration.ofSeconds(2));
-        
+
             DrainReport report = server.drain(Duration.ofSeconds(10));
-        
+
             assertThat(quick.await(Duration.ZERO)).contains("done");
             assertThat(report).hasToString("cut off 1 unfinished operation: /report/1.0.0 (1)");
         }

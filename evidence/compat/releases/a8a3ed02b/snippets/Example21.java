@@ -28,12 +28,12 @@ public class Example21 {
                     stopped.complete(call.isCancelled());
                 }
             });
-        
+
             Peer client = world.peer(options -> {});
             var future = search.callAsync(client, server.addresses().getFirst(), "needle", Duration.ofHours(2)).toCompletableFuture();
             world.sleep(Duration.ofSeconds(5));
             future.cancel(true);
-        
+
             assertThat(stopped.await(Duration.ofSeconds(1))).contains(true);
         }
     }

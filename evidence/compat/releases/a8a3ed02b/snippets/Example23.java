@@ -21,7 +21,7 @@ public class Example23 {
                     stream.write(new String(part, UTF_8).toUpperCase(Locale.ROOT).getBytes(UTF_8));
                 }
             });
-        
+
             Peer client = world.peer(options -> options.security(List.of("noise", "tls")));
             Connection connection = client.connect(server.addresses(), Duration.ofSeconds(10));
             assertThat(connection.remote()).isEqualTo(server.peerId());

@@ -18,14 +18,14 @@ public class Example24 {
         try (SimulatedWorld world = SimulatedWorld.seeded(7)) {
             Peer server = world.peer(options -> options.listen("/ip4/0.0.0.0/tcp/4001"));
             ResumableStreams.on(server).handle("/echo/1.0.0", Duration.ofHours(1), stream -> stream.input().transferTo(stream.output()));
-        
+
             Peer client = world.peer(options -> {});
             ResumableStreams streams = ResumableStreams.on(client);
             Connection connection = client.connect(server.addresses(), Duration.ofSeconds(10));
             try (Stream stream = streams.open(connection, "/echo/1.0.0", Duration.ofHours(1))) {
                 stream.write("before".getBytes(UTF_8));
                 assertThat(stream.readExactly(6)).asString().isEqualTo("before");
-        
+
                 world.host(client).disconnect(Duration.ofMinutes(5));
                 stream.write("during".getBytes(UTF_8));
                 assertThat(stream.readExactly(6)).asString().isEqualTo("during"); // Blocks for five virtual minutes.

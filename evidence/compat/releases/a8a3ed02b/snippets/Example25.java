@@ -18,11 +18,11 @@ public class Example25 {
             Peer ann = world.peer(options -> options.listen("/ip4/0.0.0.0/udp/4001/quic-v1"));
             Peer bob = world.peer(options -> {});
             bob.connect(ann.addresses(), Duration.ofSeconds(10)); // With a common seed, the peer id is enough.
-        
+
             PeerDatagramSocket annSocket = PeerDatagramSocket.bind(ann, "/game/1.0.0");
             PeerDatagramSocket bobSocket = PeerDatagramSocket.bind(bob, "/game/1.0.0");
             bobSocket.send(ann.peerId(), "jump".getBytes(UTF_8));
-        
+
             Datagram datagram = annSocket.receive();
             assertThat(datagram.sender()).isEqualTo(bob.peerId());
             assertThat(datagram.payload()).asString().isEqualTo("jump");

@@ -19,7 +19,7 @@ public class Example26 {
             Peer first = world.peer(options -> options.listen("/ip4/0.0.0.0/tcp/4001"));
             Pending<String> received = world.pending();
             Gossip.on(first).topic("news").subscribe(message -> received.complete(message.text()));
-        
+
             Peer second = world.peer(options -> options.bootstrap(first.addresses().getFirst().toString()));
             Topic news = Gossip.on(second).topic("news");
             assertThat(news.awaitPeers(1, Duration.ofSeconds(10))).isTrue();

@@ -28,7 +28,7 @@ public class Example27 {
             Pending<String> received = world.pending();
             members.getLast().subscribe(message -> received.complete(message.text()));
             world.sleep(Duration.ofSeconds(5));
-        
+
             Publication hello = members.getFirst().publish("hello flock");
             assertThat(received.await(Duration.ofSeconds(10))).contains("hello flock");
             assertThat(hello.awaitHolders(3, Duration.ofSeconds(10))).isTrue(); // Three peers have a copy.

@@ -28,14 +28,14 @@ public class Example28 {
             bob.joinGroup(keys).subscribeInOrder(timeout, message -> read.add(message.text()));
             Pending<ClusterKeys> rotated = world.pending();
             bob.joinGroup(keys).onRotation(ann.identity().publicKey(), rotated::complete);
-        
+
             PeerGroup club = ann.joinGroup(keys);
             Bytes question = club.publish("Tea?").stored().await(timeout).orElseThrow();
             club.publish(PublishOptions.DEFAULT.after(question), "At five.".getBytes(UTF_8));
             world.sleep(timeout);
             assertThat(read).containsExactly("Tea?", "At five.");
             assertThat(bob.joinGroup(keys).fetch(question).await(timeout)).isPresent();
-        
+
             ClusterKeys next = ClusterKeys.derive("club", "another secret").strict();
             club.rotate(next, List.of(bob.identity().publicKey())); // Only Bob receives the new keys.
             assertThat(rotated.await(timeout)).contains(next);

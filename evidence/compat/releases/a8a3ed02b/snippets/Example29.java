@@ -20,7 +20,7 @@ public class Example29 {
             Peer ann = world.nextNat(NatKind.SYM).peer(options -> options.bootstrap(seed.address()));
             assertThat(ann.awaitReachable(Duration.ofSeconds(10))).isTrue();
             assertThat(WebRtc.open(ann, seed::configureWebRtc).offer().localDescription()).contains("typ relay");
-        
+
             world.restart(world.crash(seed.peer())); // All services return at the same addresses.
         }
     }

@@ -19,11 +19,11 @@ public class Example31 {
         try (World world = SimulatedWorld.seeded(1)) {
             WebRtc left = WebRtc.open(world.peer(options -> {}), options -> {});
             WebRtc right = WebRtc.open(world.peer(options -> {}), options -> {});
-        
+
             PeerConnection caller = left.offer();
             PeerConnection callee = right.answer(caller.localDescription());
             caller.acceptAnswer(callee.localDescription());
-        
+
             caller.open("positions", ChannelOptions.UNRELIABLE).send("12,7");
             DataChannel channel = callee.accept(Duration.ofSeconds(10)).orElseThrow();
             System.out.println(channel.label() + ": " + channel.receive().orElseThrow().text());

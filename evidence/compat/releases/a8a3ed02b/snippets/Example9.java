@@ -26,7 +26,7 @@ public class Example9 {
                 document.map("done").set("bread", true);
             });
             assertThat(plan.awaitStored(Duration.ofSeconds(30))).isTrue();
-        
+
             String notes = plan.withLock(document -> document.text("notes").toString());
             assertThat(notes).startsWith("Bread");
         }

@@ -115,8 +115,12 @@ record Snippet(
 
     private static String wrap(String name, String code) {
         return code.startsWith("@")
-                ? WRAPPER.formatted(imports(code), name, "", "\n" + code.indent(4))
-                : WRAPPER.formatted(imports(code), name, code.indent(8), "");
+                ? WRAPPER.formatted(imports(code), name, "", "\n" + indent(code, 4))
+                : WRAPPER.formatted(imports(code), name, indent(code, 8), "");
+    }
+
+    private static String indent(String code, int spaces) {
+        return code.replaceAll("(?m)^(?=.)", " ".repeat(spaces));
     }
 
     /** Imports each type by its name, so that a frozen copy notices a move to another package. */
