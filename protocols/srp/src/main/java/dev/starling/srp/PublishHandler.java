@@ -9,6 +9,7 @@ import dev.starling.srp.cache.PacketLifetime;
 import dev.starling.srp.cache.PacketOrigin;
 import dev.starling.srp.group.GroupId;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -61,6 +62,7 @@ final class PublishHandler {
     private final Listener listener;
     private final FragmentChains chains;
     private final DeliveryQueue deliveries;
+    private final StoredExpiries expiries;
     /** The restored packets that have not been read and must still be delivered. The set is never iterated. */
     private final Set<Bytes> unread = new HashSet<>(0);
     /** The unread packets whose group has not been joined yet. */
@@ -73,6 +75,7 @@ final class PublishHandler {
         this.context = context;
         this.multicast = multicast;
         this.listener = listener;
+        expiries = new StoredExpiries(context);
         chains = new FragmentChains(context.config.limits().fragments(), context.cache);
     }
 
@@ -184,7 +187,7 @@ final class PublishHandler {
         }
         switch (outcome) {
             case PacketCache.Outcome.Inserted(List<Bytes> evicted) -> {
-                context.storedAtMs = context.epochMs();
+                expiries.storing();
                 context.emit(new SrpEvent.Stored(packet, from));
                 if (!evicted.isEmpty()) {
                     // Otherwise a replay of an evicted packet would be delivered again (§16).
@@ -211,11 +214,12 @@ final class PublishHandler {
     /** Verifies and caches the packets of the previous run, without relaying them. It delivers only unread ones of joined groups. */
     void restore(List<SrpPacket> packets) {
         List<SrpPacket> ordered = new ArrayList<>();
+        List<SrpPacket> expired = new ArrayList<>();
         List<Bytes> discarded = new ArrayList<>();
         for (SrpPacket stored : packets) {
             SrpPacket packet = withRemainingTtl(stored, PacketLifetime.restored(stored.ttlMs(), context.epochMs()));
             if (packet == null) {
-                discarded.add(stored.packetId());
+                expired.add(stored);
             } else {
                 ordered.add(packet);
             }
@@ -224,14 +228,7 @@ final class PublishHandler {
         if (!ordered.isEmpty()) {
             restoredOwnUntilNs = context.now() + (context.setup.indexed() ? 0 : REJOIN_NS);
         }
-        // Sort by message with each head before its fragments, so that only the oldest messages are evicted.
-        Map<Bytes, Integer> positions = new HashMap<>();
-        ordered.stream()
-                .filter(packet -> packet.index() <= 0)
-                .forEach(packet -> positions.putIfAbsent(packet.packetId(), positions.size()));
-        ordered.sort(Comparator.<SrpPacket>comparingInt(packet ->
-                        positions.getOrDefault(packet.index() > 0 ? packet.previousId() : packet.packetId(), -1))
-                .thenComparingInt(SrpPacket::index));
+        sortByMessage(ordered);
         for (SrpPacket packet : ordered) {
             if (packet.type() != SrpType.PUBLISH || context.cache.get(packet.packetId()) != null) {
                 continue;
@@ -249,6 +246,7 @@ final class PublishHandler {
                 context.reject(SrpRejection.BAD_ID, "restored");
             }
         }
+        discarded.addAll(expiries.withhold(expired));
         if (!discarded.isEmpty()) {
             context.emit(new SrpEvent.Removed(discarded));
         }
@@ -259,6 +257,35 @@ final class PublishHandler {
                 deliver(packet);
             }
         }
+    }
+
+    /** Sorts each head before its fragments, and retains the order of the messages, so that only the oldest are evicted. */
+    private static void sortByMessage(List<SrpPacket> packets) {
+        Map<Bytes, Integer> positions = new HashMap<>();
+        packets.stream()
+                .filter(packet -> packet.index() <= 0)
+                .forEach(packet -> positions.putIfAbsent(packet.packetId(), positions.size()));
+        packets.sort(Comparator.<SrpPacket>comparingInt(packet ->
+                        positions.getOrDefault(packet.index() > 0 ? packet.previousId() : packet.packetId(), -1))
+                .thenComparingInt(SrpPacket::index));
+    }
+
+    long deadlineNs() {
+        return expiries.deadlineNs();
+    }
+
+    /** Adapts the stored packets to a jump of the wall clock. */
+    void checkClock() {
+        List<SrpPacket> again = expiries.tick();
+        if (!again.isEmpty()) {
+            restore(again);
+        }
+    }
+
+    /** Refuses packets that an earlier run has removed, for as long as a neighbour may hold a copy. */
+    void refuse(Collection<Bytes> packetIds) {
+        long untilNs = context.now() + PacketLifetime.LONGEST_MS * 1_000_000L;
+        packetIds.forEach(id -> context.seenPackets.remember(id, untilNs));
     }
 
     /** Removes expired packets, and multicasts each once more if it has not reached the hop limit (§4 S). */

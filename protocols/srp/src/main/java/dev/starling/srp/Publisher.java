@@ -25,7 +25,7 @@ final class Publisher {
     private static final int ID_LENGTH = 32;
 
     /** The maximum number of packets that wait for a connection or for send capacity. */
-    private static final int OUTBOX_MAX = 8192;
+    static final int OUTBOX_MAX = 8192;
 
     private static final long PACE_NS = 4_000_000L;
 
@@ -72,9 +72,7 @@ final class Publisher {
     /** Encrypts and caches a message. Returns its packet ids, or null after emitting a failure event. */
     @Nullable
     List<Bytes> publish(SrpCommand.Publish command) {
-        long packets = 1
-                + (command.message().length() + encryptionOverhead(command.keys()) + SrpPacket.MESSAGE_MAX - 1L)
-                        / SrpPacket.MESSAGE_MAX;
+        long packets = packetsOf(command.keys(), command.message().length());
         if (packets > context.config.limits().fragments()) {
             fail(
                     command.token(),
@@ -121,6 +119,12 @@ final class Publisher {
 
     private void fail(long token, String reason) {
         context.emit(new SrpEvent.Failed(token, reason));
+    }
+
+    /** Returns the number of packets of a message, including its head. */
+    static int packetsOf(ClusterKeys keys, int messageBytes) {
+        int parts = (int) Math.ceilDiv((long) messageBytes + encryptionOverhead(keys), SrpPacket.MESSAGE_MAX);
+        return parts == 1 ? 1 : 1 + parts;
     }
 
     static int encryptionOverhead(ClusterKeys keys) {

@@ -12,6 +12,7 @@ import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.sending.SendClass;
 import dev.starling.tables.ExpiringMap;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,10 +33,9 @@ final class QueryHandler {
     /**
      * A local query: either the application's, or a fetch of one packet.
      *
-     * @param strict the group that must have sealed the responses, or null if they are plain
+     * @param keys the group of an application's query, or null for a fetch
      */
-    private record LocalQuery(
-            long token, boolean fetch, @Nullable StrictGroup strict) {}
+    private record LocalQuery(long token, @Nullable ClusterKeys keys) {}
 
     /** The callback for packets that arrive in response to a fetch. */
     interface FetchListener {
@@ -75,7 +75,7 @@ final class QueryHandler {
         }
         Bytes queryId = context.randomBytes(ID_LENGTH);
         StrictGroup strict = strictGroup(command.keys());
-        localQueries.put(queryId, new LocalQuery(command.token(), false, strict), context.now() + OWN_NS);
+        localQueries.put(queryId, new LocalQuery(command.token(), command.keys()), context.now() + OWN_NS);
         Bytes body = strict == null
                 ? command.json()
                 : SealedQuery.write(strict.sealForQuery(context, Kind.QUERY, queryId, command.json()));
@@ -91,7 +91,7 @@ final class QueryHandler {
     /** Requests one packet from one neighbour. */
     void fetch(KnownPeer peer, Bytes packetId) {
         Bytes queryId = context.randomBytes(ID_LENGTH);
-        localQueries.put(queryId, new LocalQuery(0, true, null), context.now() + OWN_NS);
+        localQueries.put(queryId, new LocalQuery(0, null), context.now() + OWN_NS);
         Bytes json = Bytes.utf8("{\"packetId\":\"" + packetId.hex() + "\"}");
         SrpPacket packet = queryPacket(queryId, json).hops(SrpContext.HOPS_MAX).build();
         context.send(peer, packet, SendClass.CONTROL);
@@ -225,7 +225,7 @@ final class QueryHandler {
 
     private void onResponse(Endpoint from, SrpPacket packet) {
         LocalQuery local = localQueries.get(packet.usr3(), context.now());
-        if (local != null && local.fetch()) {
+        if (local != null && local.keys() == null) {
             localQueries.remove(packet.usr3(), context.now());
             fetched.packet(
                     packet.with()
@@ -275,7 +275,7 @@ final class QueryHandler {
         if (message == null) {
             return;
         }
-        StrictGroup strict = local.strict();
+        StrictGroup strict = strictGroup(Objects.requireNonNull(local.keys()));
         if (strict == null) {
             context.emit(new SrpEvent.Answered(local.token(), from, message));
             return;

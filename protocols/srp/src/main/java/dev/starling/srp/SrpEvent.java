@@ -95,6 +95,9 @@ public sealed interface SrpEvent {
      */
     record Stored(SrpPacket packet, @Nullable Endpoint from) implements SrpEvent {}
 
+    /** The wall clock has jumped forward, so these cached packets must be stored again, like {@link Stored} ones. */
+    record Renewed(List<SrpPacket> packets) implements SrpEvent {}
+
     /** Packets were removed from the cache. */
     record Removed(List<Bytes> packetIds) implements SrpEvent {}
 

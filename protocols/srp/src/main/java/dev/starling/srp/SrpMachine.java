@@ -19,6 +19,7 @@ import dev.starling.srp.peers.IdentityProof;
 import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.sending.SendClass;
 import dev.starling.srp.sketch.SyncNote;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -237,6 +238,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
             case SrpCommand.Moved() -> pingHandler.heartbeats.announceAddress();
             case SrpCommand.Mapped(Endpoint outer) -> natDetector.mapped(outer);
             case SrpCommand.Stop() -> {
+                publishHandler.checkClock();
                 deliveries.finish();
                 publisher.finish();
                 context.flush();
@@ -456,6 +458,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         natDetector.tick();
         traversal.tick();
         announcer.tick();
+        publishHandler.checkClock();
         if (context.cache.nextExpiryNs() <= context.now()) {
             publishHandler.expire();
         }
@@ -478,7 +481,18 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         next = Math.min(next, Math.min(natDetector.deadlineNs(), traversal.deadlineNs()));
         next = Math.min(next, Math.min(announcer.deadlineNs(), publisher.deadlineNs()));
         next = Math.min(next, Math.min(replication.deadlineNs(), cacheSync.deadlineNs()));
+        next = Math.min(next, publishHandler.deadlineNs());
         return Math.min(next, Math.min(pushQueue.deadlineNs(), gaps.deadlineNs()));
+    }
+
+    /** Returns the number of packets that a published message takes. */
+    public static int packetsOf(ClusterKeys keys, int messageBytes) {
+        return Publisher.packetsOf(keys, messageBytes);
+    }
+
+    /** Returns the number of {@linkplain #pendingPackets pending packets} that both the outbox and the cache can hold. */
+    public static int pendingPacketsMax(SrpConfig config) {
+        return (int) Math.min(Publisher.OUTBOX_MAX, config.limits().cacheBytes() / SrpPacket.DATAGRAM_MAX);
     }
 
     /** Returns the size of the largest query of a group, in bytes. */
@@ -562,6 +576,21 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         publishHandler.unread(packetIds);
     }
 
+    /** Refuses the packets of messages that an earlier run has read and removed, which neighbours may still hold. */
+    public void refuse(Collection<Bytes> packetIds) {
+        publishHandler.refuse(packetIds);
+    }
+
+    /** Returns whether a packet is in the cache. */
+    public boolean isCached(Bytes packetId) {
+        return context.cache.contains(packetId);
+    }
+
+    /** Returns whether a packet is in the cache, or has left it so recently that a copy would be refused. */
+    public boolean knows(Bytes packetId) {
+        return publishHandler.knows(packetId);
+    }
+
     /** Returns whether a connected peer has proven that its id is the hash of its key. */
     public boolean isProven(Bytes peerId) {
         KnownPeer peer = context.peers.get(peerId);
@@ -583,7 +612,12 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         return replication.unconfirmed();
     }
 
-    /** Selects the next of those publications, and returns their tokens for {@link SrpCommand.Confirm}. */
+    /** Returns the number of this peer's packets that are unsent, or that no other peer is known to hold. */
+    public int pendingPackets() {
+        return Math.max(publisher.waiting(), replication.unconfirmedPackets());
+    }
+
+    /** Selects the next unconfirmed publications, and returns their tokens for {@link SrpCommand.Confirm}. */
     public List<Long> nextToConfirm() {
         return replication.nextToConfirm();
     }

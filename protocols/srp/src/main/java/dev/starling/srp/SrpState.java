@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * The state that a peer persists from one run to the next (docs/protocol/srp.md §14).
  *
- * <p>A stored packet's ttl is its expiry time in seconds since 1970, so a clock that was set forward counts as downtime.
+ * <p>A stored packet's ttl is its expiry time in seconds since 1970.
  *
  * @param peers the previously known peers; those with a NAT type are contacted immediately, and the others when more
  *     peers are needed

@@ -72,10 +72,12 @@ class LifetimeTest {
         Lan.Node again = lan.node();
         again.command(new SrpCommand.Restore(new SrpState(List.of(), disk, 0)));
         assertThat(again.machine.cachePackets()).isEqualTo(1);
-        assertThat(again.all(SrpEvent.Removed.class))
-                .containsExactly(new SrpEvent.Removed(List.of(disk.getFirst().packetId())));
         lan.run(501 * SECOND);
         assertThat(again.machine.cachePackets()).isZero();
+        lan.run(12 * HOUR);
+        assertThat(again.all(SrpEvent.Removed.class))
+                .flatMap(SrpEvent.Removed::packetIds)
+                .containsExactly(disk.getLast().packetId(), disk.getFirst().packetId());
     }
 
     /** Earlier versions have stored the ttl as it was on the wire. */

@@ -14,13 +14,13 @@ import java.util.function.Function;
  * Members publish messages that are encrypted with the group's key. Other peers cache and forward them, so members that
  * are offline can receive them later.
  *
- * <p>Each subscription calls its handler on its own thread, one message at a time, so the handler may block. A
- * subscription queues up to 4,096 messages. Further messages are dropped and counted in {@link Subscription#dropped()}.
- * Subscribe immediately after joining: a message that no handler has received waits for a subscriber only during the
- * first second.
+ * <p>Each subscription calls its handler on its own thread, one message at a time, so the handler may block. However late
+ * it starts and however slow it is, it gets the messages in the peer's cache that no handler has read. If it falls 16 MiB
+ * further behind than the cache reaches, it {@linkplain Subscription#onFailure fails}.
  *
  * <p>This type is thread-safe, and its methods do not block unless stated. Methods that send throw a
- * {@link PeerException} with {@code CLOSED} if the peer is closed, or with {@code BUSY} if its command queue is full.
+ * {@link PeerException} with {@code CLOSED} if the peer is closed or the keys were {@linkplain #rotate rotated}, or with
+ * {@code BUSY} if its command queue is full.
  */
 public interface PeerGroup extends AutoCloseable {
     /** Returns the ids and keys of this group. */
@@ -46,13 +46,14 @@ public interface PeerGroup extends AutoCloseable {
      *
      * @return a handle for tracking the storage and replication of the message
      * @throws PeerException with {@code TOO_LARGE} if the message exceeds the fragment limit of
-     *     {@link dev.starling.srp.SrpConfig}, which is about 1 MB by default, or with {@code CLOSED} or {@code BUSY}
+     *     {@link dev.starling.srp.SrpConfig}, which is about 1 MB by default, with {@code BUSY} while 8,192 packets of
+     *     earlier messages wait for another peer to hold them, or with {@code CLOSED}
      */
     Publication publish(PublishOptions options, byte[] message);
 
     /**
-     * Subscribes to all messages of the group, in order of arrival. If the peer has a {@link PeerStore}, the handler
-     * first receives the messages that no handler processed before the last restart.
+     * Subscribes to all messages of the group, in order of arrival. The handler first receives the cached messages
+     * that no handler has read, including those of earlier runs if the peer has a {@link PeerStore}.
      */
     Subscription subscribe(Consumer<Message> handler);
 
@@ -94,9 +95,10 @@ public interface PeerGroup extends AutoCloseable {
 
     /**
      * Rotates the keys of this group by sending the keys of a successor group to
-     * selected members, which excludes all others. The members receive them through {@link #onRotation}, and the
-     * message lives for seven days. The caller must join the successor group itself and persist its
-     * {@link ClusterKeys#sharedKey()}.
+     * selected members, which excludes all others. The members receive them through {@link #onRotation}. This
+     * peer renews the message for members that are away, also after a restart if it has a {@link PeerStore}, and from now
+     * on sends nothing else in this group. The caller must join the successor group itself, and persist its
+     * {@link ClusterKeys#clusterId()} and {@link ClusterKeys#sharedKey()}.
      *
      * @param next the keys of the successor group, derived from an unguessable secret
      * @param members the Ed25519 public keys of at most 10,000 members, as returned by {@link Message#signer()}
@@ -111,7 +113,8 @@ public interface PeerGroup extends AutoCloseable {
 
     /**
      * Subscribes to the key rotations that {@code owner} addresses to this peer. Rotations by other members are
-     * ignored. The handler also receives up to 16 earlier rotations that no handler has processed.
+     * ignored. The handler also receives the earlier rotations that no handler has processed, and each only once. After
+     * a rotation, this peer sends nothing more in this group.
      *
      * @param owner the Ed25519 public key of the member that may rotate the keys
      * @throws IllegalArgumentException if this group has the reference's format, or {@code owner} is not a valid key

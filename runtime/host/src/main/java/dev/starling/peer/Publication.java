@@ -32,7 +32,7 @@ public interface Publication {
 
     /**
      * Blocks until at least {@code count} other peers hold the message. Holders need not be members of the group. They
-     * are tracked for the peer's latest 8,192 messages while these are in its cache, and for 64 messages at a time.
+     * are tracked for the peer's latest 32,768 packets while these are in its cache, and for 64 messages at a time.
      *
      * @return false if the timeout elapses first
      * @throws PeerException with {@code CLOSED} if the peer is closed, {@code TOO_LARGE} if the protocol rejected

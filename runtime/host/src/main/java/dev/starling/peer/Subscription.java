@@ -1,6 +1,7 @@
 package dev.starling.peer;
 
 import java.time.Duration;
+import java.util.function.Consumer;
 
 /**
  * The registration of a handler or listener, which stays active until it is closed. This type is thread-safe, and only
@@ -12,6 +13,14 @@ public interface Subscription extends AutoCloseable {
      * for registrations without a queue.
      */
     long dropped();
+
+    /**
+     * Sets the listener for the failure of this subscription. A subscription to a {@link PeerGroup}'s messages fails and
+     * closes when its handler reaches a gap that it has caused by falling too far behind. The listener runs on the handler's
+     * thread, or at once if the failure has already happened. Without a listener, the world reports the failure like an
+     * exception of the handler. Other subscriptions never fail.
+     */
+    default void onFailure(Consumer<PeerException> listener) {}
 
     /**
      * Accepts no new streams or messages, blocks until the handler has finished with the earlier ones or the timeout has

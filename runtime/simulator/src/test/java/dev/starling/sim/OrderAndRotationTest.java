@@ -71,6 +71,7 @@ class OrderAndRotationTest {
 
     @Test
     void nothing_waits_for_an_own_message_or_one_from_before_the_subscription() {
+        bob.cluster(KEYS).subscribe(message -> {});
         Bytes early = say(ann, "early", PublishOptions.DEFAULT);
         world.run(MOMENT);
         bob.cluster(KEYS).subscribeInOrder(Duration.ofHours(1), message -> read.add(message.text()));

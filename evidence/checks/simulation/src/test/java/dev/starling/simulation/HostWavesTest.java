@@ -430,7 +430,7 @@ class HostWavesTest {
                         world.run(TIMEOUT);
                         waves.atOnce(12, i -> {
                             world.sleep(ofMillis(200L * i));
-                            writer.publish(new byte[i == 11 ? 40_000 : 3000]).awaitHolders(1, ofSeconds(1));
+                            writer.publish(new byte[i == 11 ? 15_000 : 3000]).awaitHolders(1, ofSeconds(1));
                         });
                         writer.sendUnicast(members.getLast().srpId(), "event", new byte[3000]);
                         writer.sendUnicast(Bytes.wrap(new byte[32]), "event", new byte[1]);

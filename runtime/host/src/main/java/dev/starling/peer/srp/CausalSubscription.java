@@ -4,8 +4,8 @@ import dev.starling.core.Bytes;
 import dev.starling.peer.CausalOrder;
 import dev.starling.peer.DrainReport;
 import dev.starling.peer.Message;
+import dev.starling.peer.PeerException;
 import dev.starling.peer.Subscription;
-import dev.starling.peer.host.Mailbox;
 import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.host.WorldDriver;
 import java.time.Duration;
@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
@@ -24,7 +25,7 @@ import java.util.function.Consumer;
  * A subscription that delivers messages in causal order with a timeout. One thread does all ordering and delivery, and
  * a second thread only sends it clock ticks.
  */
-final class CausalSubscription implements Subscription {
+final class CausalSubscription implements Subscription, MessageDispatcher.Receiver {
     private static final int WAITING_MAX = 4096;
     private static final int REMEMBERED_MAX = 65_536;
     /** The number of ticks per timeout. A message waits at most one tick longer than the timeout. */
@@ -34,13 +35,11 @@ final class CausalSubscription implements Subscription {
 
     private static final long WAITING_BYTES_MAX = 32 << 20;
 
-    private record Task(int bytes, Runnable body) {}
-
     private record Waiting(Bytes packetId, long untilTick) {}
 
     private final String name;
     private final CausalOrder order;
-    private final Mailbox<Task> tasks;
+    private final MessageQueue tasks;
     private final WaitPoint changed;
     private final Deque<Waiting> waiting = new ArrayDeque<>();
     /** The sizes of the buffered messages. The map is never iterated, so its order does not matter. */
@@ -48,19 +47,16 @@ final class CausalSubscription implements Subscription {
     /** The clock thread counts the ticks, so that they do not fill the queue of a slow handler. */
     private final AtomicLong ticks = new AtomicLong();
 
-    private final AtomicLong droppedAtTick = new AtomicLong(-1);
+    private final AtomicBoolean tickQueued = new AtomicBoolean();
     private long waitingBytes;
     private volatile int bufferedCount;
     private volatile boolean hasWaiting;
     private volatile boolean closed;
 
     CausalSubscription(
-            WorldDriver driver,
-            String name,
-            Duration timeout,
-            Consumer<Message> handler,
-            Consumer<CausalSubscription> onClose) {
+            WorldDriver driver, String name, MessageQueue tasks, Duration timeout, Consumer<Message> handler) {
         this.name = name;
+        this.tasks = tasks;
         order = CausalOrder.of(
                 message -> {
                     waitingBytes -= Objects.requireNonNullElse(sizes.remove(message.packetId()), 0);
@@ -69,17 +65,12 @@ final class CausalSubscription implements Subscription {
                 WAITING_MAX,
                 REMEMBERED_MAX);
         changed = driver.waitPoint();
-        tasks = new Mailbox<>(driver, name, this::run, Task::bytes, ended -> {
-            closed = true;
-            changed.signal();
-            onClose.accept(this);
-        });
         driver.spawn(name + " clock", () -> runClock(timeout.dividedBy(TICKS_PER_TIMEOUT)));
     }
 
-    private void run(Task task) {
+    private void run(Runnable task) {
         try {
-            task.body().run();
+            task.run();
         } finally {
             bufferedCount = order.bufferedCount();
         }
@@ -88,16 +79,14 @@ final class CausalSubscription implements Subscription {
     private void runClock(Duration tickInterval) {
         while (changed.await(() -> hasWaiting || closed, FOREVER) && !changed.await(() -> closed, tickInterval)) {
             long tick = ticks.incrementAndGet();
-            long dropped = tasks.dropped();
-            // Queue at most one tick, unless a full queue may have dropped the previous one.
-            if (droppedAtTick.getAndSet(dropped) != dropped) {
-                tasks.put(new Task(0, () -> release(tick)));
+            if (!tickQueued.getAndSet(true)) {
+                tasks.putWithoutLimit(() -> run(() -> release(tick)));
             }
         }
     }
 
     private void release(long tick) {
-        droppedAtTick.set(-1);
+        tickQueued.set(false);
         while (!waiting.isEmpty() && waiting.getFirst().untilTick() <= tick) {
             order.deliverWithoutPredecessor(waiting.removeFirst().packetId());
         }
@@ -107,13 +96,20 @@ final class CausalSubscription implements Subscription {
         }
     }
 
-    void put(Message message, Runnable onFull) {
-        tasks.putOrElse(new Task(message.payload().length(), () -> take(message)), onFull);
+    @Override
+    public void offer(Message message) {
+        tasks.put(message, next -> run(() -> take(next)));
     }
 
-    /** Queues an unread message from the backlog. It is never dropped, because it is already in memory. */
-    void putBacklog(Message message) {
-        tasks.putWithoutLimit(new Task(0, () -> take(message)));
+    @Override
+    public Subscription subscription() {
+        return this;
+    }
+
+    @Override
+    public void onClosed() {
+        closed = true;
+        changed.signal();
     }
 
     private void take(Message message) {
@@ -134,12 +130,18 @@ final class CausalSubscription implements Subscription {
 
     /** Marks earlier messages as delivered, so that no message waits for them. Called once. */
     void assumeDelivered(List<Bytes> packetIds) {
-        tasks.putWithoutLimit(new Task(0, () -> packetIds.forEach(order::markDelivered)));
+        tasks.putWithoutLimit(() -> run(() -> packetIds.forEach(order::markDelivered)));
     }
 
     /** Marks this peer's own message as delivered. */
-    void published(Bytes packetId) {
-        tasks.put(new Task(0, () -> order.markDelivered(packetId)));
+    @Override
+    public void published(Bytes packetId) {
+        tasks.put(0, () -> run(() -> order.markDelivered(packetId)));
+    }
+
+    @Override
+    public void onFailure(Consumer<PeerException> listener) {
+        tasks.onFailure(listener);
     }
 
     @Override

@@ -25,11 +25,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** The implementation of {@link PeerGroup} for one group that a peer has joined. */
 @SuppressWarnings("deprecation") // Peer.cluster returns the released interface.
@@ -37,30 +37,21 @@ final class JoinedCluster implements Cluster {
     private static final int ID_BYTES = 32;
     private static final int FETCHES_MAX = 4096;
     private static final Duration ORDER_TIMEOUT_MIN = Duration.ofMillis(10);
-    private static final Duration ROTATION_TTL = Duration.ofDays(7);
     private static final Bytes ROTATION = EventNames.hash(KeyRotationCodec.EVENT);
 
     private final SrpHost peer;
     private final ClusterKeys keys;
-    private final List<Mailbox<Message>> messages = new CopyOnWriteArrayList<>();
+    private final Bytes id;
     private final List<Mailbox<StreamMessage>> streams = new CopyOnWriteArrayList<>();
     private final List<Mailbox<Question>> questions = new CopyOnWriteArrayList<>();
     private final List<Mailbox<Answer>> answers = new CopyOnWriteArrayList<>();
-    private final List<CausalSubscription> ordered = new CopyOnWriteArrayList<>();
-    /**
-     * Ensures that a new subscription receives each unread message exactly once, either from the backlog or as it
-     * arrives.
-     */
-    private final Object deliveryLock = new Object();
-
-    private final LateSubscriberBuffer lateSubscriberBuffer;
     /** Guarded by its own monitor. */
     private final SequencedMap<Bytes, Pending<Message>> fetches = new LinkedHashMap<>();
 
     JoinedCluster(SrpHost peer, ClusterKeys keys) {
         this.peer = peer;
         this.keys = keys;
-        lateSubscriberBuffer = new LateSubscriberBuffer(peer.driver(), name("early messages"));
+        id = MessageDispatcher.groupOf(keys);
     }
 
     @Override
@@ -70,26 +61,17 @@ final class JoinedCluster implements Cluster {
 
     @Override
     public Publication publish(PublishOptions options, byte[] message) {
-        int fragments = message.length / SrpPacket.MESSAGE_MAX;
-        int most = peer.fragmentsMax();
-        if (fragments > most) {
+        requireCurrent();
+        return peer.publish(peer.nextToken(), keys, options, Bytes.of(message));
+    }
+
+    private void requireCurrent() {
+        if (peer.rotations().isRetired(keys)) {
             throw new PeerException(
-                    PeerException.Code.TOO_LARGE,
-                    "a message of " + message.length + " bytes exceeds the limit of " + most * SrpPacket.MESSAGE_MAX
-                            + " bytes; publish it in parts");
+                    PeerException.Code.CLOSED,
+                    "the keys of this group were rotated, so excluded members would read the message; send it in the"
+                            + " group with the next keys");
         }
-        long token = peer.nextToken();
-        PendingCommands.TrackedPublication publishing =
-                peer.requests().publishing(peer, token, keys, options.confirm());
-        peer.command(new SrpCommand.Publish(
-                token,
-                keys,
-                options.event().orElse(null),
-                Bytes.of(message),
-                options.after().orElse(null),
-                options.ttl().toMillis(),
-                options.confirm()));
-        return publishing;
     }
 
     @Override
@@ -106,42 +88,11 @@ final class JoinedCluster implements Cluster {
     }
 
     private Subscription subscribe(Predicate<Message> wanted, Consumer<Message> handler) {
-        Consumer<Message> reading = markingRead(handler);
-        Mailbox<Message> mailbox = new Mailbox<>(
-                peer.driver(),
-                name("messages"),
-                message -> {
-                    if (wanted.test(message)) {
-                        reading.accept(message);
-                    }
-                },
-                messages::remove);
-        synchronized (deliveryLock) {
-            backlog(wanted).forEach(mailbox::putWithoutLimit);
-            messages.add(mailbox);
-        }
-        return mailbox;
+        return peer.dispatcher().subscribe(id, name("messages"), wanted, handler);
     }
 
-    private Consumer<Message> markingRead(Consumer<Message> handler) {
-        return peer.deliveryLog().markingRead(message -> {
-            lateSubscriberBuffer.remove(message);
-            handler.accept(message);
-        });
-    }
-
-    /** Returns the backlog of unread messages for a new subscription. */
-    private List<Message> backlog(Predicate<Message> wanted) {
-        List<Message> left = peer.deliveryLog()
-                .waiting(message -> message.clusterId().equals(keys.clusterId())
-                        && message.subclusterId().equals(keys.subclusterId()));
-        return Stream.concat(left.stream(), lateSubscriberBuffer.buffered().stream())
-                .filter(wanted)
-                .toList();
-    }
-
-    private boolean isRotation(Message message) {
-        return keys.isStrict() && message.eventHash().equals(ROTATION);
+    static boolean isRotation(Message message) {
+        return message.verified() && message.eventHash().equals(ROTATION);
     }
 
     @Override
@@ -150,21 +101,15 @@ final class JoinedCluster implements Cluster {
         if (timeout.compareTo(ORDER_TIMEOUT_MIN) < 0) {
             throw new IllegalArgumentException("the timeout must be at least 10 ms, not " + timeout.toMillis() + " ms");
         }
-        Consumer<Message> reading = markingRead(handler);
-        CausalSubscription subscription = new CausalSubscription(
-                peer.driver(),
-                name("messages in order"),
-                timeout,
-                message -> {
-                    if (!isRotation(message)) {
-                        reading.accept(message);
-                    }
-                },
-                ordered::remove);
-        synchronized (deliveryLock) {
-            backlog(message -> true).forEach(subscription::putBacklog);
-            ordered.add(subscription);
-        }
+        Consumer<Message> reading = peer.dispatcher().markingRead(handler);
+        Consumer<Message> withoutRotations = message -> {
+            if (!isRotation(message)) {
+                reading.accept(message);
+            }
+        };
+        String name = name("messages in order");
+        CausalSubscription subscription = peer.dispatcher()
+                .add(id, name, queue -> new CausalSubscription(peer.driver(), name, queue, timeout, withoutRotations));
         peer.withMachine(machine -> subscription.assumeDelivered(machine.past()));
         return subscription;
     }
@@ -206,7 +151,7 @@ final class JoinedCluster implements Cluster {
         return wanted;
     }
 
-    private void fetched(Message message) {
+    void fetched(Message message) {
         Pending<Message> wanted;
         synchronized (fetches) {
             wanted = fetches.remove(message.packetId());
@@ -224,9 +169,7 @@ final class JoinedCluster implements Cluster {
             throw new IllegalArgumentException(
                     "the next keys equal the current keys, so no member would be excluded; use another secret");
         }
-        return publish(
-                PublishOptions.DEFAULT.event(KeyRotationCodec.EVENT).ttl(ROTATION_TTL),
-                KeyRotationCodec.write(next, members));
+        return peer.rotations().rotate(keys, Bytes.wrap(KeyRotationCodec.write(next, members)));
     }
 
     @Override
@@ -234,10 +177,20 @@ final class JoinedCluster implements Cluster {
         Objects.requireNonNull(handler, "handler");
         requireStrict(keys);
         KeyRotationCodec.boxKey(owner);
-        return subscribe(
-                message -> isRotation(message) && message.signer().equals(owner),
-                message -> KeyRotationCodec.read(message.payload(), peer.identity())
-                        .ifPresent(handler));
+        KeyRotations rotations = peer.rotations();
+        // The owner renews a rotation, and a second call of the handler could undo a later one.
+        Set<Bytes> known = rotations.handled();
+        return subscribe(message -> isRotation(message) && message.signer().equals(owner), message -> {
+            Bytes name = KeyRotations.nameOf(keys, owner, message.payload());
+            if (!known.contains(name)) {
+                KeyRotationCodec.read(message.payload(), peer.identity()).ifPresent(next -> {
+                    rotations.retire(keys);
+                    handler.accept(next);
+                    known.add(name);
+                    rotations.markHandled(name);
+                });
+            }
+        });
     }
 
     private static void requireStrict(ClusterKeys keys) {
@@ -254,6 +207,7 @@ final class JoinedCluster implements Cluster {
     @Deprecated
     @Override
     public Pending<Boolean> stream(Bytes peerId, String event, byte[] message) {
+        requireCurrent();
         long token = peer.nextToken();
         Pending<Boolean> sent = new Pending<>(peer.driver().waitPoint());
         peer.requests().stream(token, sent);
@@ -279,6 +233,7 @@ final class JoinedCluster implements Cluster {
     @Override
     public Subscription query(String json, Consumer<Answer> handler) {
         Objects.requireNonNull(handler, "handler");
+        requireCurrent();
         Bytes question = Bytes.utf8(json);
         int most = SrpMachine.queryBytesMax(keys);
         if (question.length() > most) {
@@ -333,34 +288,6 @@ final class JoinedCluster implements Cluster {
         leave();
     }
 
-    void delivered(Message message) {
-        synchronized (deliveryLock) {
-            if (peer.deliveryLog().isCarriedOver(message)) {
-                messages.forEach(mailbox -> mailbox.putWithoutLimit(message));
-                ordered.forEach(subscription -> subscription.putBacklog(message));
-            } else {
-                if (isRotation(message)
-                        && KeyRotationCodec.read(message.payload(), peer.identity())
-                                .isPresent()) {
-                    lateSubscriberBuffer.addRotation(message);
-                } else {
-                    lateSubscriberBuffer.add(message);
-                }
-                messages.forEach(mailbox -> mailbox.putOrElse(message, peer::handlerIsSlow));
-                ordered.forEach(subscription -> subscription.put(message, peer::handlerIsSlow));
-            }
-        }
-        fetched(message);
-    }
-
-    /**
-     * Marks this peer's own message as delivered in causal order. Subscriptions do not receive it, but other messages
-     * may follow it.
-     */
-    void published(Bytes packetId) {
-        ordered.forEach(subscription -> subscription.published(packetId));
-    }
-
     void streamed(SrpEvent.Streamed event) {
         StreamMessage message = new StreamMessage(
                 event.from(),
@@ -374,6 +301,7 @@ final class JoinedCluster implements Cluster {
     void queryReceived(SrpEvent.Asked event) {
         // A query without ids, as the reference implementation sends it, addresses all groups in its format.
         if (event.verified() == keys.isStrict()
+                && !peer.rotations().isRetired(keys)
                 && isFor(event.clusterId(), keys.clusterId())
                 && isFor(event.subclusterId(), keys.subclusterId())) {
             Question question = new Question(event.queryId(), event.json());
@@ -386,12 +314,10 @@ final class JoinedCluster implements Cluster {
     }
 
     void closeHandlers() {
-        lateSubscriberBuffer.close();
-        messages.forEach(Mailbox::close);
+        peer.dispatcher().close(id);
         streams.forEach(Mailbox::close);
         questions.forEach(Mailbox::close);
         answers.forEach(Mailbox::close);
-        ordered.forEach(CausalSubscription::close);
         List<Pending<Message>> open;
         synchronized (fetches) {
             open = List.copyOf(fetches.values());

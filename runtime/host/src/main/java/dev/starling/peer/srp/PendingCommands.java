@@ -16,9 +16,12 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Tracks the SRP commands in flight by token. Beyond its limit, it forgets the oldest publication. */
+/**
+ * Tracks the SRP commands in flight by token. Beyond its limit, it stops tracking the oldest publication
+ * that the protocol has accepted, until the application asks for its holders.
+ */
 final class PendingCommands {
-    /** The number of publications that can be waiting to be sent. */
+    /** The number of publications that can be waiting for a holder. */
     private static final int PUBLICATIONS_MAX = 8192;
     /** This exceeds the combined capacity of the send queue and the command queue. */
     private static final int STREAMS_MAX = 65_536;
@@ -30,7 +33,7 @@ final class PendingCommands {
         private final ClusterKeys keys;
         private final Pending<Bytes> stored;
         private final WaitPoint waitPoint;
-        private boolean confirming;
+        private volatile boolean confirming;
         private volatile boolean accepted;
         private volatile int holders;
         private volatile @Nullable PeerException failure;
@@ -63,9 +66,10 @@ final class PendingCommands {
         }
 
         private synchronized void confirm() {
-            if (!confirming) {
-                confirming = true;
+            if (!confirming && failure == null) {
+                peer.requests().track(this);
                 peer.command(new SrpCommand.Confirm(token));
+                confirming = true;
             }
         }
 
@@ -78,6 +82,20 @@ final class PendingCommands {
                 throw cause;
             }
             return holders >= count;
+        }
+
+        ClusterKeys keys() {
+            return keys;
+        }
+
+        void onStored(Bytes packetId, boolean durable) {
+            if (durable) {
+                stored.complete(packetId);
+            } else {
+                stored.fail(new PeerException(
+                        PeerException.Code.STORAGE,
+                        "the message is published but could not be saved to disk; see the warning about the state folder"));
+            }
         }
 
         private void holders(int count) {
@@ -96,13 +114,21 @@ final class PendingCommands {
     private final Map<Long, Consumer<Answer>> queries = new LinkedHashMap<>();
     private final Map<Long, Pending<Boolean>> streams = new LinkedHashMap<>();
 
-    synchronized TrackedPublication publishing(SrpHost peer, long token, ClusterKeys keys, boolean confirming) {
-        if (publications.size() >= PUBLICATIONS_MAX) {
-            publications.remove(publications.keySet().iterator().next());
+    synchronized void track(TrackedPublication publishing) {
+        if (publications.put(publishing.token, publishing) == null && publications.size() > PUBLICATIONS_MAX) {
+            publications.values().stream()
+                    .filter(one -> one.accepted)
+                    .findFirst()
+                    .ifPresent(oldest -> {
+                        publications.remove(oldest.token);
+                        oldest.confirming = false;
+                    });
         }
-        TrackedPublication publishing = new TrackedPublication(peer, token, keys, confirming);
-        publications.put(token, publishing);
-        return publishing;
+    }
+
+    /** Forgets a publication whose command could not be queued. */
+    synchronized void untrack(long token) {
+        publications.remove(token);
     }
 
     synchronized void addQuery(long token, Consumer<Answer> handler) {
@@ -139,26 +165,18 @@ final class PendingCommands {
         return publications.get(token);
     }
 
-    /** Called when the protocol has accepted a publication, so that a later failure is a loss and not a rejection. */
-    void accepted(long token) {
+    /**
+     * Called when the protocol has accepted a publication, so that a later failure is a loss and not a rejection.
+     *
+     * @return the publication, or null if the peer has closed
+     */
+    @Nullable
+    TrackedPublication accepted(long token) {
         TrackedPublication publishing = find(token);
         if (publishing != null) {
             publishing.accepted = true;
         }
-    }
-
-    void published(SrpEvent.Published event, boolean durable) {
-        TrackedPublication publishing = find(event.token());
-        if (publishing == null) {
-            return;
-        }
-        if (durable) {
-            publishing.stored.complete(event.packetIds().getFirst());
-        } else {
-            publishing.stored.fail(new PeerException(
-                    PeerException.Code.STORAGE,
-                    "the message is published but could not be saved to disk; see the warning about the state folder"));
-        }
+        return publishing;
     }
 
     void holders(SrpEvent.Holders event) {

@@ -1,14 +1,19 @@
 package dev.starling.peer.srp;
 
 import dev.starling.core.DatagramInput;
+import dev.starling.peer.PeerException;
 import dev.starling.peer.link.DatagramRun;
 import dev.starling.peer.serving.Linger;
 import dev.starling.srp.SrpCommand;
 import dev.starling.srp.SrpMachine;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
-/** The group messages of one peer that no other peer is known to hold. Thread-safe. */
+/**
+ * The group messages of one peer that no other peer is known to hold. It admits no more of them than the outbox and the
+ * cache can hold, so that an accepted message is not lost to later ones. Thread-safe.
+ */
 final class PublicationBacklog implements Linger.Backlog {
     private final Supplier<SrpMachine> srp;
     private final Supplier<DatagramRun<SrpCommand>> run;
@@ -17,23 +22,58 @@ final class PublicationBacklog implements Linger.Backlog {
     /** A copy of the machine's count, so that a close with nothing pending does not wait for the event loop. */
     private volatile int unconfirmed;
 
-    PublicationBacklog(Supplier<SrpMachine> srp, Supplier<DatagramRun<SrpCommand>> run) {
+    private final int packetsMax;
+    /** The packets of the publications in the command queue. Guarded by this object's monitor. */
+    private int queuedPackets;
+    /** A copy of the machine's count. */
+    private volatile int pendingPackets;
+
+    private final AtomicBoolean flushQueued = new AtomicBoolean();
+
+    PublicationBacklog(Supplier<SrpMachine> srp, Supplier<DatagramRun<SrpCommand>> run, int packetsMax) {
         this.srp = srp;
         this.run = run;
+        this.packetsMax = packetsMax;
     }
 
-    void onQueued(SrpCommand command) {
-        if (command instanceof SrpCommand.Publish) {
-            queued.incrementAndGet();
+    private static int packetsOf(SrpCommand.Publish command) {
+        return SrpMachine.packetsOf(command.keys(), command.message().length());
+    }
+
+    /**
+     * Counts a publication that is about to be queued.
+     *
+     * @throws PeerException with {@code BUSY} if it does not fit
+     */
+    void admit(SrpCommand.Publish command) {
+        int pending;
+        synchronized (this) {
+            pending = queuedPackets + pendingPackets;
+            if (pending == 0 || pending + packetsOf(command) <= packetsMax) {
+                queuedPackets += packetsOf(command);
+                queued.incrementAndGet();
+                return;
+            }
         }
+        flush();
+        throw new PeerException(
+                PeerException.Code.BUSY,
+                pending + " packets of earlier group messages wait for another peer to hold them, and the limit is "
+                        + packetsMax + "; publish again later");
+    }
+
+    /** Stops counting a publication that has left the command queue, or has not entered it. */
+    synchronized void release(SrpCommand.Publish command) {
+        queuedPackets -= packetsOf(command);
+        queued.decrementAndGet();
     }
 
     /** Runs on the event loop after the machine has handled an input. */
     void onHandled(DatagramInput<SrpCommand> input) {
         unconfirmed = srp.get().unconfirmedPublications();
-        if (input instanceof DatagramInput.Command<SrpCommand>(SrpCommand command)
-                && command instanceof SrpCommand.Publish) {
-            queued.decrementAndGet();
+        pendingPackets = srp.get().pendingPackets();
+        if (input instanceof DatagramInput.Command<SrpCommand>(SrpCommand.Publish command)) {
+            release(command);
         }
     }
 
@@ -50,10 +90,13 @@ final class PublicationBacklog implements Linger.Backlog {
 
     @Override
     public boolean flush() {
-        run.get().onLoop(() -> {
-            srp.get().nextToConfirm().forEach(token -> run.get().command(new SrpCommand.Confirm(token)));
-            unconfirmed = srp.get().unconfirmedPublications();
-        });
+        if (!flushQueued.getAndSet(true)) {
+            run.get().onLoop(() -> {
+                flushQueued.set(false);
+                srp.get().nextToConfirm().forEach(token -> run.get().command(new SrpCommand.Confirm(token)));
+                unconfirmed = srp.get().unconfirmedPublications();
+            });
+        }
         return true;
     }
 }

@@ -21,7 +21,6 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.Publication;
 import dev.starling.peer.PublishOptions;
 import dev.starling.peer.Subscription;
-import dev.starling.peer.host.Mailbox;
 import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.host.WorldDriver;
 import dev.starling.peer.journal.PartialLoad;
@@ -35,6 +34,7 @@ import dev.starling.peer.serving.Linger;
 import dev.starling.srp.ClusterKeys;
 import dev.starling.srp.NatType;
 import dev.starling.srp.SrpCommand;
+import dev.starling.srp.SrpConfig;
 import dev.starling.srp.SrpEvent;
 import dev.starling.srp.SrpMachine;
 import dev.starling.srp.SrpPacket;
@@ -45,7 +45,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -82,7 +81,8 @@ public final class SrpHost {
     /** The joined groups by cluster and subcluster id, because the same secret with two names makes two groups. */
     private final Map<Bytes, JoinedCluster> clusters = new LinkedHashMap<>();
 
-    private final List<Mailbox<Message>> packetHandlers = new CopyOnWriteArrayList<>();
+    private final MessageDispatcher dispatcher;
+    private final KeyRotations rotations = new KeyRotations(this);
     private final PendingCommands requests = new PendingCommands();
     /** Created before the host has opened, by the thread that creates the peer or by one that holds {@link #openLock}. */
     private @Nullable SrpMachine machine;
@@ -121,7 +121,8 @@ public final class SrpHost {
         this.driver = driver;
         store = options.store();
         this.linger = linger;
-        backlog = new PublicationBacklog(this::srp, this::run);
+        backlog = new PublicationBacklog(this::srp, this::run, SrpMachine.pendingPacketsMax(options.srp()));
+        dispatcher = new MessageDispatcher(driver, deliveryLog, options.srp().limits().cacheBytes(), this::handlerIsSlow);
         linger.add(backlog, "group message", "", backlog);
         persister = new SrpStatePersister(this::srp, store);
         spans = options.tracing().on() ? new PacketTracer(options.tracing(), label, identity.srpId()) : null;
@@ -252,8 +253,13 @@ public final class SrpHost {
                 srp(),
                 problems,
                 usesLibp2p,
-                backlog::onHandled,
+                this::onHandled,
                 overflows);
+    }
+
+    private void onHandled(DatagramInput<SrpCommand> input, long nowNs) {
+        backlog.onHandled(input);
+        rotations.renew(srp(), nowNs);
     }
 
     /** Queues the initial commands, which restore the stored state and add the bootstrap peers. May read from disk. */
@@ -262,15 +268,16 @@ public final class SrpHost {
             SrpState state = storedState();
             stored = SrpState.EMPTY;
             introduced = !state.peers().isEmpty();
-            run().command(new SrpCommand.Restore(state));
             if (!options.isSrpBootstrapNode()) {
-                boolean complete = !(store instanceof PartialLoad.OfPackets partial && partial.hasLoadFailed());
-                Set<Bytes> ids =
-                        deliveryLog.open(store.protocolStore(DeliveryLog.STORE_NAME), state.packets(), complete);
-                if (!ids.isEmpty()) {
-                    withMachine(srp -> srp.unread(ids));
-                }
+                Set<Bytes> unread = deliveryLog.open(store.protocolStore(DeliveryLog.STORE_NAME), state.packets());
+                rotations.open(store.protocolStore(KeyRotations.STORE_NAME));
+                // The marks must be in place before Restore reports its first removals.
+                withMachine(srp -> {
+                    srp.unread(unread);
+                    srp.refuse(deliveryLog.departed());
+                });
             }
+            run().command(new SrpCommand.Restore(state));
             if (store instanceof PartialLoad.OfPackets partial) {
                 partial.onLaterLoad(this::restoreLate);
             }
@@ -300,16 +307,16 @@ public final class SrpHost {
         return label;
     }
 
-    int fragmentsMax() {
-        return options.srp().limits().fragments();
-    }
-
     long nextToken() {
         return tokens.incrementAndGet();
     }
 
-    DeliveryLog deliveryLog() {
-        return deliveryLog;
+    MessageDispatcher dispatcher() {
+        return dispatcher;
+    }
+
+    KeyRotations rotations() {
+        return rotations;
     }
 
     PendingCommands requests() {
@@ -326,18 +333,54 @@ public final class SrpHost {
         onLoop(() -> task.accept(srp()));
     }
 
-    /** Queues a command, or throws if the peer is closed or the queue is full. */
-    void command(SrpCommand command) {
+    private void requireOpen() {
         String reason = closedBecause;
         if (reason != null) {
             throw new PeerException(PeerException.Code.CLOSED, "peer " + label + " is closed: " + reason);
         }
+    }
+
+    /** Queues a command, or throws if the peer is closed or the queue is full. */
+    void command(SrpCommand command) {
+        requireOpen();
         driver.observers().srpCommand(command);
         if (!run().command(command)) {
             throw new PeerException(
                     PeerException.Code.BUSY, "the command queue of peer " + label + " is full; try again later");
         }
-        backlog.onQueued(command);
+    }
+
+    /** Queues a publication, or throws if the protocol could not take it. */
+    Publication publish(long token, ClusterKeys keys, PublishOptions how, Bytes message) {
+        SrpConfig.Limits limits = options.srp().limits();
+        long most = Math.min(limits.fragments(), limits.cacheBytes() / SrpPacket.MESSAGE_MAX);
+        if (SrpMachine.packetsOf(keys, message.length()) > most) {
+            throw new PeerException(
+                    PeerException.Code.TOO_LARGE,
+                    "a message of " + message.length() + " bytes exceeds the limit of " + most + " packets of "
+                            + SrpPacket.MESSAGE_MAX + " bytes, with its header; publish it in parts");
+        }
+        SrpCommand.Publish command = new SrpCommand.Publish(
+                token,
+                keys,
+                how.event().orElse(null),
+                message,
+                how.after().orElse(null),
+                how.ttl().toMillis(),
+                how.confirm());
+        requireOpen();
+        backlog.admit(command);
+        PendingCommands.TrackedPublication publication =
+                new PendingCommands.TrackedPublication(this, token, keys, how.confirm());
+        requests.track(publication);
+        try {
+            command(command);
+        } catch (PeerException refused) {
+            requests.untrack(token);
+            backlog.release(command);
+            throw refused;
+        }
+        return publication;
     }
 
     /** Blocks briefly until other peers hold all publications. */
@@ -392,20 +435,20 @@ public final class SrpHost {
     public PeerGroup cluster(ClusterKeys keys) {
         openIfDeferred();
         synchronized (clusters) {
-            JoinedCluster known = clusters.get(idOf(keys));
+            JoinedCluster known = clusters.get(MessageDispatcher.groupOf(keys));
             if (known != null) {
                 return known;
             }
             JoinedCluster cluster = new JoinedCluster(this, keys);
-            clusters.put(idOf(keys), cluster);
             command(new SrpCommand.Join(keys));
+            clusters.put(MessageDispatcher.groupOf(keys), cluster);
             return cluster;
         }
     }
 
     void left(JoinedCluster cluster) {
         synchronized (clusters) {
-            clusters.remove(idOf(cluster.keys()));
+            clusters.remove(MessageDispatcher.groupOf(cluster.keys()));
         }
         run().command(new SrpCommand.Leave(
                 cluster.keys().clusterId(), cluster.keys().subclusterId()));
@@ -423,16 +466,13 @@ public final class SrpHost {
         }
     }
 
-    private static Bytes idOf(ClusterKeys keys) {
-        return Bytes.concat(keys.clusterId(), keys.subclusterId());
-    }
-
     /** Subscribes to the messages of all joined groups. */
     public Subscription onPacket(Consumer<Message> handler) {
-        Mailbox<Message> mailbox =
-                new Mailbox<>(driver, label + " packets", deliveryLog.markingRead(handler), packetHandlers::remove);
-        packetHandlers.add(mailbox);
-        return mailbox;
+        return dispatcher.subscribe(
+                MessageDispatcher.ALL_GROUPS,
+                label + " messages of all groups",
+                message -> !JoinedCluster.isRotation(message),
+                handler);
     }
 
     /** Publishes to the joined group that has the request's cluster id. */
@@ -492,7 +532,7 @@ public final class SrpHost {
     public void onEvent(SrpEvent event) {
         driver.observers().srpEvent(event);
         persister.onEvent(event);
-        deliveryLog.onEvent(event);
+        deliveryLog.onEvent(event, id -> srp().knows(id));
         switch (event) {
             case SrpEvent.Ready(NatType type, Endpoint endpoint) -> {
                 reachability = new Reachability(type, endpoint);
@@ -515,7 +555,8 @@ public final class SrpHost {
             case SrpEvent.Sent sent -> requests.streamed(sent.token());
             case SrpEvent.Failed failed -> requests.failed(failed);
             case SrpEvent.Stored stored -> traced(stored);
-            case SrpEvent.Removed removed -> {}
+            case SrpEvent.Renewed renewed -> {}
+            case SrpEvent.Removed removed -> dispatcher.removed(removed.packetIds());
         }
     }
 
@@ -540,11 +581,9 @@ public final class SrpHost {
         Message message = JoinedCluster.messageOf(event);
         JoinedCluster cluster = joined(event.clusterId(), event.subclusterId());
         if (cluster != null) {
-            cluster.delivered(message);
+            cluster.fetched(message);
         }
-        for (Mailbox<Message> handler : packetHandlers) {
-            handler.putOrElse(message, this::handlerIsSlow);
-        }
+        dispatcher.delivered(message, srp().isCached(message.packetId()));
     }
 
     void handlerIsSlow() {
@@ -556,12 +595,17 @@ public final class SrpHost {
      * crash.
      */
     private void published(SrpEvent.Published event) {
-        requests.accepted(event.token());
-        joined().forEach(cluster -> cluster.published(event.packetIds().getFirst()));
+        Bytes packetId = event.packetIds().getFirst();
+        rotations.onPublished(event.token(), packetId);
+        PendingCommands.TrackedPublication publication = requests.accepted(event.token());
+        if (publication == null) {
+            return;
+        }
+        dispatcher.published(MessageDispatcher.groupOf(publication.keys()), packetId);
         if (store == null) {
-            requests.published(event, true);
+            publication.onStored(packetId, true);
         } else {
-            store.whenDurable(durable -> requests.published(event, durable));
+            store.whenDurable(durable -> publication.onStored(packetId, durable));
         }
     }
 
@@ -585,7 +629,7 @@ public final class SrpHost {
         ready.fail(cause);
         requests.failAll(cause);
         joined().forEach(JoinedCluster::closeHandlers);
-        packetHandlers.forEach(Mailbox::close);
+        dispatcher.close(MessageDispatcher.ALL_GROUPS);
         linksChanged.signal();
     }
 }

@@ -13,7 +13,7 @@ final class SrpLimits {
     static final Limit SUBSCRIPTION = new Limit(
             "group-subscription",
             "dropped a group message before its handler saw it",
-            Mailbox.QUEUED_MAX + " waiting messages, or 16 MiB in causal order",
+            "16 MiB of waiting messages more than the cache holds, or " + Mailbox.QUEUED_MAX + " unicasts or queries",
             "return from the handler sooner");
 
     private record Text(String effect, String unit, String remedy) {}

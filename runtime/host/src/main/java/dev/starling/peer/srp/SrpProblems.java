@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 
 /**
  * A machine decorator that logs reached limits, silent bootstrap peers and groups without members. The protocol has no event for a member that leaves, so
@@ -44,7 +44,7 @@ final class SrpProblems implements Machine<DatagramInput<SrpCommand>, DatagramOu
     private final SrpMachine srp;
     private final ProblemLog log;
     private final BooleanSupplier usesLibp2p;
-    private final Consumer<DatagramInput<SrpCommand>> handled;
+    private final ObjLongConsumer<DatagramInput<SrpCommand>> handled;
     private final AtomicLong overflows;
     private final Set<Endpoint> bootstrap = new LinkedHashSet<>();
     private final Problem bootstrapProblem;
@@ -58,7 +58,7 @@ final class SrpProblems implements Machine<DatagramInput<SrpCommand>, DatagramOu
     /**
      * @param inner the machine to drive, which is or wraps {@code srp}
      * @param usesLibp2p tests whether the application uses libp2p; if it also has no group, it does not need this protocol
-     * @param handled called after each input of the machine
+     * @param handled called after each input of the machine, with its time
      * @param overflows counts the messages that full subscriptions have dropped, until they are logged
      */
     SrpProblems(
@@ -66,7 +66,7 @@ final class SrpProblems implements Machine<DatagramInput<SrpCommand>, DatagramOu
             SrpMachine srp,
             ProblemLog log,
             BooleanSupplier usesLibp2p,
-            Consumer<DatagramInput<SrpCommand>> handled,
+            ObjLongConsumer<DatagramInput<SrpCommand>> handled,
             AtomicLong overflows) {
         this.overflows = overflows;
         this.handled = handled;
@@ -89,7 +89,7 @@ final class SrpProblems implements Machine<DatagramInput<SrpCommand>, DatagramOu
         boolean ownTick = input instanceof DatagramInput.Tick && nowNs >= lineDueNs && nowNs < inner.deadlineNs();
         if (!ownTick) {
             inner.handle(input, env);
-            handled.accept(input);
+            handled.accept(input, nowNs);
             srp.takeLimitsReached().forEach(reached -> report(reached, nowNs));
         }
         boolean changed = input instanceof DatagramInput.Command<SrpCommand>(SrpCommand command) && follow(command);

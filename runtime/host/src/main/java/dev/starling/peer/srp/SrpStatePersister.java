@@ -38,6 +38,8 @@ final class SrpStatePersister {
         }
         if (event instanceof SrpEvent.Stored(SrpPacket packet, var from)) {
             store.put(machine.get().forStore(packet));
+        } else if (event instanceof SrpEvent.Renewed(List<SrpPacket> packets)) {
+            packets.forEach(packet -> store.put(machine.get().forStore(packet)));
         } else if (event instanceof SrpEvent.Removed removed) {
             store.remove(removed.packetIds());
         } else if (event instanceof SrpEvent.Connected && connections++ % PEERS_EVERY < 8) {

@@ -199,6 +199,8 @@ final class OfflineNetwork {
             case SrpEvent.Connected connected -> member.neighbours.add(connected.peerId());
             case SrpEvent.Disconnected gone -> member.neighbours.remove(gone.peerId());
             case SrpEvent.Stored stored -> onStored(member, stored.packet(), stored.from());
+            // The lesson's clocks do not jump.
+            case SrpEvent.Renewed renewed -> {}
             case SrpEvent.Removed removed -> {
                 if (member.cache.keySet().removeAll(Set.copyOf(removed.packetIds()))) {
                     note(

@@ -1,0 +1,157 @@
+package dev.starling.peer.srp;
+
+import dev.starling.core.Bytes;
+import dev.starling.peer.Message;
+import dev.starling.peer.Subscription;
+import dev.starling.peer.host.WorldDriver;
+import dev.starling.srp.ClusterKeys;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * Passes the messages of a peer's groups to their subscriptions. A message that no handler has read is retained for as
+ * long as the cache holds it, and each new subscription begins with those (docs/protocol/srp.md §14). This class is
+ * thread-safe.
+ */
+final class MessageDispatcher {
+    /** The key under which a subscription receives the messages of all groups. */
+    static final Bytes ALL_GROUPS = Bytes.EMPTY;
+
+    /** The amount by which a handler may fall behind beyond what the cache holds. */
+    private static final long HEADROOM_BYTES = 16 << 20;
+
+    /** A subscription, as the dispatcher sees it. */
+    interface Receiver {
+        /** Offers a message, and must not block. */
+        void offer(Message message);
+
+        /** Reports the id of a message that this peer has published in the group, and must not block. */
+        default void published(Bytes packetId) {}
+
+        /** Reports that the queue has closed. */
+        default void onClosed() {}
+
+        Subscription subscription();
+    }
+
+    private record Filtered(MessageQueue subscription, Predicate<Message> wanted, Consumer<Message> handler)
+            implements Receiver {
+        @Override
+        public void offer(Message message) {
+            if (wanted.test(message)) {
+                subscription.put(message, handler);
+            }
+        }
+    }
+
+    private final WorldDriver driver;
+    private final DeliveryLog log;
+    private final long queueBytes;
+    private final Runnable onLoss;
+    /** The cached messages that no handler has read, oldest first. */
+    private final Map<Bytes, Message> unread = new LinkedHashMap<>(0);
+    /** The receivers of each group by their tickets, oldest first. The outer map is never iterated. */
+    private final Map<Bytes, Map<Object, Receiver>> receivers = new HashMap<>(0);
+
+    /** @param onLoss called for each message that a subscription loses, and must not block */
+    MessageDispatcher(WorldDriver driver, DeliveryLog log, long cacheBytes, Runnable onLoss) {
+        this.driver = driver;
+        this.log = log;
+        this.onLoss = onLoss;
+        queueBytes = cacheBytes + HEADROOM_BYTES;
+    }
+
+    static Bytes groupOf(ClusterKeys keys) {
+        return Bytes.concat(keys.clusterId(), keys.subclusterId());
+    }
+
+    static Bytes groupOf(Message message) {
+        return Bytes.concat(message.clusterId(), message.subclusterId());
+    }
+
+    /** Subscribes to some messages of a group, in the order of their arrival. */
+    Subscription subscribe(Bytes group, String name, Predicate<Message> wanted, Consumer<Message> handler) {
+        return add(group, name, queue -> new Filtered(queue, wanted, markingRead(handler)))
+                .subscription();
+    }
+
+    /** Creates a receiver around a new queue, and offers it the group's unread messages. It ends with that queue. */
+    <R extends Receiver> R add(Bytes group, String name, Function<MessageQueue, R> factory) {
+        Object ticket = new Object();
+        R receiver = factory.apply(new MessageQueue(driver, name, queueBytes, onLoss, () -> remove(group, ticket)));
+        synchronized (this) {
+            for (Message message : unread.values()) {
+                if (group.equals(ALL_GROUPS) || group.equals(groupOf(message))) {
+                    receiver.offer(message);
+                }
+            }
+            receivers.computeIfAbsent(group, id -> new LinkedHashMap<>(2)).put(ticket, receiver);
+        }
+        return receiver;
+    }
+
+    private synchronized void remove(Bytes group, Object ticket) {
+        Map<Object, Receiver> ofGroup = receivers.get(group);
+        Receiver removed = ofGroup == null ? null : ofGroup.remove(ticket);
+        if (ofGroup != null && removed != null) {
+            removed.onClosed();
+            if (ofGroup.isEmpty()) {
+                receivers.remove(group);
+            }
+        }
+    }
+
+    private synchronized List<Receiver> receiversOf(Bytes group) {
+        return new ArrayList<>(receivers.getOrDefault(group, Map.of()).values());
+    }
+
+    /** Wraps a handler so that each message counts as read when the handler returns. */
+    Consumer<Message> markingRead(Consumer<Message> handler) {
+        return message -> {
+            handler.accept(message);
+            synchronized (this) {
+                unread.remove(message.packetId());
+            }
+            log.markRead(message.packetId());
+        };
+    }
+
+    /**
+     * Offers a new message to the subscriptions, unless an earlier run has read it.
+     *
+     * @param cached whether its first packet is in the cache, so that {@link #removed} will name it
+     */
+    void delivered(Message message, boolean cached) {
+        if (log.isRead(message.packetId())) {
+            return;
+        }
+        synchronized (this) {
+            if (cached) {
+                unread.put(message.packetId(), message);
+            }
+            receiversOf(groupOf(message)).forEach(receiver -> receiver.offer(message));
+            receiversOf(ALL_GROUPS).forEach(receiver -> receiver.offer(message));
+        }
+    }
+
+    /** Reports an own message, which subscriptions do not receive, but which other messages may follow. */
+    void published(Bytes group, Bytes packetId) {
+        receiversOf(group).forEach(receiver -> receiver.published(packetId));
+    }
+
+    /** Forgets the messages that have left the cache. Subscriptions that have queued them still get them. */
+    synchronized void removed(List<Bytes> packetIds) {
+        packetIds.forEach(unread::remove);
+    }
+
+    /** Closes the subscriptions of a group. */
+    void close(Bytes group) {
+        receiversOf(group).forEach(receiver -> receiver.subscription().close());
+    }
+}

@@ -1,0 +1,234 @@
+package dev.starling.sim;
+
+import static java.time.Duration.ofDays;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.starling.core.Bytes;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.PeerGroup;
+import dev.starling.peer.PeerOptions;
+import dev.starling.peer.Pending;
+import dev.starling.peer.Publication;
+import dev.starling.peer.PublishOptions;
+import dev.starling.peer.Subscription;
+import dev.starling.srp.ClusterKeys;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A group delivers each accepted message once, whatever the pace of its members and the state of their clocks. */
+class GroupLossTest {
+    private static final Duration MOMENT = ofSeconds(10);
+    private static final ClusterKeys KEYS = ClusterKeys.derive("club", "secret");
+    private static final ClusterKeys NEXT = ClusterKeys.derive("club", "next");
+
+    private final SimulatedWorld world = SimulatedWorld.seeded(1).strict();
+    private final MemoryStore seedsDisk = new MemoryStore();
+    private final Peer seed =
+            world.peer(options -> options.indexed(true).listen("0.0.0.0:9000").store(seedsDisk));
+    private final String address = seed.localEndpoint().toString();
+    private final List<String> read = new ArrayList<>();
+
+    @AfterEach
+    void close() {
+        world.close();
+    }
+
+    private Peer peer(Consumer<PeerOptions> more) {
+        return world.peer(more.andThen(options -> options.bootstrap(address)));
+    }
+
+    private Peer peer() {
+        return peer(options -> {});
+    }
+
+    private Peer peerWithStore() {
+        MemoryStore disk = new MemoryStore();
+        return peer(options -> options.store(disk));
+    }
+
+    private void readAll(Peer peer) {
+        peer.joinGroup(KEYS).subscribe(message -> read.add(message.text()));
+    }
+
+    /** Publishes like a program that pauses after {@code BUSY}. */
+    private Publication publishWithRetries(PeerGroup group, byte[] message) {
+        while (true) {
+            try {
+                return group.publish(message);
+            } catch (PeerException busy) {
+                assertThat(busy.code()).isEqualTo(PeerException.Code.BUSY);
+                world.run(ofMillis(10));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"group", "order", "peer"})
+    void a_subscriber_that_is_an_hour_late_gets_what_its_peer_holds(String kind) {
+        PeerGroup shop = peer().joinGroup(KEYS);
+        Peer office = peer();
+        PeerGroup orders = office.joinGroup(KEYS);
+        shop.publish("tea");
+        shop.publish("milk");
+        world.run(ofMinutes(60));
+        switch (kind) {
+            case "group" -> orders.subscribe(message -> read.add(message.text()));
+            case "order" -> orders.subscribeInOrder(MOMENT, message -> read.add(message.text()));
+            default -> office.onGroupMessage(message -> read.add(message.text()));
+        }
+        world.run(MOMENT);
+        readAll(office);
+        world.run(MOMENT);
+        assertThat(read).containsExactlyInAnyOrder("tea", "milk");
+    }
+
+    @Tag("large")
+    @ParameterizedTest
+    @CsvSource({"12000, 100", "20, 1000000"})
+    void a_burst_is_refused_or_reaches_even_a_slow_subscriber(int count, int size) {
+        PeerGroup shop = peer().joinGroup(KEYS);
+        Subscription orders = peer().joinGroup(KEYS).subscribe(message -> {
+            world.sleep(ofMillis(20));
+            read.add("");
+        });
+        world.run(MOMENT);
+        List<Publication> accepted = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            accepted.add(publishWithRetries(shop, new byte[size]));
+        }
+        world.run(ofMinutes(5));
+        assertThat(read.size()).isEqualTo(count);
+        assertThat(orders.dropped()).isZero();
+        assertThat(accepted).allMatch(one -> one.stored().await(Duration.ZERO).isPresent());
+        assertThat(accepted.get(size == 100 ? 0 : count - 1).awaitHolders(1, MOMENT)).isTrue();
+    }
+
+    @Test
+    void a_publisher_without_a_neighbour_is_refused_before_its_cache_evicts_an_accepted_message() {
+        Absent stopped = world.leave(seed);
+        PeerGroup shop = peer(options -> options.srp(srp -> srp.limits(srp.limits().cacheBytes(50_000))))
+                .joinGroup(KEYS);
+        List<Publication> accepted = new ArrayList<>();
+        assertThatThrownBy(() -> {
+                    while (accepted.size() < 100) {
+                        accepted.add(shop.publish(new byte[800]));
+                        world.run(ofMillis(10));
+                    }
+                })
+                .isInstanceOfSatisfying(
+                        PeerException.class, busy -> assertThat(busy.code()).isEqualTo(PeerException.Code.BUSY));
+        world.restart(stopped);
+        readAll(peer());
+        world.run(ofMinutes(2));
+        assertThat(read).hasSameSizeAs(accepted).isNotEmpty();
+    }
+
+    @Test
+    @Tag("large")
+    void a_subscription_that_falls_behind_the_cache_fails_after_the_last_message_before_the_gap() {
+        PeerGroup shop = peer().joinGroup(KEYS);
+        Pending<Boolean> resumed = world.pending();
+        Subscription orders = peer(options -> options.srp(srp -> srp.limits(srp.limits().cacheBytes(2_000_000))))
+                .joinGroup(KEYS)
+                .subscribe(message -> {
+                    resumed.await(ofDays(1));
+                    read.add("");
+                });
+        List<PeerException> failures = new ArrayList<>();
+        orders.onFailure(failures::add);
+        for (int i = 0; i < 22; i++) {
+            assertThat(shop.publish(new byte[1_000_000]).awaitHolders(1, MOMENT)).isTrue();
+            world.run(MOMENT);
+        }
+        assertThat(failures).isEmpty();
+        resumed.complete(true);
+        world.run(MOMENT);
+        assertThat(failures).hasSize(1);
+        assertThat(read.size() + orders.dropped()).isEqualTo(22);
+        assertThat(read).hasSize(19);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 0", "0, 2"})
+    void a_seed_whose_clock_is_wrong_for_a_while_keeps_its_stored_messages(int daysBehind, int daysAhead) {
+        var machine = world.host(seed);
+        machine.shiftClock(ofDays(-daysBehind));
+        Peer writer = peer();
+        assertThat(writer.joinGroup(KEYS).publish("hello").awaitHolders(1, MOMENT)).isTrue();
+        world.leave(writer);
+        machine.shiftClock(ofDays(daysBehind));
+        world.run(ofMinutes(1));
+        Absent stopped = world.crash(seed);
+        machine.shiftClock(ofDays(daysAhead));
+        Peer restarted = world.restart(stopped);
+        world.run(MOMENT);
+        machine.shiftClock(ofDays(-daysAhead));
+        readAll(peer());
+        world.run(ofMinutes(2));
+        assertThat(read).containsExactly("hello");
+        world.restart(world.leave(restarted));
+        readAll(peer());
+        world.run(ofMinutes(2));
+        assertThat(read).containsExactly("hello", "hello");
+    }
+
+    @Test
+    void a_message_that_was_read_or_written_is_not_delivered_after_its_local_copy_has_expired() {
+        Peer reader = peerWithStore();
+        Peer writer = peerWithStore();
+        readAll(reader);
+        for (int i = 0; i < 40; i++) {
+            writer.joinGroup(KEYS).publish(PublishOptions.DEFAULT.ttl(ofMinutes(60)), new byte[1]);
+        }
+        world.run(ofMinutes(53));
+        assertThat(read).hasSize(40);
+        readAll(world.restart(world.leave(reader)));
+        readAll(world.restart(world.leave(writer)));
+        world.run(ofMinutes(10));
+        assertThat(read).hasSize(40);
+    }
+
+    @Test
+    void a_member_that_was_away_for_weeks_gets_the_next_keys_once_and_cannot_write_to_the_excluded() {
+        Peer owner = peerWithStore();
+        Peer traveller = peerWithStore();
+        Bytes ownersKey = owner.identity().publicKey();
+        List<Bytes> staying = List.of(traveller.identity().publicKey());
+        Absent away = world.leave(traveller);
+        PeerGroup old = owner.joinGroup(KEYS);
+        assertThat(old.rotate(NEXT, staying).awaitHolders(1, MOMENT)).isTrue();
+        assertThatThrownBy(() -> old.publish("leak")).hasMessageContaining("rotated");
+        List<ClusterKeys> told = new ArrayList<>();
+        Absent ownerAway = world.leave(owner);
+        Peer currentSeed = seed;
+        for (int visit = 0; visit < 2; visit++) {
+            Absent seedAway = world.leave(currentSeed);
+            world.run(ofDays(20));
+            currentSeed = world.restart(seedAway);
+            Peer back = world.restart(away);
+            PeerGroup club = back.joinGroup(KEYS);
+            club.onRotation(ownersKey, told::add);
+            Peer ownerBack = world.restart(ownerAway);
+            ownerBack.joinGroup(NEXT);
+            world.run(ofMinutes(2));
+            assertThat(told).containsExactly(NEXT);
+            assertThatThrownBy(() -> club.publish("leak")).hasMessageContaining("rotated");
+            assertThatThrownBy(() -> club.query("{}", answer -> {})).hasMessageContaining("rotated");
+            away = world.leave(back);
+            ownerAway = world.leave(ownerBack);
+        }
+    }
+}
