@@ -12,6 +12,7 @@ import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.session.DiscoveryOptions;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
+import dev.starling.cli.transfer.WalkOptions;
 import dev.starling.compute.Limits;
 import dev.starling.compute.ProgramRefused;
 import dev.starling.compute.Worker;
@@ -150,6 +151,9 @@ public final class ComputeCommand extends CliCommand {
                     + " a run that needs more fails. Default: 1000000000000 (about half an hour).")
     private Long fuel = Limits.DEFAULT.fuel();
 
+    @Mixin
+    private final WalkOptions walk = new WalkOptions();
+
     public ComputeCommand(Shell shell) {
         super(shell);
     }
@@ -190,7 +194,7 @@ public final class ComputeCommand extends CliCommand {
         try {
             byte[] bytes = readProgram(module);
             try (Worker first = Worker.of(bytes, limits)) {
-                WorkUnits units = Files.isDirectory(from) ? FolderUnits.of(from, to) : LineUnits.of(from, to);
+                WorkUnits units = Files.isDirectory(from) ? FolderUnits.of(from, to, walk.rules()) : LineUnits.of(from, to);
                 if (units.names().isEmpty()) {
                     throw new CommandFailed(from + " has no inputs" + describeSkipped(units.skipped())
                             + "; give a folder with one input per file, or a file with one input per line");
@@ -390,7 +394,7 @@ public final class ComputeCommand extends CliCommand {
     private static String describeSkipped(List<String> others) {
         return others.isEmpty()
                 ? ""
-                : "; skipped hidden or special files: "
+                : "; skipped hidden entries, which --hidden includes: "
                         + String.join(", ", others.subList(0, Math.min(others.size(), SKIPPED_NAMES_MAX)))
                         + (others.size() > SKIPPED_NAMES_MAX
                                 ? " and " + (others.size() - SKIPPED_NAMES_MAX) + " more"

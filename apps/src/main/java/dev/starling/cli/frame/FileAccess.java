@@ -1,5 +1,6 @@
 package dev.starling.cli.frame;
 
+import dev.starling.net.files.FolderWalk;
 import dev.starling.transfer.Contents;
 import dev.starling.transfer.Listing;
 import dev.starling.transfer.Store;
@@ -12,15 +13,20 @@ public interface FileAccess {
     /**
      * The files to send.
      *
-     * @param leftOut descriptions of the entries that cannot be sent
+     * @param hidden the paths of the hidden entries that were left out
      * @param numbered a sentence for each entry whose name was taken by another
      */
-    record Offer(Contents contents, List<String> leftOut, List<String> numbered) {
+    record Offer(Contents contents, List<String> hidden, List<String> numbered) {
+        /** Returns the offer for a format without symbolic links. */
+        public Offer withoutLinks() {
+            return new Offer(contents.withoutLinks(), hidden, numbered);
+        }
+
         /** Returns warnings about entries that are skipped or renamed. */
         public List<String> notes() {
             Listing listing = contents.listing();
             return Stream.concat(
-                            Stream.concat(leftOut.stream().map(one -> "left out: " + one), numbered.stream()),
+                            Stream.concat(contents.omissions().stream().map(one -> "left out: " + one), numbered.stream()),
                             Stream.concat(
                                             Stream.of(listing.name()),
                                             listing.entries().stream().map(Listing.Entry::path))
@@ -37,14 +43,7 @@ public interface FileAccess {
      *
      * @throws dev.starling.peer.PeerException with STORAGE if a path cannot be read
      */
-    Offer offer(List<Path> paths);
-
-    /**
-     * Lists the readable part of a folder or file for sharing.
-     *
-     * @throws dev.starling.peer.PeerException with STORAGE if nothing is readable
-     */
-    Offer share(Path path);
+    Offer offer(List<Path> paths, FolderWalk rules);
 
     /**
      * Opens existing files that should match a listing, read-only.

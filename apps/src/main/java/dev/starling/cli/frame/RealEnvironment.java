@@ -14,6 +14,7 @@ import dev.starling.net.StateFolder;
 import dev.starling.net.disk.HomeFolder;
 import dev.starling.net.files.DownloadFolder;
 import dev.starling.net.files.FolderContents;
+import dev.starling.net.files.FolderWalk;
 import dev.starling.net.files.SeededFiles;
 import dev.starling.net.page.ExportedRoomPage;
 import dev.starling.net.page.FilePage;
@@ -204,15 +205,9 @@ public final class RealEnvironment implements CommandEnvironment {
     public FileAccess files() {
         return new FileAccess() {
             @Override
-            public Offer offer(List<Path> paths) {
-                FolderContents contents = FolderContents.of(paths);
-                return new Offer(contents, contents.skippedEntries(), contents.numberedEntries());
-            }
-
-            @Override
-            public Offer share(Path path) {
-                FolderContents contents = FolderContents.skippingUnreadable(path);
-                return new Offer(contents, contents.skippedEntries(), contents.numberedEntries());
+            public Offer offer(List<Path> paths, FolderWalk rules) {
+                FolderContents contents = FolderContents.of(paths, rules);
+                return new Offer(contents, contents.hiddenEntries(), contents.numberedEntries());
             }
 
             @Override

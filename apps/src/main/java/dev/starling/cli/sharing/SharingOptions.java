@@ -4,6 +4,7 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.transfer.Destination;
+import dev.starling.cli.transfer.WalkOptions;
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.hostname.HostAndPort;
@@ -11,6 +12,7 @@ import dev.starling.hostname.HostNames;
 import dev.starling.text.Texts;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that {@code gnutella} and {@code napster} share. */
@@ -46,6 +48,9 @@ final class SharingOptions {
             description =
                     "Also connect to private addresses that may have come from the internet. Use it only if you trust all peers.")
     boolean nearby;
+
+    @Mixin
+    final WalkOptions walk = new WalkOptions();
 
     /** The validated value of {@code --output}. */
     Destination destination = new Destination(Path.of(""), true);

@@ -11,6 +11,7 @@ import dev.starling.cli.frame.StoppableCall;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.transfer.Destination;
 import dev.starling.cli.transfer.TransferProgressLine;
+import dev.starling.cli.transfer.WalkOptions;
 import dev.starling.display.SizeText;
 import dev.starling.net.FileProblems;
 import dev.starling.node.input.LineInput;
@@ -30,7 +31,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the interactive or one-shot searches and downloads of a file-sharing command. */
@@ -90,21 +90,13 @@ final class SharingSession {
             return Optional.empty();
         }
         try {
-            FileAccess.Offer given = shell.worlds().files().share(folder);
+            FileAccess.Offer given = shell.worlds().files().offer(List.of(folder), options.walk.rules().skipUnreadable());
             SharedFiles files = sharing.of(world, given.contents(), this::noteLine);
-            notShared(Stream.concat(given.leftOut().stream(), files.leftOut().stream())
-                    .toList());
-            noteHidden(files.hidden());
+            notShared(files.leftOut());
+            WalkOptions.noteHidden(given.hidden(), console);
             return Optional.of(files);
         } catch (PeerException e) {
             throw new CommandFailed(String.valueOf(e.getMessage()));
-        }
-    }
-
-    private void noteHidden(List<String> hidden) {
-        if (!hidden.isEmpty()) {
-            noteLine("sharing " + (hidden.size() == 1 ? "1 hidden file, " : hidden.size() + " hidden files, such as ")
-                    + hidden.getFirst() + "; move private files out of the folder and restart");
         }
     }
 

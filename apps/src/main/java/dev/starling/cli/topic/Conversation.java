@@ -10,6 +10,8 @@ import dev.starling.cli.frame.PathConverter;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.session.HostSession;
+import dev.starling.cli.transfer.WalkOptions;
+import dev.starling.net.files.FolderWalk;
 import dev.starling.node.profile.ReadMarks;
 import dev.starling.peer.PeerException;
 import java.nio.file.Files;
@@ -152,7 +154,8 @@ final class Conversation implements ChatInput.Handler {
     private void offer(Path path) {
         session.await("the code", () -> {
             files.offer(() -> {
-                FileAccess.Offer given = shell.worlds().files().offer(List.of(path));
+                FileAccess.Offer given = shell.worlds().files().offer(List.of(path), FolderWalk.DEFAULT);
+                WalkOptions.hiddenNote(given.hidden()).ifPresent(note -> console.note(note + "; /send shares one that you name"));
                 given.notes().forEach(console::note);
                 return given.contents();
             });

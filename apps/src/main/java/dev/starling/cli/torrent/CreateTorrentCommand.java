@@ -9,6 +9,9 @@ import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.FileAccess;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
+import dev.starling.cli.profile.OptionTraits;
+import dev.starling.cli.transfer.OmissionReport;
+import dev.starling.cli.transfer.WalkOptions;
 import dev.starling.net.FileProblems;
 import dev.starling.net.disk.StagedFile;
 import dev.starling.net.torrent.store.FileMessages;
@@ -23,11 +26,12 @@ import java.net.URI;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -37,7 +41,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Writes the torrent file to the current folder, and prints the magnet link.",
             "",
-            "With --json {\"event\":\"created\",\"file\",\"name\",\"bytes\",\"pieces\",\"infoHash\",\"magnet\"}."
+            "With --json {\"event\":\"created\",\"file\",\"name\",\"bytes\",\"pieces\",\"infoHash\",\"magnet\",\"ok\",\"omitted\"}."
         },
         footer = {
             "  starling torrent create holiday/ --tracker udp://tracker.example.org:6969",
@@ -80,6 +84,16 @@ public final class CreateTorrentCommand extends CliCommand {
             description = "Create a private torrent, whose peers may be found only through its trackers.")
     private boolean privateTorrent;
 
+    @Mixin
+    private final WalkOptions walk = new WalkOptions();
+
+    @OptionTraits({})
+    @Option(
+            names = "--allow-omissions",
+            order = 22,
+            description = "Exit with 0 even if entries are left out, such as empty folders or links out of the folder.")
+    private boolean allowOmissions;
+
     public CreateTorrentCommand(Shell shell) {
         super(shell);
     }
@@ -97,27 +111,35 @@ public final class CreateTorrentCommand extends CliCommand {
         checkValues();
         Progress progress = new Progress(shell(), true);
         try {
-            FileAccess.Offer given = shell().worlds().files().offer(List.of(path));
+            FileAccess.Offer given = shell().worlds().files().offer(List.of(path), walk.rules()).withoutLinks();
+            WalkOptions.noteHidden(given.hidden(), console);
             long bytes = given.contents().listing().bytes();
             int piece = pieceBytes == null ? TorrentMaker.pieceBytes(bytes) : pieceBytes.intValue();
             Metainfo made;
             try (Contents contents = given.contents()) {
                 made = TorrentMaker.make(
-                        contents,
+                        contents.acceptOmissions(),
                         piece,
                         trackers.stream().map(List::of).toList(),
                         privateTorrent,
                         read -> progress.at("MiB read", (int) (read >> 20), (int) (bytes >> 20)));
             }
             given.notes().forEach(console::note);
+            List<String> omissions = new ArrayList<>(given.contents().omissions());
+            for (String folder : emptyFolders(given.contents().listing())) {
+                omissions.add(folder + " (an empty folder, which a torrent cannot hold)");
+                console.note("left out: " + omissions.getLast());
+            }
             reportLosses(given.contents().listing(), console);
+            OmissionReport report = new OmissionReport(allowOmissions ? List.of() : omissions);
             Path file = output == null ? Path.of(made.name() + ".torrent") : output;
             StagedFile.create(file, made.encode(), StagedFile.Access.DEFAULT);
             console.result(
-                    () -> TorrentFormatter.json("created", made)
+                    () -> report.addTo(TorrentFormatter.json("created", made)
                             .with("file", file.toString())
-                            .with("magnet", made.magnet().toString()),
+                            .with("magnet", made.magnet().toString())),
                     () -> file + "\n" + made.magnet());
+            report.requireNone(OmissionReport.ADVICE);
             return ExitCode.DONE;
         } catch (FileAlreadyExistsException e) {
             throw new CommandFailed(
@@ -159,10 +181,6 @@ public final class CreateTorrentCommand extends CliCommand {
 
     /** Reports what the torrent does not record. Adding the attribute {@code x} of BEP 47 would change the info hash. */
     private static void reportLosses(Listing listing, Console console) {
-        int empty = emptyFolders(listing);
-        if (empty > 0) {
-            console.note("a torrent can contain only files; empty folders left out: " + empty);
-        }
         List<String> executable = listing.entries().stream()
                 .filter(entry -> !entry.folder() && (entry.mode() & OWNER_EXECUTE) != 0)
                 .map(Listing.Entry::path)
@@ -173,12 +191,12 @@ public final class CreateTorrentCommand extends CliCommand {
         }
     }
 
-    private static int emptyFolders(Listing listing) {
-        Set<String> empty = new HashSet<>();
+    private static Set<String> emptyFolders(Listing listing) {
+        Set<String> empty = new TreeSet<>();
         listing.entries().stream().filter(Listing.Entry::folder).forEach(folder -> empty.add(folder.path()));
         for (Listing.Entry entry : listing.entries()) {
             empty.remove(entry.path().substring(0, Math.max(0, entry.path().lastIndexOf('/'))));
         }
-        return empty.size();
+        return empty;
     }
 }

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -35,6 +36,7 @@ final class ContactGet extends InboxReport {
     private final Console console;
     private final ContactTarget from;
     private final boolean toStdout;
+    private volatile List<String> omissions = List.of();
     private volatile @Nullable RuntimeException failure;
     private volatile boolean receiving;
     private volatile @Nullable Path saved;
@@ -79,6 +81,7 @@ final class ContactGet extends InboxReport {
                 waited = waited.plus(POLL_INTERVAL);
             }
             requireNoFailure();
+            new OmissionReport(omissions).requireNone(OmissionReport.RECEIVER_ADVICE);
         } catch (PeerException e) {
             throw new CommandFailed(
                     e.code() == PeerException.Code.UNSUPPORTED
@@ -152,6 +155,7 @@ final class ContactGet extends InboxReport {
         if (!toStdout) {
             super.saved(arrival);
         }
+        omissions = arrival.omissions();
         saved = arrival.path();
     }
 

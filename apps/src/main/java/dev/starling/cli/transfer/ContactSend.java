@@ -12,7 +12,9 @@ import dev.starling.node.inbox.Delivery;
 import dev.starling.peer.PeerException;
 import dev.starling.transfer.Contents;
 import dev.starling.transfer.Listing;
+import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 
 /** {@code starling send --to CONTACT}. */
 final class ContactSend implements Delivery.Listener {
@@ -23,11 +25,14 @@ final class ContactSend implements Delivery.Listener {
     private final ContactTarget to;
     private final FileAccess.Offer offer;
     private final Listing listing;
+    private final Function<List<String>, OmissionReport> reporter;
+    private volatile OmissionReport report = new OmissionReport(List.of());
 
     /** Set before the session closes, whose end must not be reported as the contact's absence. */
     private volatile boolean ending;
 
-    ContactSend(CliCommand command, Console console, ContactTarget to, FileAccess.Offer offer) {
+    ContactSend(CliCommand command, Console console, ContactTarget to, FileAccess.Offer offer, Function<List<String>, OmissionReport> reporter) {
+        this.reporter = reporter;
         this.command = command;
         this.console = console;
         this.to = to;
@@ -37,7 +42,6 @@ final class ContactSend implements Delivery.Listener {
 
     void run(HostSettings settings, boolean quiet) {
         note("sending " + ListingText.of(listing) + " to " + to.name());
-        offer.notes().forEach(console::note);
         try (Contents contents = offer.contents();
                 ProfileSession session = to.open(command, console, settings)) {
             Delivery delivery = new Delivery(session.world(), to.profileData(), to.link(session), contents, this);
@@ -59,6 +63,12 @@ final class ContactSend implements Delivery.Listener {
             note(to.name() + " has not confirmed the files; " + RESUME_HINT);
             throw stopped;
         }
+        report.requireNone(OmissionReport.ADVICE);
+    }
+
+    @Override
+    public void omitted(List<String> entries) {
+        report = reporter.apply(entries);
     }
 
     @Override
@@ -97,16 +107,17 @@ final class ContactSend implements Delivery.Listener {
     @Override
     public void delivered(boolean earlier) {
         console.result(
-                () -> JsonLine.event("sent")
+                () -> report.addTo(JsonLine.event("sent")
                         .with("name", listing.name())
                         .with("bytes", listing.bytes())
                         .with("files", listing.files())
                         .with("receivers", 1)
                         .with("to", to.name())
-                        .with("earlier", earlier),
+                        .with("earlier", earlier)),
                 () -> ListingText.name(listing)
                         + (earlier
                                 ? " had already arrived at " + to.name() + ", before the last attempt was interrupted"
-                                : " has arrived at " + to.name()));
+                                : " has arrived at " + to.name())
+                        + report.suffix());
     }
 }

@@ -18,6 +18,7 @@ import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.display.SizeText;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.problems.Subcode;
 import dev.starling.transfer.IncomingTransfer;
 import dev.starling.transfer.Offered;
 import dev.starling.transfer.Progress;
@@ -41,7 +42,7 @@ import picocli.CommandLine.Parameters;
                     + " command again to resume an interrupted transfer. Existing files are never overwritten.",
             "",
             "With --json {\"event\":\"offer\",\"name\",\"folder\",\"bytes\",\"files\",\"from\"}, then"
-                    + " {\"event\":\"received\",\"path\",\"bytes\",\"kept\",\"way\"}, where kept counts the bytes from an earlier attempt; or"
+                    + " {\"event\":\"received\",\"path\",\"bytes\",\"kept\",\"way\",\"ok\",\"omitted\"}, where kept counts the bytes from an earlier attempt; or"
                     + " {\"event\":\"text\",\"text\"}."
         },
         footer = {
@@ -280,26 +281,31 @@ public final class GetCommand extends CliCommand {
                 TransferProgressLine.begin(shell(), place.quiet() || console.json(), getting::progress)) {
             where = session.await("the transfer", () -> getting.accept(chosen.store()));
         } catch (PeerException broken) {
-            throw new CommandFailed(broken.getMessage() + (canResume(getting, files) ? "; " + RESUME_HINT : ""));
+            if (!Subcode.INCOMPLETE.is(broken)) {
+                throw new CommandFailed(broken.getMessage() + (canResume(getting, files) ? "; " + RESUME_HINT : ""));
+            }
+            where = getting.saved().orElseThrow();
         } catch (StopSignal.Stopped stopped) {
             if (canResume(getting, files)) {
                 console.note(RESUME_HINT);
             }
             throw stopped;
         }
+        OmissionReport report = new OmissionReport(getting.omissions());
         if (!toStdout()) {
-            reportSaved(where, files, getting.progress(), console);
+            reportSaved(where, files, getting.progress(), report, console);
         }
+        report.requireNone(OmissionReport.RECEIVER_ADVICE);
     }
 
-    private static void reportSaved(String where, Offered.Files files, Progress end, Console console) {
+    private static void reportSaved(String where, Offered.Files files, Progress end, OmissionReport report, Console console) {
         console.result(
-                () -> JsonLine.event("received")
+                () -> report.addTo(JsonLine.event("received")
                         .with("path", where)
                         .with("bytes", files.bytes())
                         .with("kept", end.kept())
-                        .with("way", jsonWay(end.way())),
-                () -> "saved: " + TerminalText.inline(where));
+                        .with("way", jsonWay(end.way()))),
+                () -> "saved: " + TerminalText.inline(where) + report.suffix());
     }
 
     /** Returns the value of the JSON field {@code way}, which keeps its released wording because scripts compare it. */

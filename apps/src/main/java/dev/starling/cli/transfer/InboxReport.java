@@ -42,7 +42,8 @@ abstract class InboxReport implements Inbox.Listener {
                 .with("bytes", arrival.listing().bytes())
                 .with("kept", arrival.kept())
                 .with("from", nameOf(arrival.sender()));
-        result(() -> received, () -> "saved: " + TerminalText.inline(path));
+        OmissionReport report = new OmissionReport(arrival.omissions());
+        result(() -> report.addTo(received), () -> "saved: " + TerminalText.inline(path) + report.suffix());
     }
 
     @Override

@@ -115,9 +115,10 @@ final class PageOptions {
             }
         }
         Listing listing = contents == null ? null : contents.listing();
+        OmissionReport report = new OmissionReport(contents == null ? List.of() : contents.omissions());
         console.result(
                 () -> {
-                    JsonLine line = JsonLine.event("sent").with("receivers", people);
+                    JsonLine line = report.addTo(JsonLine.event("sent").with("receivers", people));
                     return listing == null
                             ? line
                             : line.with("name", listing.name())
@@ -125,7 +126,9 @@ final class PageOptions {
                                     .with("files", listing.files());
                 },
                 () -> (listing == null ? "the text" : TerminalText.inline(listing.name())) + " has arrived"
-                        + (people == 1 ? "" : " at all " + people));
+                        + (people == 1 ? "" : " at all " + people)
+                        + report.suffix());
+        report.requireNone(OmissionReport.ADVICE);
         return ExitCode.DONE;
     }
 

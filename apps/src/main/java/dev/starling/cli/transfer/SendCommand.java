@@ -12,8 +12,10 @@ import dev.starling.cli.profile.OptionTrait;
 import dev.starling.cli.profile.OptionTraits;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
+import dev.starling.net.files.FolderWalk;
 import dev.starling.node.profile.Contacts;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.problems.Subcode;
 import dev.starling.transfer.Listing;
 import dev.starling.transfer.OutgoingTransfer;
 import dev.starling.transfer.TransferOptions;
@@ -47,7 +49,7 @@ import picocli.CommandLine.Parameters;
                     + " With --to CONTACT there is no code: the command waits until that contact runs 'starling up --inbox DIR' or"
                     + " 'starling get --from NAME'.",
             "",
-            "With --json {\"event\":\"code\",\"code\"}, then {\"event\":\"sent\",\"name\",\"bytes\",\"files\",\"receivers\",\"uploaded\"}."
+            "With --json {\"event\":\"code\",\"code\"}, then {\"event\":\"sent\",\"name\",\"bytes\",\"files\",\"receivers\",\"uploaded\",\"ok\",\"omitted\"}."
         },
         footer = {
             "  starling send holiday/",
@@ -106,6 +108,17 @@ public final class SendCommand extends CliCommand {
             description =
                     "Number of words in a random code. Default: 2, so that an attacker's one guess succeeds with a chance of 1 in 65,536.")
     private int words = 2;
+
+    @OptionTraits({})
+    @Option(names = "--follow-links", order = 20, description = WalkOptions.FOLLOW_LINKS)
+    private boolean followLinks;
+
+    @OptionTraits({})
+    @Option(
+            names = "--allow-omissions",
+            order = 21,
+            description = "Exit with 0 even if entries cannot be sent, such as sockets or links out of the folder.")
+    private boolean allowOmissions;
 
     @Mixin
     private final PageOptions page = new PageOptions();
@@ -214,11 +227,11 @@ public final class SendCommand extends CliCommand {
 
     private int send(List<Path> files, Optional<ContactTarget> contact, Console console) {
         if (contact.isPresent()) {
-            new ContactSend(this, console, contact.get(), read(files)).run(settings, place.quiet());
+            new ContactSend(this, console, contact.get(), read(files, console), this::report).run(settings, place.quiet());
             return ExitCode.DONE;
         }
         // Read before anything is opened, so that an unreadable input is reported at once.
-        FileAccess.@Nullable Offer given = files.isEmpty() ? null : read(files);
+        FileAccess.@Nullable Offer given = files.isEmpty() ? null : read(files, console);
         String message = text == null ? "" : readText();
         if (page.wanted()) {
             return page.serve(
@@ -252,9 +265,19 @@ public final class SendCommand extends CliCommand {
         return Code.at(String.valueOf(1 + (random[0] & 7)), Arrays.copyOfRange(random, 1, random.length));
     }
 
-    private FileAccess.Offer read(List<Path> files) {
+    private OmissionReport report(List<String> omissions) {
+        return new OmissionReport(allowOmissions ? List.of() : omissions);
+    }
+
+    /** Lists the files, and prints what is left out. The receiver is chosen, so it gets the hidden entries too. */
+    private FileAccess.Offer read(List<Path> files, Console console) {
         try {
-            return shell().worlds().files().offer(files);
+            FileAccess.Offer all = shell().worlds().files().offer(files, FolderWalk.DEFAULT.hidden(true).followLinks(followLinks));
+            FileAccess.Offer offer = page.wanted() ? all.withoutLinks() : all;
+            offer.notes().forEach(console::note);
+            return allowOmissions
+                    ? new FileAccess.Offer(offer.contents().acceptOmissions(), offer.hidden(), offer.numbered())
+                    : offer;
         } catch (PeerException e) {
             throw new CommandFailed(String.valueOf(e.getMessage()));
         }
@@ -302,7 +325,6 @@ public final class SendCommand extends CliCommand {
             Listing listing = given.contents().listing();
             name = ListingText.name(listing);
             console.note("sending " + name + ", " + ListingText.size(listing));
-            given.notes().forEach(console::note);
         }
         Code made = session.await("the code", sending::code);
         console.result(
@@ -320,11 +342,17 @@ public final class SendCommand extends CliCommand {
                 sending.await();
                 return true;
             });
+        } catch (PeerException e) {
+            if (!Subcode.INCOMPLETE.is(e)) {
+                throw e;
+            }
         }
         String sent = name;
+        OmissionReport report = report(sending.omissions());
         console.result(
-                () -> json(given, session),
-                () -> sent + " has arrived" + (receivers == 1 ? "" : " at all " + receivers));
+                () -> report.addTo(json(given, session)),
+                () -> sent + " has arrived" + (receivers == 1 ? "" : " at all " + receivers) + report.suffix());
+        report.requireNone(OmissionReport.ADVICE);
         return ExitCode.DONE;
     }
 

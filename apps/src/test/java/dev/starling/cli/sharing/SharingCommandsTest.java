@@ -78,14 +78,15 @@ class SharingCommandsTest {
     }
 
     @Test
-    void hidden_files_are_shared_with_a_note() throws IOException {
+    void hidden_files_are_shared_only_on_request() throws IOException {
         assertThat(gnutella(new Cli().reads("quit\n")).err()).doesNotContain("hidden");
         Files.writeString(music.resolve(".env"), "a");
-        assertThat(gnutella(new Cli().reads("quit\n")).err()).contains("sharing 1 hidden file, .env;");
         Files.writeString(Files.createDirectories(music.resolve("code/.git")).resolve("config"), "b");
         Result result = gnutella(new Cli().reads("quit\n"));
-        assertThat(result.err()).containsOnlyOnce("sharing 2 hidden files, such as .env;");
-        assertThat(result.out()).contains("sharing 3 files");
+        assertThat(result.err()).containsOnlyOnce("2 hidden entries are left out, such as .env;");
+        assertThat(result.out()).contains("sharing 1 file");
+        Result all = new Cli().reads("quit\n").call("gnutella", music.toString(), "--listen", "127.0.0.1:0", "--hidden");
+        assertThat(all.out()).contains("sharing 3 files");
     }
 
     @Test

@@ -214,4 +214,24 @@ final class TorrentCommandsTest {
                         Stream.of(arguments), Stream.of("--host", "127.0.0.1", "--port", "0", "--no-dht", "--json"))
                 .toArray(String[]::new);
     }
+
+    @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Symbolic links need a privilege on Windows.")
+    void a_new_torrent_has_only_the_visible_files_inside_the_folder(@TempDir Path folder) throws Exception {
+        Path holiday = Files.createDirectory(folder.resolve("holiday"));
+        Files.writeString(holiday.resolve("photo"), "a");
+        Files.writeString(holiday.resolve(".env"), "b");
+        Files.createSymbolicLink(holiday.resolve("outside"), Files.writeString(folder.resolve("tax"), "c"));
+        Path plain = folder.resolve("plain.torrent");
+        Path all = folder.resolve("all.torrent");
+
+        Result first = Cli.run("torrent", "create", holiday.toString(), "--output", plain.toString(), "--json");
+        Result second = Cli.run("torrent", "create", holiday.toString(), "--output", all.toString(), "--hidden", "--follow-links");
+
+        assertThat(first.exitCode()).isEqualTo(1);
+        assertThat(first.out()).contains("\"ok\":false");
+        assertThat(plain).content(StandardCharsets.ISO_8859_1).contains("photo").doesNotContain(".env", "outside");
+        assertThat(second.exitCode()).as(second.err()).isZero();
+        assertThat(all).content(StandardCharsets.ISO_8859_1).contains("photo", ".env", "outside");
+    }
 }

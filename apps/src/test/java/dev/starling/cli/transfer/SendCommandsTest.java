@@ -31,6 +31,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code send} and {@code get} on real sockets of this machine, with a seed that serves both. */
 @Timeout(60)
@@ -86,6 +88,42 @@ class SendCommandsTest {
         assertThat(Json.object(sent.lines().getLast())).containsEntry("event", "sent");
         assertThat(sent.err())
                 .contains("starling get --relay-url " + servers.get(1) + " --transit-helper " + servers.get(3));
+    }
+
+    /** Sends a folder with a link inside it and one that leads out, and returns the results of the sender and the receiver. */
+    private List<Result> sendWithLinks(String option) throws IOException, InterruptedException {
+        Path project = folder.resolve("project");
+        Files.writeString(Files.createDirectories(project.resolve("releases/v2")).resolve(".env"), "data");
+        Files.createSymbolicLink(project.resolve("current"), Path.of("releases/v2"));
+        Files.createSymbolicLink(project.resolve("out"), Files.writeString(folder.resolve("tax"), "private"));
+        Running sending = new Cli().start(command("send", project.toString(), option));
+        Result got = new Cli().call(command("get", code(sending), "--output", folder.resolve("copy").toString()));
+        assertThat(Files.readSymbolicLink(folder.resolve("copy/current"))).hasToString("releases/v2");
+        assertThat(folder.resolve("copy/current/.env")).hasContent("data");
+        return List.of(sending.end(), got);
+    }
+
+    @Test
+    @Tag("system")
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Symbolic links need a privilege on Windows.")
+    void an_omission_fails_both_sides_after_the_rest_has_arrived() throws IOException, InterruptedException {
+        for (Result side : sendWithLinks("--to=1")) {
+            assertThat(side.exitCode()).as(side.err()).isEqualTo(1);
+            assertThat(side.out()).contains("\"ok\":false,\"omitted\":[\"out (a link that leads out of the folder)\"]");
+        }
+        assertThat(folder.resolve("copy/out")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--allow-omissions, false", "--follow-links, true"})
+    @Tag("system")
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Symbolic links need a privilege on Windows.")
+    void the_sender_may_accept_an_omission_or_follow_the_link(String option, boolean arrives) throws IOException, InterruptedException {
+        for (Result side : sendWithLinks(option)) {
+            assertThat(side.exitCode()).as(side.err()).isZero();
+            assertThat(side.out()).contains("\"ok\":true");
+        }
+        assertThat(Files.exists(folder.resolve("copy/out"))).isEqualTo(arrives);
     }
 
     @Test

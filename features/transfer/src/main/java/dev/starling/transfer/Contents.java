@@ -2,6 +2,7 @@ package dev.starling.transfer;
 
 import dev.starling.core.Bytes;
 import dev.starling.identity.Hashes;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -15,6 +16,35 @@ public interface Contents extends AutoCloseable {
     /** Returns the nine permission bits of the listing's folder, or 0 if they are unknown. */
     default int folderMode() {
         return 0;
+    }
+
+    /**
+     * Describes each entry that belongs to the contents but is not listed, such as a link that leads out of the folder. A transfer with
+     * omissions delivers the rest, and then fails on both sides.
+     */
+    default List<String> omissions() {
+        return List.of();
+    }
+
+    /** Returns a view that has no omissions, because the caller accepts them. Closing either closes both. */
+    default Contents acceptOmissions() {
+        return new AcceptedOmissions(this);
+    }
+
+    /**
+     * Returns a view for a format without symbolic links, in which each link is a copy of its target. A link to a folder that contains it
+     * becomes an omission. Closing either closes both.
+     */
+    default Contents withoutLinks() {
+        return listing().entries().stream().anyMatch(Listing.Entry::isLink) ? new CopiedLinks(this) : this;
+    }
+
+    /**
+     * Returns the view that unknown peers may read, as in a torrent. It {@linkplain #withoutLinks has no links}, and contents from a folder
+     * leave out the hidden entries that the caller has not asked for. Closing either closes both.
+     */
+    default Contents published() {
+        return withoutLinks();
     }
 
     /**

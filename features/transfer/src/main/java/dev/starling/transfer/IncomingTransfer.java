@@ -13,6 +13,7 @@ import dev.starling.wormhole.WormholePlan;
 import dev.starling.wormhole.json.JsonValues;
 import dev.starling.wormhole.transit.Offer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -171,8 +172,24 @@ public class IncomingTransfer implements AutoCloseable {
             return within(timeout, "the transfer has not finished", () -> accept(store));
         } catch (PeerException e) {
             // The time may run out while the mailbox of a complete transfer is being closed.
-            return Optional.ofNullable(saved).orElseThrow(() -> e);
+            return requireComplete(Optional.ofNullable(saved).orElseThrow(() -> e));
         }
+    }
+
+    private String requireComplete(String where) {
+        Omissions.requireNone(where, omissions());
+        return where;
+    }
+
+    /** Returns where the data was saved, or empty until it is. */
+    public Optional<String> saved() {
+        return Optional.ofNullable(saved);
+    }
+
+    /** Describes each entry that the saved data lacks, because the sender has left it out or the store could not hold it. */
+    public List<String> omissions() {
+        PieceReceiver last = receiver;
+        return last == null ? List.of() : last.omissions();
     }
 
     /** The work runs on another thread, because some of its waits, such as a dial, outlast {@link #close}. */
@@ -234,7 +251,8 @@ public class IncomingTransfer implements AutoCloseable {
      *
      * @return a human-readable description of where the data was saved
      * @throws PeerException with {@code STORAGE} if the store fails, {@code UNSUPPORTED} if the offer is a text, or the
-     *     code of a network failure; if the offer is resumable, the next attempt continues from what has arrived
+     *     code of a network failure; if the offer is resumable, the next attempt continues from what has arrived. With the
+     *     subcode {@code incomplete}, the data is {@linkplain #saved saved}, but has {@linkplain #omissions omissions}
      */
     public String accept(Store store) {
         if (!(awaitOffer() instanceof Offered.Files files)) {
@@ -247,7 +265,7 @@ public class IncomingTransfer implements AutoCloseable {
             while (true) {
                 PieceReceiver before = receiver;
                 try {
-                    return receiveOnce(files, store);
+                    return requireComplete(receiveOnce(files, store));
                 } catch (PeerException broken) {
                     PieceReceiver last = receiver;
                     if (last == null || last == before || last.pieces() == 0) {
@@ -396,7 +414,7 @@ public class IncomingTransfer implements AutoCloseable {
                 byte[] ticket = Transfers.ticket(met.keys()).backingArray();
                 pipe.write(ticket, 0, ticket.length);
                 String where = save(pipe, from -> made.receive(from, files));
-                mailbox.send(Map.of(MailboxChannel.DONE, true));
+                mailbox.send(Map.of(MailboxChannel.DONE, made.notSaved().isEmpty()));
                 return where;
             } catch (PeerException broken) {
                 pipe.abort();

@@ -21,19 +21,35 @@ public record Listing(String name, boolean folder, List<Entry> entries) {
     private static final int PIECES_MAX = 1 << 16;
     private static final int PIECE_BYTES_MAX = 1 << 29;
     private static final long BYTES_MAX = (long) PIECES_MAX * PIECE_BYTES_MAX;
-    private static final int ENTRIES_MAX = 1_000_000;
+    static final int ENTRIES_MAX = 1_000_000;
     private static final int PATH_BYTES_MAX = 4096;
 
     /**
-     * A file or a folder.
+     * A file, a folder or a symbolic link.
      *
      * @param path the path below the transferred folder, with {@code /} as separator
      * @param folder whether the entry is a folder
      * @param bytes the size, or 0 for a folder
      * @param mode the nine POSIX permission bits, or 0 if they are unknown
      * @param modifiedMs the modification time in milliseconds since 1970; it is unknown if it and the mode are 0
+     * @param link for a symbolic link, the path of the entry that it points to, or {@code .} for the transferred folder; otherwise empty
      */
-    public record Entry(String path, boolean folder, long bytes, int mode, long modifiedMs) {}
+    public record Entry(String path, boolean folder, long bytes, int mode, long modifiedMs, String link) {
+        /** Creates the entry of a file or a folder. */
+        public Entry(String path, boolean folder, long bytes, int mode, long modifiedMs) {
+            this(path, folder, bytes, mode, modifiedMs, "");
+        }
+
+        /** Returns whether the entry is a symbolic link. */
+        public boolean isLink() {
+            return !link.isEmpty();
+        }
+
+        /** Returns whether the entry is a regular file. */
+        public boolean isFile() {
+            return !folder && !isLink();
+        }
+    }
 
     /** Creates a listing with a copy of the entries. */
     public Listing {
@@ -71,9 +87,9 @@ public record Listing(String name, boolean folder, List<Entry> entries) {
         return ((Summed) entries).bytes;
     }
 
-    /** Returns the number of files, without folders. */
+    /** Returns the number of files, without folders and links. */
     public long files() {
-        return entries.stream().filter(entry -> !entry.folder()).count();
+        return entries.stream().filter(Entry::isFile).count();
     }
 
     /** Returns the size in bytes of every piece but the last. It is 1 MiB, or more for very large transfers. */
@@ -117,6 +133,9 @@ public record Listing(String name, boolean folder, List<Entry> entries) {
             if (entry.modifiedMs < 0) {
                 fields.varint(6, -entry.modifiedMs);
             }
+            if (entry.isLink()) {
+                fields.text(7, entry.link);
+            }
             all.message(3, fields);
         }
         return all.toArray();
@@ -153,7 +172,7 @@ public record Listing(String name, boolean folder, List<Entry> entries) {
             }
         }
         Listing listing = new Listing(name, folder, entries);
-        if (!folder && (entries.size() != 1 || entries.getFirst().folder)) {
+        if (!folder && (entries.size() != 1 || !entries.getFirst().isFile())) {
             throw new IllegalArgumentException("it describes neither a file nor a folder");
         }
         return listing;
@@ -177,6 +196,7 @@ public record Listing(String name, boolean folder, List<Entry> entries) {
         long bytes = 0;
         int mode = 0;
         long modifiedMs = 0;
+        String link = "";
         while (reader.next()) {
             switch (reader.field()) {
                 case 1 -> path = reader.text(PATH_BYTES_MAX);
@@ -185,6 +205,7 @@ public record Listing(String name, boolean folder, List<Entry> entries) {
                 case 4 -> mode = (int) reader.varint() & 0777;
                 case 5 -> modifiedMs = reader.varint();
                 case 6 -> modifiedMs = -reader.varint();
+                case 7 -> link = reader.text(PATH_BYTES_MAX);
                 default -> reader.skip();
             }
         }
@@ -192,6 +213,9 @@ public record Listing(String name, boolean folder, List<Entry> entries) {
             throw new IllegalArgumentException(
                     "it has a file without a name, or with the invalid size of " + bytes + " bytes");
         }
-        return new Entry(path, folder, bytes, mode, modifiedMs);
+        if (!link.isEmpty() && (folder || bytes > 0)) {
+            throw new IllegalArgumentException("it has a link with contents of its own");
+        }
+        return new Entry(path, folder, bytes, mode, modifiedMs, link);
     }
 }

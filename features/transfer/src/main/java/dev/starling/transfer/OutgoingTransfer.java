@@ -99,11 +99,12 @@ public class OutgoingTransfer implements AutoCloseable {
         Optional<PeerException> failed = Optional.empty();
         try {
             work();
+            Omissions.requireNone("the copy", omissions());
         } catch (PeerException why) {
             failed = Optional.of(why);
         }
         closed = true;
-        String reason = failed.isPresent() ? MailboxChannel.GIVEN_UP : "another receiver has already used this code";
+        String reason = finished.get() < options.receivers() ? MailboxChannel.GIVEN_UP : "another receiver has already used this code";
         sessions.forEach(session -> session.cancel(reason));
         if (payload instanceof Payload.Files(Contents contents)) {
             contents.close();
@@ -271,10 +272,15 @@ public class OutgoingTransfer implements AutoCloseable {
      *
      * @throws PeerException with {@code RESET} if the only receiver rejects the offer, {@code PROTOCOL} if a wrong code
      *     was tried, {@code STORAGE} if the files change or cannot be read, {@code CLOSED} if this transfer is closed,
-     *     or the code of a network failure
+     *     or the code of a network failure. With the subcode {@code incomplete}, all has arrived except the {@linkplain #omissions omissions}
      */
     public void await() {
         end.await(MessageQueue.FOREVER);
+    }
+
+    /** Describes each entry that the contents lack, or that a receiver could not get so far. It does not block. */
+    public List<String> omissions() {
+        return pieceSender == null ? List.of() : pieceSender.omissions();
     }
 
     /**

@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +33,7 @@ final class PieceReceiver {
     private record Sharing(ProtocolHost host, PieceExchange exchange, LoopbackPolicy addressPolicy) {}
 
     /** The content of the sender's first message. */
-    record Announcement(Bytes id, Listing listing, int folderMode) {}
+    record Announcement(Bytes id, Listing listing, int folderMode, List<String> omissions) {}
 
     private final @Nullable Sharing sharing;
     private final Store store;
@@ -42,6 +43,8 @@ final class PieceReceiver {
     private volatile long keptBytes;
     private volatile int pieces;
     private volatile int kept;
+    private volatile List<String> notSent = List.of();
+    private volatile List<String> notSaved = List.of();
 
     PieceReceiver(ProtocolHost host, PieceExchange exchange, Store store, TransferOptions options) {
         sharing = new Sharing(host, exchange, LoopbackPolicy.forServer(options.server()));
@@ -76,6 +79,16 @@ final class PieceReceiver {
         return keptBytes;
     }
 
+    /** Returns what the saved download lacks, because the sender has left it out or the store could not hold it. */
+    List<String> omissions() {
+        return Stream.concat(notSent.stream(), notSaved.stream()).toList();
+    }
+
+    /** Returns what the store could not hold, which the confirmation tells the sender. */
+    List<String> notSaved() {
+        return notSaved;
+    }
+
     /**
      * Runs the protocol until all pieces are saved.
      *
@@ -105,7 +118,7 @@ final class PieceReceiver {
                     "the sender's list of files is too short; ask the sender to send it again");
         }
         Bytes id = Bytes.of(first.array(), first.arrayOffset(), ID_BYTES);
-        return new Announcement(id, decoded(first, Listing::decode), decoded(first, Listing::folderMode));
+        return new Announcement(id, decoded(first, Listing::decode), decoded(first, Listing::folderMode), decoded(first, Omissions::decode));
     }
 
     private String receive(TransferFraming wire, Offered.Files offered) {
@@ -125,7 +138,7 @@ final class PieceReceiver {
         }
         String where = download(wire, announced);
         try {
-            wire.write(TransferFraming.DONE, new byte[0]);
+            wire.write(TransferFraming.DONE, Omissions.encode(notSaved));
             wire.pipe().close();
         } catch (PeerException senderGone) {
             // The data is saved, even though the confirmation failed.
@@ -168,6 +181,9 @@ final class PieceReceiver {
             }
             String where = part.finish();
             part.reportChanges(notes);
+            notSent = announced.omissions();
+            notSent.forEach(omission -> notes.accept("left out by the sender: " + omission));
+            notSaved = part.omissions();
             return where;
         }
     }

@@ -13,9 +13,12 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -32,6 +35,8 @@ final class PieceSender {
     private final PieceScheduler scheduler;
     /** The hashes of the pieces that receivers fetch from each other. Each is computed once for all receivers. */
     private final Map<Integer, byte[]> pieceHashCache = new ConcurrentHashMap<>();
+    /** What the contents lack, and what a receiver could not get. */
+    private final Set<String> omissions = Collections.synchronizedSet(new LinkedHashSet<>());
 
     /**
      * Creates the sender.
@@ -43,7 +48,16 @@ final class PieceSender {
         this.contents = contents;
         this.id = id;
         listing = contents.listing();
+        omissions.addAll(contents.omissions());
         scheduler = new PieceScheduler(runtime, listing.pieces(), receivers);
+    }
+
+    void omit(List<String> entries) {
+        omissions.addAll(entries);
+    }
+
+    List<String> omissions() {
+        return List.copyOf(omissions);
     }
 
     /** A callback for the number of pieces that a receiver has. */
@@ -67,7 +81,10 @@ final class PieceSender {
     boolean serve(TransferFraming wire, Optional<PeerId> peer, List<Multiaddr> addresses, ProgressListener watch) {
         wire.write(
                 TransferFraming.LISTING,
-                Bytes.concat(id, Bytes.wrap(listing.encode(contents.folderMode())))
+                Bytes.concat(
+                                id,
+                                Bytes.wrap(listing.encode(contents.folderMode())),
+                                Bytes.wrap(Omissions.encode(contents.omissions())))
                         .backingArray());
         TransferFraming.Message first = wire.read();
         if (first.kind() == TransferFraming.DONE) {
@@ -195,6 +212,7 @@ final class PieceSender {
                         scheduler.onFetchFailed(receiver, piece, PeerId.of(Bytes.wrap(message.rest())));
                     }
                     case TransferFraming.DONE -> {
+                        omit(Omissions.decode(message.body()));
                         return Optional.empty();
                     }
                     default ->

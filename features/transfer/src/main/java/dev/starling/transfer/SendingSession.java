@@ -11,6 +11,7 @@ import dev.starling.wormhole.WormholePlan;
 import dev.starling.wormhole.json.JsonValues;
 import dev.starling.wormhole.transit.Offer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -186,14 +187,16 @@ final class SendingSession implements AutoCloseable {
                     made.send(Offer.refused(String.valueOf(why.getMessage())));
                     throw why;
                 });
-                FolderZipStream zip = contents.listing().folder() ? new FolderZipStream(contents) : null;
-                made.send(offer(contents.listing(), zip).message());
+                Contents plain = contents.withoutLinks();
+                FolderZipStream zip = plain.listing().folder() ? new FolderZipStream(plain) : null;
+                made.send(offer(plain.listing(), zip).message());
                 awaitAcceptance(channel);
                 TransitRecordPipe found =
                         transit.connect(agreed.keys().transit(), channel.remoteHints(), options.peerTimeout());
                 pipe = found;
                 try {
-                    toWormhole(found, contents, zip);
+                    toWormhole(found, plain, zip);
+                    Objects.requireNonNull(pieceSender).omit(plain.omissions());
                 } catch (RuntimeException failed) {
                     found.abort();
                     throw failed;
@@ -394,7 +397,11 @@ final class SendingSession implements AutoCloseable {
         private Optional<ConnectionEvent> awaitReturn() {
             Optional<ConnectionEvent> next = Optional.empty();
             for (long second = 0; next.isEmpty() && second < RETURN_TIMEOUT.toSeconds(); second++) {
-                next = channel.receive(Duration.ZERO).containsKey(MailboxChannel.DONE)
+                Object complete = channel.receive(Duration.ZERO).get(MailboxChannel.DONE);
+                if (Boolean.FALSE.equals(complete)) {
+                    Objects.requireNonNull(pieceSender).omit(List.of("links that the receiver could not save"));
+                }
+                next = complete != null
                         ? Optional.of(new ConnectionEvent.Served())
                         : connectionEvents.next(Duration.ofSeconds(1));
             }

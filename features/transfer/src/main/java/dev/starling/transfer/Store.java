@@ -3,6 +3,7 @@ package dev.starling.transfer;
 import dev.starling.peer.PeerException;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
@@ -80,6 +81,11 @@ public interface Store {
 
         /** Passes on a sentence for each name that was changed and each entry that was left out. Call this after {@link #finish}. */
         default void reportChanges(Consumer<String> to) {}
+
+        /** Describes each entry that could not be saved, by its path and the reason. Call this after {@link #finish}. */
+        default List<String> omissions() {
+            return List.of();
+        }
 
         /**
          * Completes the download and gives it its final name. It can still be read afterwards.

@@ -32,6 +32,7 @@ public final class StreamTransfer implements AutoCloseable {
     private volatile PieceReceiver.@Nullable Announcement announced;
     private volatile @Nullable PieceReceiver receiver;
     private volatile Progress sent = Progress.NONE;
+    private List<String> omissions = List.of();
     private boolean complete;
 
     private StreamTransfer(World world, Stream stream) {
@@ -74,16 +75,27 @@ public final class StreamTransfer implements AutoCloseable {
             throw new IllegalArgumentException("the id must have " + ID_BYTES + " bytes, not " + id.length());
         }
         Listing listing = contents.listing();
+        PieceSender sender = new PieceSender(runtime, contents, id, 1);
+        boolean transferred;
         try {
-            boolean transferred = new PieceSender(runtime, contents, id, 1)
-                    .serve(wire, Optional.empty(), List.of(), (pieces, kept) -> {
-                        sent = new Progress(listing.bytes(), bytes(listing, pieces), bytes(listing, kept), "", 1, 0);
-                    });
-            complete = true;
-            return transferred;
+            transferred = sender.serve(wire, Optional.empty(), List.of(), (pieces, kept) -> {
+                sent = new Progress(listing.bytes(), bytes(listing, pieces), bytes(listing, kept), "", 1, 0);
+            });
         } catch (PeerException failed) {
             throw wire.refusal().orElse(failed);
         }
+        complete = true;
+        omissions = sender.omissions();
+        Omissions.requireNone("the copy", omissions);
+        return transferred;
+    }
+
+    /**
+     * Describes each entry that the receiver's copy lacks. If there is one, {@link #send} and {@link #save} throw with the subcode
+     * {@code incomplete} after everything else is saved, and the receiver can still {@link #confirm}.
+     */
+    public List<String> omissions() {
+        return omissions;
     }
 
     private static long bytes(Listing listing, int pieces) {
@@ -119,7 +131,10 @@ public final class StreamTransfer implements AutoCloseable {
     public String save(Store store, Consumer<String> notes) {
         PieceReceiver made = new PieceReceiver(store, notes);
         receiver = made;
-        return made.download(wire, announcement());
+        String where = made.download(wire, announcement());
+        omissions = made.omissions();
+        Omissions.requireNone(where, omissions);
+        return where;
     }
 
     /**
@@ -128,8 +143,9 @@ public final class StreamTransfer implements AutoCloseable {
      * @return whether the sender is known to have received the confirmation
      */
     public boolean confirm() {
+        PieceReceiver made = receiver;
         try {
-            wire.write(TransferFraming.DONE, new byte[0]);
+            wire.write(TransferFraming.DONE, Omissions.encode(made == null ? List.of() : made.notSaved()));
             complete = awaitEnd();
         } catch (PeerException senderGone) {
             complete = false;

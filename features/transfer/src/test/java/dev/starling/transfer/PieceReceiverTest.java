@@ -23,6 +23,7 @@ class PieceReceiverTest {
                 return switch (method.getName()) {
                     case "part" -> self;
                     case "present" -> new BitSet();
+                    case "omissions" -> List.of();
                     default -> null;
                 };
             });

@@ -9,10 +9,10 @@ import dev.starling.transfer.Contents;
 import dev.starling.transfer.Listing;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.FileVisitResult;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
@@ -23,12 +23,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Local files and folders as the contents of a transfer. It is thread-safe, and its methods block on the disk. Close it
- * to release the open files.
+ * Local files and folders as the contents of a transfer, as a {@link FolderWalk} lists them. It is thread-safe, and its methods block on
+ * the disk. Close it to release the open files.
  */
 public final class FolderContents implements Contents {
     private final Listing listing;
@@ -38,17 +38,22 @@ public final class FolderContents implements Contents {
     private final int folderMode;
 
     private final FileIndex index;
-    private final List<String> leftOut;
-    private final FileChannelCache files = new FileChannelCache(Set.of(StandardOpenOption.READ));
+    private final List<String> hidden;
+    private final List<String> omissions;
+    private final FileChannelCache files;
+    /** Lists the same paths without hidden entries; null if the caller has decided about those. */
+    private final @Nullable Supplier<FolderContents> visiblePart;
 
     /**
      * A file, and its state when it was listed.
      *
+     * @param path the path from which it is read
      * @param snapshot the content if it is a {@linkplain VirtualFiles virtual file}
      */
-    private record Source(Path path, FileStamp stamp, byte @Nullable [] snapshot) {
-        static Source of(Path path, BasicFileAttributes attributes) throws IOException {
+    private record Source(Path named, Path path, FileStamp stamp, byte @Nullable [] snapshot) {
+        static Source of(Path named, Path path, BasicFileAttributes attributes) throws IOException {
             return new Source(
+                    named,
                     path,
                     FileStamp.of(path),
                     attributes.isRegularFile() ? VirtualFiles.snapshot(path, attributes.size()) : null);
@@ -59,212 +64,130 @@ public final class FolderContents implements Contents {
         }
     }
 
-    private FolderContents(Listing listing, int folderMode, Map<Listing.Entry, Source> sources, List<String> leftOut) {
+    private FolderContents(
+            String name,
+            boolean folder,
+            int folderMode,
+            FolderWalk.Tree tree,
+            FileChannelCache files,
+            @Nullable Supplier<FolderContents> visiblePart)
+            throws IOException {
         this.folderMode = folderMode;
-        this.listing = listing;
-        this.sources = sources;
-        this.leftOut = List.copyOf(leftOut);
+        hidden = tree.hidden();
+        omissions = tree.omissions();
+        this.files = files;
+        this.visiblePart = visiblePart;
+        sources = new HashMap<>();
+        List<Listing.Entry> entries = new ArrayList<>();
+        for (FolderWalk.Item item : tree.items()) {
+            Source source = Source.of(item.named(), item.real(), item.attributes());
+            Listing.Entry entry = entry(item, source);
+            entries.add(entry);
+            sources.put(entry, source);
+        }
+        listing = new Listing(name, folder, entries);
         index = new FileIndex(listing);
     }
 
+    private static Listing.Entry entry(FolderWalk.Item item, Source source) throws IOException {
+        if (!item.link().isEmpty()) {
+            return new Listing.Entry(item.path(), false, 0, 0, 0, item.link());
+        }
+        boolean folder = item.attributes().isDirectory();
+        long modifiedMs = item.attributes().lastModifiedTime().toMillis();
+        int mode = FilePermissions.listed(item.real(), modifiedMs);
+        return new Listing.Entry(item.path(), folder, folder ? 0 : source.bytes(), mode, modifiedMs);
+    }
+
     /**
-     * Lists a file, or a folder with everything in it.
+     * Lists a file, or a folder with everything in it. A receiver that the sender has chosen gets the hidden entries too, but they are not
+     * {@linkplain #published published}. A link that leads out of the folder is an {@linkplain #omissions omission}.
      *
      * @throws PeerException with {@code STORAGE} if anything cannot be read
      */
     public static FolderContents of(Path path) {
-        return of(path, new ListingVisitor(false));
+        return of(List.of(path));
     }
 
     /**
-     * Like {@link #of(Path)}, but leaves out the unreadable parts of a folder.
-     *
-     * @throws PeerException with {@code STORAGE} if the path itself cannot be read
-     */
-    public static FolderContents skippingUnreadable(Path path) {
-        return of(path, new ListingVisitor(true));
-    }
-
-    private static FolderContents of(Path path, ListingVisitor walk) {
-        Path root = UserPaths.absolute(path);
-        try {
-            BasicFileAttributes attributes = Files.readAttributes(root, BasicFileAttributes.class);
-            if (attributes.isDirectory()) {
-                return walk.inside(root).contents(name(root), FilePermissions.of(root));
-            }
-            if (!attributes.isRegularFile()) {
-                throw new PeerException(
-                        PeerException.Code.STORAGE,
-                        path + " is neither a file nor a folder; give the path of a regular file or a folder");
-            }
-            checkReadable(root);
-            long modifiedMs = attributes.lastModifiedTime().toMillis();
-            Source source = Source.of(root, attributes);
-            Listing one =
-                    Listing.file(name(root), source.bytes(), FilePermissions.listed(root, modifiedMs), modifiedMs);
-            return new FolderContents(one, 0, Map.of(one.entries().getFirst(), source), List.of());
-        } catch (IOException e) {
-            throw cannotRead(path, e);
-        }
-    }
-
-    /**
-     * Lists several files and folders as one folder, which is named after their common parent.
+     * Like {@link #of(Path)}, but lists several files and folders as one folder, which is named after their common parent.
      *
      * @throws PeerException with {@code STORAGE} if anything cannot be read
      */
     public static FolderContents of(List<Path> paths) {
-        if (paths.size() == 1) {
-            return of(paths.getFirst());
+        List<Path> copy = List.copyOf(paths);
+        FileChannelCache files = newCache(copy);
+        return list(copy, FolderWalk.DEFAULT.hidden(true), files, () -> list(copy, FolderWalk.DEFAULT, files, null));
+    }
+
+    /**
+     * Lists what the rules include, for chosen receivers and for publication alike.
+     *
+     * @throws PeerException with {@code STORAGE} if something cannot be read that the rules do not skip
+     */
+    public static FolderContents of(List<Path> paths, FolderWalk rules) {
+        return list(paths, rules, newCache(paths), null);
+    }
+
+    /** A file of a folder is opened by its real path, so a link that replaces it later is not followed. */
+    private static FileChannelCache newCache(List<Path> paths) {
+        return new FileChannelCache(
+                paths.size() == 1 && Files.isRegularFile(UserPaths.absolute(paths.getFirst()))
+                        ? Set.of(StandardOpenOption.READ)
+                        : Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS));
+    }
+
+    private static FolderContents list(
+            List<Path> paths, FolderWalk rules, FileChannelCache files, @Nullable Supplier<FolderContents> visiblePart) {
+        Path root = UserPaths.absolute(paths.getFirst());
+        try {
+            if (paths.size() > 1) {
+                Set<Path> all = new LinkedHashSet<>(paths.stream().map(UserPaths::absolute).toList());
+                return new FolderContents(commonParent(all), true, 0, rules.beside(all), files, visiblePart);
+            }
+            String name = FolderWalk.name(root);
+            BasicFileAttributes attributes = Files.readAttributes(root, BasicFileAttributes.class);
+            if (attributes.isDirectory()) {
+                return new FolderContents(name, true, FilePermissions.of(root), rules.inside(root), files, visiblePart);
+            }
+            if (!attributes.isRegularFile()) {
+                throw new PeerException(
+                        PeerException.Code.STORAGE,
+                        paths.getFirst() + " is neither a file nor a folder; give the path of a regular file or a folder");
+            }
+            if (!Files.isReadable(root)) {
+                throw unreadable(root);
+            }
+            List<FolderWalk.Item> one = List.of(new FolderWalk.Item(name, root, root, attributes, ""));
+            return new FolderContents(name, false, 0, new FolderWalk.Tree(one, List.of(), List.of()), files, null);
+        } catch (IOException e) {
+            throw cannotRead(culprit(paths, e), e);
         }
-        ListingVisitor walk = new ListingVisitor(false);
-        Path common = UserPaths.absolute(paths.getFirst()).getParent();
-        for (Path path :
-                new LinkedHashSet<>(paths.stream().map(UserPaths::absolute).toList())) {
+    }
+
+    private static Path culprit(List<Path> paths, IOException problem) {
+        return paths.size() > 1 && problem instanceof FileSystemException known && known.getFile() != null
+                ? paths.getFirst().getFileSystem().getPath(known.getFile())
+                : paths.getFirst();
+    }
+
+    private static String commonParent(Set<Path> paths) {
+        Path common = paths.iterator().next().getParent();
+        for (Path path : paths) {
             while (common != null && (path.equals(common) || !path.startsWith(common))) {
                 common = common.getParent();
             }
-            try {
-                walk.beside(path);
-            } catch (IOException e) {
-                throw cannotRead(path, e);
-            }
         }
-        return walk.contents(common == null ? "files" : name(common), 0);
-    }
-
-    private static String name(Path path) {
-        Path name = path.getFileName();
-        return name == null ? "files" : name.toString();
+        return common == null ? "files" : FolderWalk.name(common);
     }
 
     private static PeerException cannotRead(Path path, IOException e) {
         return new PeerException(FileProblems.code(e), "cannot read " + path + ": " + FileProblems.text(e), e);
     }
 
-    private static void checkReadable(Path file) {
-        if (!Files.isReadable(file)) {
-            throw new PeerException(
-                    PeerException.Code.STORAGE, "cannot read " + file + ": permission denied; check its permissions");
-        }
-    }
-
-    /** Collects files, folders, and the files that symbolic links point to. */
-    private static final class ListingVisitor extends SimpleFileVisitor<Path> {
-        private final Map<String, Map.Entry<Listing.Entry, Source>> found = new TreeMap<>();
-        private final Map<Path, String> folders = new HashMap<>();
-        private final List<String> leftOut = new ArrayList<>();
-        private final boolean leavesOut;
-
-        /**
-         * Creates a visitor.
-         *
-         * @param leavesOut whether to skip unreadable entries instead of failing
-         */
-        ListingVisitor(boolean leavesOut) {
-            this.leavesOut = leavesOut;
-        }
-
-        /** Adds the contents of a folder. */
-        ListingVisitor inside(Path folder) throws IOException {
-            return inside(folder, "");
-        }
-
-        private ListingVisitor inside(Path folder, String path) throws IOException {
-            // If the user named a link, walk its target. Links within the folder are not followed.
-            Path real = folder.toRealPath();
-            folders.put(real, path);
-            Files.walkFileTree(real, this);
-            return this;
-        }
-
-        /** Adds a file, or a folder with its contents, at the top level. */
-        void beside(Path path) throws IOException {
-            folders.clear();
-            BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
-            if (attributes.isDirectory()) {
-                inside(path, add(path, attributes) + "/");
-            } else {
-                visitFile(path, attributes);
-            }
-        }
-
-        FolderContents contents(String name, int folderMode) {
-            Map<Listing.Entry, Source> sources = new HashMap<>();
-            found.values().forEach(one -> sources.put(one.getKey(), one.getValue()));
-            List<Listing.Entry> entries =
-                    found.values().stream().map(Map.Entry::getKey).toList();
-            return new FolderContents(new Listing(name, true, entries), folderMode, sources, leftOut);
-        }
-
-        /**
-         * Returns a file's unique path in the listing. Undecodable bytes become U+FFFD, which can make two names equal.
-         */
-        private String path(Path file) {
-            String parent = folders.getOrDefault(file.getParent(), "");
-            String free = parent + name(file);
-            for (int number = 2; found.containsKey(free); number++) {
-                free = parent + SafeNames.numbered(name(file), Files.isDirectory(file), number, Integer.MAX_VALUE);
-            }
-            return free;
-        }
-
-        private String add(Path file, BasicFileAttributes attributes) throws IOException {
-            boolean folder = attributes.isDirectory();
-            String path = path(file);
-            long modifiedMs = attributes.lastModifiedTime().toMillis();
-            Source source = Source.of(file, attributes);
-            found.put(
-                    path,
-                    Map.entry(
-                            new Listing.Entry(
-                                    path,
-                                    folder,
-                                    folder ? 0 : source.bytes(),
-                                    FilePermissions.listed(file, modifiedMs),
-                                    modifiedMs),
-                            source));
-            return path;
-        }
-
-        @Override
-        public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) throws IOException {
-            if (!folders.containsKey(folder)) {
-                folders.put(folder, add(folder, attributes) + "/");
-            }
-            return FileVisitResult.CONTINUE;
-        }
-
-        @Override
-        public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-            BasicFileAttributes real = attributes;
-            if (attributes.isSymbolicLink()) {
-                if (!Files.isRegularFile(file)) {
-                    leftOut.add(path(file) + " (a link that does not point to a file)");
-                    return FileVisitResult.CONTINUE;
-                }
-                real = Files.readAttributes(file, BasicFileAttributes.class);
-            } else if (!attributes.isRegularFile()) {
-                leftOut.add(path(file) + " (neither a file nor a folder)");
-                return FileVisitResult.CONTINUE;
-            }
-            if (leavesOut && !Files.isReadable(file)) {
-                leftOut.add(path(file) + " (permission denied)");
-                return FileVisitResult.CONTINUE;
-            }
-            checkReadable(file);
-            add(file, real);
-            return FileVisitResult.CONTINUE;
-        }
-
-        @Override
-        public FileVisitResult visitFileFailed(Path file, IOException problem) throws IOException {
-            if (!leavesOut || folders.containsKey(file)) {
-                throw problem;
-            }
-            leftOut.add(path(file) + " (" + FileProblems.text(problem) + ")");
-            return FileVisitResult.CONTINUE;
-        }
+    static PeerException unreadable(Path file) {
+        return new PeerException(
+                PeerException.Code.STORAGE, "cannot read " + file + ": permission denied; check its permissions");
     }
 
     /** Returns the local paths of the files whose names contain undecodable bytes, by their paths in the listing. */
@@ -287,14 +210,24 @@ public final class FolderContents implements Contents {
         return listing.entries().stream()
                 .filter(entry -> listing.folder()
                         && !("/" + entry.path())
-                                .endsWith("/" + name(source(entry).path())))
-                .map(entry -> source(entry).path() + " is sent as \"" + entry.path() + "\", because its name is taken")
+                                .endsWith("/" + FolderWalk.name(source(entry).named())))
+                .map(entry -> source(entry).named() + " is sent as \"" + entry.path() + "\", because its name is taken")
                 .toList();
     }
 
-    /** Returns a human-readable description of each entry that was left out. */
-    public List<String> skippedEntries() {
-        return leftOut;
+    /** Returns the paths of the hidden entries that the rules have left out. They are not omissions. */
+    public List<String> hiddenEntries() {
+        return hidden;
+    }
+
+    @Override
+    public List<String> omissions() {
+        return omissions;
+    }
+
+    @Override
+    public Contents published() {
+        return (visiblePart == null ? this : visiblePart.get()).withoutLinks();
     }
 
     @Override
@@ -346,7 +279,7 @@ public final class FolderContents implements Contents {
 
     @Override
     public Optional<String> changed(Listing.Entry entry) {
-        if (entry.folder() || source(entry).snapshot() != null) {
+        if (!entry.isFile() || source(entry).snapshot() != null) {
             return Optional.empty();
         }
         try {
@@ -382,17 +315,5 @@ public final class FolderContents implements Contents {
         } catch (IOException e) {
             // The files were only read, so nothing is lost.
         }
-    }
-
-    /** @deprecated Use {@link #skippingUnreadable}. */
-    @Deprecated
-    public static FolderContents readable(Path path) {
-        return skippingUnreadable(path);
-    }
-
-    /** @deprecated Use {@link #skippedEntries}. */
-    @Deprecated
-    public List<String> leftOut() {
-        return skippedEntries();
     }
 }

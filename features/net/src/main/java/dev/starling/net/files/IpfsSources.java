@@ -64,7 +64,7 @@ final class IpfsSources {
         try (DirectoryStream<Path> all = Files.newDirectoryStream(folder)) {
             for (Path entry : all) {
                 Bytes name = RawNames.bytesOf(Objects.requireNonNull(entry.getFileName()));
-                if (name.at(0) != '.' || includesHidden.test(entry)) {
+                if (!FolderWalk.isHidden(entry) || includesHidden.test(entry)) {
                     entries.put(name, of(entry, includesHidden));
                 }
             }

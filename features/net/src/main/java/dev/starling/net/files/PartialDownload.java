@@ -13,10 +13,12 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
@@ -35,6 +37,7 @@ final class PartialDownload implements Store.Part {
     private final ReadWriteLock moveLock = new ReentrantReadWriteLock();
 
     private final List<String> notes;
+    private final List<String> omissions = new CopyOnWriteArrayList<>();
     private Path top;
     private FileChannelCache files;
     private volatile int folderMode;
@@ -63,7 +66,9 @@ final class PartialDownload implements Store.Part {
         this.target = target;
         this.listing = listing;
         Path folder = target.resolveSibling(".");
-        layout = LocalPaths.in(folder, listing, links);
+        Map<String, String> allLinks = new HashMap<>(links);
+        listing.entries().stream().filter(Listing.Entry::isLink).forEach(link -> allLinks.put(link.path(), link.link()));
+        layout = LocalPaths.in(folder, listing, allLinks);
         this.notes = new ArrayList<>(notes);
         this.notes.addAll(layout.renames());
         modes = listing.entries().stream().anyMatch(entry -> entry.mode() != 0)
@@ -236,10 +241,10 @@ final class PartialDownload implements Store.Part {
 
     /** Links are made after the last write, so that nothing is written through one. */
     private void link(int entry) {
-        String leftOut = "left out: the link \"" + listing.entries().get(entry).path() + "\" (";
+        String leftOut = "the link \"" + listing.entries().get(entry).path() + "\" (";
         Optional<String> to = layout.linkTarget(entry);
         if (to.isEmpty()) {
-            notes.add(leftOut + "its target is not in the folder)");
+            omissions.add(leftOut + "its target is not in the folder)");
             return;
         }
         try {
@@ -248,7 +253,7 @@ final class PartialDownload implements Store.Part {
             }
             Files.createSymbolicLink(file(entry), top.getFileSystem().getPath(to.get()));
         } catch (IOException e) {
-            notes.add(leftOut + FileProblems.text(e) + ")");
+            omissions.add(leftOut + FileProblems.text(e) + ")");
         }
     }
 
@@ -269,9 +274,15 @@ final class PartialDownload implements Store.Part {
         moveLock.readLock().lock();
         try {
             notes.forEach(to);
+            omissions.forEach(omission -> to.accept("left out: " + omission));
         } finally {
             moveLock.readLock().unlock();
         }
+    }
+
+    @Override
+    public List<String> omissions() {
+        return List.copyOf(omissions);
     }
 
     @Override

@@ -42,8 +42,8 @@ final class PageDownloads {
     private final Listener watch;
     private final List<File> files = new ArrayList<>();
 
-    PageDownloads(@Nullable Contents contents, Listener watch) {
-        this.contents = contents;
+    PageDownloads(@Nullable Contents offered, Listener watch) {
+        contents = offered == null ? null : offered.withoutLinks();
         this.watch = watch;
         long at = 0;
         for (Listing.Entry entry :

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.starling.transfer.Contents;
 import dev.starling.transfer.Listing;
+import dev.starling.transfer.Store;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -75,9 +78,9 @@ class FolderContentsTest {
         Files.setPosixFilePermissions(secret, Set.of());
         assumeFalse(Files.isReadable(secret), "root reads everything");
         assertThatThrownBy(() -> FolderContents.of(folder)).hasMessageContaining("secret: permission denied");
-        try (FolderContents contents = FolderContents.readable(folder)) {
+        try (FolderContents contents = FolderContents.of(List.of(folder), FolderWalk.DEFAULT.skipUnreadable())) {
             assertThat(paths(contents)).containsExactly("open");
-            assertThat(contents.leftOut()).containsExactly("secret (permission denied)");
+            assertThat(contents.omissions()).containsExactly("secret (permission denied)");
         }
     }
 
@@ -132,6 +135,114 @@ class FolderContentsTest {
         Path second = Files.createFile(Files.createDirectory(top.resolve("y")).resolve("a.txt"));
         try (FolderContents contents = FolderContents.of(List.of(first, second))) {
             assertThat(contents.numberedEntries()).singleElement().asString().contains(second.toString(), "a (2).txt");
+        }
+    }
+
+    private void link(String name, String target) throws IOException {
+        Files.createSymbolicLink(folder.resolve(name), Path.of(target));
+    }
+
+    private static List<String> described(Contents contents) {
+        return contents.listing().entries().stream()
+                .map(entry -> entry.path() + (entry.isLink() ? " -> " + entry.link() : ""))
+                .toList();
+    }
+
+    @Test
+    void hidden_entries_reach_a_chosen_receiver_but_are_published_only_on_request() throws IOException {
+        file(".top/song", "a");
+        file(".top/.env", "b");
+        file(".top/.git/config", "c");
+        Path top = folder.resolve(".top");
+        try (FolderContents plain = FolderContents.of(top);
+                FolderContents asked = FolderContents.of(List.of(top), FolderWalk.DEFAULT.hidden(true))) {
+            assertThat(paths(plain)).containsExactly(".env", ".git", ".git/config", "song");
+            assertThat(described(plain.published())).containsExactly("song");
+            assertThat(described(plain.acceptOmissions().published())).containsExactly("song");
+            assertThat(described(asked.published())).isEqualTo(paths(plain));
+        }
+    }
+
+    @Test
+    @EnabledOnOs({OS.LINUX, OS.MAC})
+    void no_link_leads_out_of_the_folder_or_publishes_a_hidden_file() throws IOException {
+        file("private/tax", "secret");
+        file("music/.env", "token");
+        link("music/file", "../private/tax");
+        link("music/folder", folder.resolve("private").toString());
+        link("music/chain", "folder/tax");
+        link("music/alias", ".env");
+        link("music/dangling", "nowhere");
+        try (FolderContents contents = FolderContents.of(folder.resolve("music"))) {
+            assertThat(described(contents)).containsExactly(".env", "alias -> .env");
+            assertThat(contents.omissions()).hasSize(4);
+            assertThat(described(contents.published())).isEmpty();
+        }
+    }
+
+    @Test
+    @EnabledOnOs({OS.LINUX, OS.MAC})
+    void followed_links_become_their_targets_and_a_cycle_ends() throws IOException {
+        file("other/a", "1");
+        file("top/b", "2");
+        link("top/out", "../other");
+        link("other/back", "../top");
+        try (FolderContents contents = FolderContents.of(List.of(folder.resolve("top")), FolderWalk.DEFAULT.followLinks(true))) {
+            assertThat(described(contents)).containsExactly("b", "out", "out/a", "out/back -> .");
+            assertThat(all(contents)).isEqualTo("21");
+            assertThat(contents.withoutLinks().omissions()).singleElement().asString().startsWith("out/back (");
+        }
+    }
+
+    @Test
+    @EnabledOnOs({OS.LINUX, OS.MAC})
+    void links_inside_the_folder_stay_links_or_become_copies() throws IOException {
+        file("releases/v2/app", "new");
+        file("z", "end");
+        link("current", "releases/v2");
+        link("latest", "current");
+        try (FolderContents contents = FolderContents.of(folder)) {
+            assertThat(described(contents)).contains("current -> releases/v2", "latest -> current");
+            Contents copies = contents.withoutLinks();
+            assertThat(described(copies)).startsWith("current", "current/app", "latest", "latest/app");
+            assertThat(copies.omissions()).isEmpty();
+            byte[] bytes = new byte[11];
+            copies.read(1, bytes, 0, bytes.length);
+            assertThat(bytes).asString(StandardCharsets.UTF_8).isEqualTo("ewnewnewend");
+        }
+    }
+
+    @Test
+    @EnabledOnOs({OS.LINUX, OS.MAC})
+    void a_link_that_replaces_a_listed_file_is_not_followed() throws IOException {
+        file("tax", "secret");
+        Path song = file("music/song", "melody");
+        try (FolderContents contents = FolderContents.of(folder.resolve("music"))) {
+            Files.delete(song);
+            link("music/song", "../tax");
+            assertThatThrownBy(() -> all(contents)).hasMessageContaining("cannot read");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"..", "../outside", "/etc", "up/../../outside"})
+    @EnabledOnOs({OS.LINUX, OS.MAC})
+    void a_receiver_creates_no_link_out_of_its_folder_and_writes_through_none(String target) throws IOException {
+        Listing listing = new Listing(
+                "copy",
+                true,
+                List.of(
+                        new Listing.Entry("up", false, 0, 0, 0, "."),
+                        new Listing.Entry("a", false, 0, 0, 0, target),
+                        new Listing.Entry("a/file", false, 1, 0, 0)));
+        try (Store.Part part = DownloadFolder.of(folder, "copy").part(listing)) {
+            part.write(0, new byte[] {'x'}, 0, 1);
+            part.finish();
+            assertThat(part.omissions()).singleElement().asString().contains("\"a\"");
+        }
+        try (Stream<Path> saved = Files.walk(folder)) {
+            assertThat(saved.map(path -> folder.relativize(path).toString()))
+                    .containsExactlyInAnyOrder("", "copy", "copy/up", "copy/a", "copy/a/file");
         }
     }
 }

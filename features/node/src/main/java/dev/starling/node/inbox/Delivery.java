@@ -4,12 +4,14 @@ import dev.starling.node.contact.ContactLink;
 import dev.starling.node.host.ContactNetwork;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
+import dev.starling.peer.problems.Subcode;
 import dev.starling.retry.Backoff;
 import dev.starling.transfer.Contents;
 import dev.starling.transfer.Progress;
 import dev.starling.transfer.StreamTransfer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +48,11 @@ public final class Delivery {
          * @param earlier whether they had arrived before this run
          */
         void delivered(boolean earlier);
+
+        /** Called before {@link #delivered} if the receiver's copy lacks entries. */
+        default void omitted(List<String> entries) {
+            entries.forEach(entry -> note("left out: " + entry));
+        }
     }
 
     private final World world;
@@ -127,7 +134,15 @@ public final class Delivery {
         try (StreamTransfer transfer = StreamTransfer.on(world, receiver.open(Inbox.SERVICE))) {
             attempt = transfer;
             requireUnchanged();
-            return transfer.send(contents, id.bytes());
+            try {
+                return transfer.send(contents, id.bytes());
+            } catch (PeerException e) {
+                if (!Subcode.INCOMPLETE.is(e)) {
+                    throw e;
+                }
+                listener.omitted(transfer.omissions());
+                return transfer.progress().receivers() > 0;
+            }
         }
     }
 

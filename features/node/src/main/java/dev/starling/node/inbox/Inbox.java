@@ -13,6 +13,7 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.World;
+import dev.starling.peer.problems.Subcode;
 import dev.starling.transfer.Listing;
 import dev.starling.transfer.Progress;
 import dev.starling.transfer.Store;
@@ -50,7 +51,7 @@ public final class Inbox {
      *
      * @param kept the bytes that earlier attempts had transferred
      */
-    public record Arrival(PeerId sender, Listing listing, Path path, long kept) {}
+    public record Arrival(PeerId sender, Listing listing, Path path, long kept, List<String> omissions) {}
 
     /** The events of an inbox. They are reported on the threads of the streams. All text in a listing is untrusted. */
     public interface Listener {
@@ -285,6 +286,10 @@ public final class Inbox {
         try {
             attempt.transfer().save(store, listener::note);
         } catch (PeerException e) {
+            if (Subcode.INCOMPLETE.is(e)) {
+                // The rest is saved, and the arrival names what it lacks.
+                return;
+            }
             if (e.code() == PeerException.Code.STORAGE && Files.notExists(staged.folder())) {
                 throw new PeerException(
                         PeerException.Code.BUSY, "its inbox was moved or emptied during the transfer", e);
@@ -374,7 +379,7 @@ public final class Inbox {
         if (!name.equals(fixedName.orElse(offered))) {
             listener.note("\"" + offered + "\" is saved as \"" + name + "\"");
         }
-        listener.saved(new Arrival(attempt.sender(), attempt.listing(), path, kept));
+        listener.saved(new Arrival(attempt.sender(), attempt.listing(), path, kept, attempt.transfer().omissions()));
         discard(attempt.staged());
         return true;
     }

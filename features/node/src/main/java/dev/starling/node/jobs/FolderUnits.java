@@ -3,13 +3,13 @@ package dev.starling.node.jobs;
 import dev.starling.net.disk.FileSync;
 import dev.starling.net.disk.FileTrees;
 import dev.starling.net.disk.TemporaryPath;
+import dev.starling.net.files.FolderWalk;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.problems.Subcode;
 import dev.starling.platform.Renames;
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ import java.util.Optional;
  * Work units from a folder: each file is one input, and its result gets the same name in the result folder.
  *
  * @param edition the names, sizes and modification times of the inputs
- * @param skipped the skipped entries: hidden files and anything that is not a regular file
+ * @param skipped the hidden entries, which are no inputs
  * @param undecodable the relative paths that are not valid UTF-8, by their percent-encoded names
  */
 public record FolderUnits(
@@ -39,9 +39,18 @@ public record FolderUnits(
     private static final char UNDECODABLE = '\ufffd';
 
     public static FolderUnits of(Path named, Path results) throws IOException {
+        return of(named, results, FolderWalk.DEFAULT);
+    }
+
+    /**
+     * Lists the inputs by the given rules. A link to a listed file counts as a file.
+     *
+     * @throws PeerException with {@code STORAGE} if the rules omit an entry, because the results would be incomplete
+     */
+    public static FolderUnits of(Path named, Path results, FolderWalk rules) throws IOException {
         Path inputs = Files.isSymbolicLink(named) ? named.toRealPath() : named;
         List<String> names = new ArrayList<>();
-        List<String> others = new ArrayList<>();
+
         Map<String, Path> undecodable = new HashMap<>();
         FileSync.createFolders(results);
         if (Files.isSameFile(inputs, results)) {
@@ -50,36 +59,26 @@ public record FolderUnits(
                     "results would be written over the inputs, because --out is the folder of --inputs:"
                             + " name another folder with --out");
         }
-        Files.walkFileTree(inputs, new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) throws IOException {
-                if (Files.isSameFile(folder, results)) {
-                    return FileVisitResult.SKIP_SUBTREE;
-                }
-                if (!folder.equals(inputs) && isHidden(folder)) {
-                    others.add(inputs.relativize(folder).toString());
-                    return FileVisitResult.SKIP_SUBTREE;
-                }
-                return FileVisitResult.CONTINUE;
-            }
-
-            @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                // A symbolic link to a file counts as a file.
-                boolean isInput = (attributes.isRegularFile() || Files.isRegularFile(file)) && !isHidden(file);
-                Path relative = inputs.relativize(file);
+        FolderWalk.Tree tree = rules.excluding(results).inside(inputs);
+        if (!tree.omissions().isEmpty()) {
+            throw Subcode.INCOMPLETE.exception(
+                    PeerException.Code.STORAGE,
+                    "the job would lack the input " + tree.omissions().getFirst() + "; move it out of " + named
+                            + ", or add --follow-links if it is a link whose target volunteers may read");
+        }
+        for (FolderWalk.Item item : tree.items()) {
+            if (item.attributes().isRegularFile()) {
+                Path relative = inputs.relativize(item.named());
                 String name = relative.toString();
                 if (name.indexOf(UNDECODABLE) >= 0) {
                     // The leading "./" keeps this name apart from a file whose name really has percent signs.
-                    name = "./" + inputs.toUri().relativize(file.toUri()).getRawPath();
+                    name = "./" + inputs.toUri().relativize(item.named().toUri()).getRawPath();
                     undecodable.put(name, relative);
                 }
-                (isInput ? names : others).add(name);
-                return FileVisitResult.CONTINUE;
+                names.add(name);
             }
-        });
+        }
         names.sort(null);
-        others.sort(null);
         StringBuilder edition = new StringBuilder();
         for (String name : names) {
             BasicFileAttributes of =
@@ -92,7 +91,7 @@ public record FolderUnits(
                     .append('\n');
         }
         return new FolderUnits(
-                inputs, results, List.copyOf(names), List.copyOf(others), edition.toString(), Map.copyOf(undecodable));
+                inputs, results, List.copyOf(names), tree.hidden(), edition.toString(), Map.copyOf(undecodable));
     }
 
     private static Path resolve(Path folder, String name, Map<String, Path> undecodable) {
@@ -155,10 +154,5 @@ public record FolderUnits(
     @Override
     public void sync() throws IOException {
         FileSync.folder(results);
-    }
-
-    /** Windows hides a file by an attribute, but a folder such as {@code .git} is no input there either. */
-    private static boolean isHidden(Path path) throws IOException {
-        return String.valueOf(path.getFileName()).startsWith(".") || Files.isHidden(path);
     }
 }

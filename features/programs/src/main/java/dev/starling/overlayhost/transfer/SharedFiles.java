@@ -58,7 +58,7 @@ public final class SharedFiles implements ServedFiles, Library, AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * Shares a folder or a single file.
+     * Shares the {@linkplain Contents#published published} part of a folder, or a single file.
      *
      * @param contents the files, which are closed with this object
      * @param reports receives human-readable reports of uploads, on any thread
@@ -75,9 +75,10 @@ public final class SharedFiles implements ServedFiles, Library, AutoCloseable {
         return new SharedFiles(world, contents, reports, path -> path.replace('/', '\\'));
     }
 
-    private SharedFiles(World world, Contents contents, Consumer<String> reports, UnaryOperator<String> naming) {
+    private SharedFiles(World world, Contents all, Consumer<String> reports, UnaryOperator<String> naming) {
         this.world = world;
-        this.contents = contents;
+        contents = all.published();
+        leftOut.addAll(contents.omissions());
         this.reports = reports;
         Map<Long, Offered> named = new LinkedHashMap<>();
         long position = 0;
@@ -113,14 +114,6 @@ public final class SharedFiles implements ServedFiles, Library, AutoCloseable {
     /** Returns a human-readable reason for each file that is not shared. */
     public List<String> leftOut() {
         return List.copyOf(leftOut);
-    }
-
-    /** Returns the paths of the shared files whose name, or that of a subfolder on their path, begins with a dot. */
-    public List<String> hidden() {
-        return locations.values().stream()
-                .map(location -> location.entry.path())
-                .filter(path -> path.startsWith(".") || path.contains("/."))
-                .toList();
     }
 
     /** Starts to compute the hashes by which downloaders verify the files. */

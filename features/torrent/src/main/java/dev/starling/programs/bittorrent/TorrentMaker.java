@@ -36,15 +36,22 @@ public final class TorrentMaker {
     }
 
     /**
-     * Hashes all files and returns the metainfo. It blocks while it reads.
+     * Hashes the {@linkplain Contents#published published} files and returns the metainfo. It blocks while it reads.
      *
      * @param pieceBytes a power of two of at least 16 KiB, as other clients require
      * @param secret whether the torrent is private (BEP 27)
      * @param progress receives the number of bytes read so far
-     * @throws PeerException with STORAGE if a file cannot be read or changes meanwhile
+     * @throws PeerException with STORAGE if a file cannot be read or changes meanwhile, or if the contents have omissions
      */
     public static Metainfo make(
-            Contents contents, int pieceBytes, List<List<String>> trackers, boolean secret, LongConsumer progress) {
+            Contents all, int pieceBytes, List<List<String>> trackers, boolean secret, LongConsumer progress) {
+        Contents contents = all.published();
+        if (!contents.omissions().isEmpty()) {
+            throw new PeerException(
+                    PeerException.Code.STORAGE,
+                    "the torrent would lack " + contents.omissions().getFirst()
+                            + "; remove that entry, or pass Contents.acceptOmissions()");
+        }
         Listing listing = contents.listing();
         if (listing.bytes() == 0) {
             throw new IllegalArgumentException("cannot create a torrent from \"" + listing.name() + "\": "

@@ -9,7 +9,7 @@
  * <pre>{@code
  * Path folder = Path.of("photos");
  * Multiaddr listen = Multiaddr.parse("/ip4/0.0.0.0/tcp/6881");
- * try (FolderContents files = FolderContents.of(folder);
+ * try (Contents files = FolderContents.of(folder).published();
  *         TorrentClient client = TorrentClient.open(world, listen, dev.starling.bittorrent.swarm.TorrentConfig.DEFAULT)) {
  *     int pieceBytes = TorrentMaker.pieceBytes(files.listing().bytes());
  *     var trackers = List.of(List.of("udp://tracker.example.org:6969"));

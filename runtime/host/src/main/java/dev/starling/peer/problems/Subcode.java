@@ -34,6 +34,8 @@ public enum Subcode {
     TOO_MANY_BYTES,
     /** A download needs another target path. */
     UNUSABLE_TARGET,
+    /** A transfer has ended, but some entries of the folder were left out. */
+    INCOMPLETE,
     /** A file is not a valid torrent. */
     INVALID_TORRENT,
     /** A thread has kept waiting after its world or peer was closed. */

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -127,9 +128,17 @@ public final class DownloadTarget {
         }
     }
 
-    /** Reports how the saved files differ from the torrent, and returns their path. */
+    /** Reports how the saved files differ from the torrent, and returns their path. It throws if an entry is missing. */
     public Path finished(String location, Consumer<String> notices) {
         Objects.requireNonNull(opened).reportChanges(notices);
+        List<String> omissions = opened.omissions();
+        if (!omissions.isEmpty()) {
+            throw Subcode.INCOMPLETE.exception(
+                    PeerException.Code.STORAGE,
+                    location + " is saved, but lacks " + omissions.getFirst()
+                            + (omissions.size() == 1 ? "" : " and " + (omissions.size() - 1) + " more")
+                            + "; all regular files are complete");
+        }
         return folder.getFileSystem().getPath(location);
     }
 }

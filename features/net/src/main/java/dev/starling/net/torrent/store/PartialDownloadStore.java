@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -44,6 +45,7 @@ public final class PartialDownloadStore implements Store.Part {
     private final int[] stored;
 
     private final PieceMap map;
+    private final TorrentListing files;
     private final BitSet valid = new BitSet();
     private final Map<Integer, byte[]> unverified = new ConcurrentHashMap<>();
     /** Entries whose files have data, none of which has matched the torrent yet. */
@@ -62,6 +64,7 @@ public final class PartialDownloadStore implements Store.Part {
         this.torrent = torrent;
         this.target = target;
         listing = files.listing();
+        this.files = files;
         stored = IntStream.range(0, paths.size())
                 .filter(entry -> !files.isLink(listing.entries().get(entry)))
                 .toArray();
@@ -302,6 +305,14 @@ public final class PartialDownloadStore implements Store.Part {
     public void reportChanges(Consumer<String> to) {
         to.accept(
                 "the existing " + target + " was completed in place; no links were created and no permissions changed");
+    }
+
+    @Override
+    public List<String> omissions() {
+        return IntStream.range(0, paths.size())
+                .filter(entry -> files.isLink(listing.entries().get(entry)) && !Files.exists(paths.get(entry), LinkOption.NOFOLLOW_LINKS))
+                .mapToObj(entry -> "the link \"" + listing.entries().get(entry).path() + "\" (no link is created in an existing folder)")
+                .toList();
     }
 
     /** Creates empty files and folders, and restores zeros at the end of a file that a valid piece did not need. */

@@ -5,6 +5,7 @@ import dev.starling.transfer.Listing;
 import dev.starling.transfer.Store;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -75,6 +76,11 @@ public final class SelectedFiles implements Store.Part {
     @Override
     public void reportChanges(Consumer<String> to) {
         selected.reportChanges(to);
+    }
+
+    @Override
+    public List<String> omissions() {
+        return selected.omissions();
     }
 
     @Override
