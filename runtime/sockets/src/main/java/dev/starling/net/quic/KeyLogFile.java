@@ -5,16 +5,18 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Appends the secrets of QUIC connections to the file that {@code SSLKEYLOGFILE} names (RFC 9850). This class is thread-safe. */
+/** Appends the secrets of QUIC connections to the file that {@code STARLING_KEY_LOG} names (RFC 9850). This class is thread-safe. */
 final class KeyLogFile implements Consumer<String>, AutoCloseable {
-    private static final String VARIABLE = "SSLKEYLOGFILE";
+    private static final String VARIABLE = "STARLING_KEY_LOG";
 
     static final Optional<KeyLogFile> OF_PROCESS =
             DiagnosticFiles.named(VARIABLE).flatMap(name -> open(name, DiagnosticFiles::warn));
@@ -29,10 +31,18 @@ final class KeyLogFile implements Consumer<String>, AutoCloseable {
         this.warnings = warnings;
     }
 
-    /** Warns in any case: either that secrets are logged, or why they are not. Only its owner can read a new file. */
+    /** Warns in any case: either that secrets are logged, or why they are not. A file that other users can read is refused. */
     static Optional<KeyLogFile> open(String name, Consumer<String> warnings) {
         try {
             Path path = Path.of(name);
+            if (OwnerOnly.isPosix(path)
+                    && Files.exists(path)
+                    && Files.getPosixFilePermissions(path).stream()
+                            .anyMatch(Set.of(PosixFilePermission.GROUP_READ, PosixFilePermission.OTHERS_READ)::contains)) {
+                warnings.accept("no secrets are logged, because other users can read \"" + name + "\"; run chmod 600 on it, or set "
+                        + VARIABLE + " to a new file");
+                return Optional.empty();
+            }
             FileChannel file = FileChannel.open(
                     path, Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND), OwnerOnly.file(path));
             warnings.accept(VARIABLE + " is set, so the secrets of all QUIC connections are written to \"" + name

@@ -12,6 +12,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 final class QuicLogFilesTest {
@@ -27,10 +29,19 @@ final class QuicLogFilesTest {
             log.accept("LINE");
         }
         assertThat(path).hasContent("LINE\n");
-        assertThat(warnings).singleElement().asString().contains("SSLKEYLOGFILE", path.toString(), "decrypt");
+        assertThat(warnings).singleElement().asString().contains("STARLING_KEY_LOG", path.toString(), "decrypt");
         if (OwnerOnly.isPosix(path)) {
             assertThat(Files.getPosixFilePermissions(path)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
         }
+    }
+
+    @Test
+    @EnabledOnOs({OS.LINUX, OS.MAC})
+    void a_key_log_that_others_can_read_is_refused() throws IOException {
+        Path path = Files.createFile(folder.resolve("keys"));
+        Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-r--r--"));
+        assertThat(KeyLogFile.open(path.toString(), warnings::add)).isEmpty();
+        assertThat(warnings).singleElement().asString().contains("other users can read");
     }
 
     @Test
