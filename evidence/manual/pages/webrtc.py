@@ -15,8 +15,7 @@ def a_public_host(network: Network) -> None:
 
 
 def a_host_behind_a_nat(network: Network) -> None:
-    seed = start_seed(network)
-    network.placeholders.update(NAME=seed.prints(r'user (\w+),'), PASSWORD=seed.prints(r'password (\S+)'))
+    start_seed(network)
     address = network.home('desktop').start('--webrtc').shows(rf'/\S+/webrtc-direct/\S+/p2p-circuit/webrtc/p2p/{PEER_ID}')
     network.server('client').shell(f'echo hello | starling call {address} /echo/1.0.0').prints('^hello$')
 

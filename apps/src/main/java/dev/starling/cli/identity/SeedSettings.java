@@ -136,13 +136,13 @@ final class SeedSettings {
         boolean hasTurn = services.stunPort() != 0 && !services.turnUser().isEmpty();
         // A restricted seed reports no TURN user, so one that its operator has provided stays.
         if (hasTurn || !hasUserAt(stun)) {
-            String turn = services.turnUser() + ":" + services.turnPassword() + "@" + stun;
+            // The credentials expire, so each command asks the seed for its own.
             offered.put(
                     SharedKey.ICE,
                     hasTurn
-                            ? List.of("stun:" + stun, "turn:" + turn)
+                            ? List.of("stun:" + stun, "turn:" + stun)
                             : listIf(services.stunPort() != 0, "stun:" + stun));
-            offered.put(SharedKey.TURN, listIf(hasTurn, turn));
+            offered.put(SharedKey.TURN, listIf(hasTurn, stun));
         }
         return merge(
                 offered,

@@ -18,6 +18,7 @@ import dev.starling.netcheck.NetcheckSession;
 import dev.starling.netcheck.TurnServerCheck;
 import dev.starling.stun.LifetimeMachine;
 import dev.starling.stun.NatCheckMachine;
+import dev.starling.turn.TurnCredentials;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -74,10 +75,10 @@ public final class NetcheckCommand extends CliCommand {
 
     @Option(
             names = "--turn",
-            paramLabel = "NAME:PASSWORD@HOST:PORT",
+            paramLabel = "[NAME:PASSWORD@]HOST:PORT",
             order = 13,
             converter = TurnServerAddress.Converter.class,
-            description = "Also test whether this TURN server allocates an address and relays datagrams.")
+            description = "Also test whether this TURN server allocates an address and relays datagrams. Without a user, the seed of --bootstrap issues one.")
     private @Nullable TurnServerAddress turn;
 
     /** Parses a STUN server's address, with 3478 as the default port. */
@@ -98,6 +99,9 @@ public final class NetcheckCommand extends CliCommand {
     public int run(Console console) {
         if (router && !lifetime && reflectors.isEmpty() && seeds.addresses().isEmpty() && turn == null) {
             return routerAlone(console);
+        }
+        if (turn != null && !turn.hasUser() && seeds.addresses().isEmpty()) {
+            throw usage("--turn needs NAME:PASSWORD@HOST:PORT, or --bootstrap with the seed that issues the credentials");
         }
         List<Endpoint> endpoints = selectReflectors(console);
         try (NetcheckSession session = open(endpoints)) {
@@ -139,8 +143,7 @@ public final class NetcheckCommand extends CliCommand {
                     lives,
                     router ? session.testPortMapping() : NetcheckFormatter.UNKNOWN,
                     Optional.ofNullable(turn)
-                            .map(server -> session.testTurn(
-                                    server.at().endpoint(shell().worlds()), server.user(), server.password())));
+                            .map(server -> testTurn(session, server)));
             console.result(lines::json, () -> lines.text(console.paint()));
             lines.turn()
                     .map(TurnServerCheck.Result::problem)
@@ -151,6 +154,15 @@ public final class NetcheckCommand extends CliCommand {
                     });
             return ExitCode.DONE;
         }
+    }
+
+    private TurnServerCheck.Result testTurn(NetcheckSession session, TurnServerAddress server) {
+        Endpoint at = server.at().endpoint(shell().worlds());
+        return (server.hasUser()
+                        ? Optional.of(new TurnCredentials(server.user(), server.password()))
+                        : session.turnUserOf(seeds.addresses(), at))
+                .map(user -> session.testTurn(at, user.user(), user.password()))
+                .orElse(new TurnServerCheck.Result(Optional.empty(), 0, "no seed has issued credentials for it", ""));
     }
 
     private int routerAlone(Console console) {

@@ -89,7 +89,7 @@ final class AdmissionOptions {
             converter = ByteSize.class,
             order = 43,
             description =
-                    "Bandwidth limit for all relayed connections together, in bytes per second. Default: no limit.")
+                    "Bandwidth limit for all relayed connections together, in bytes per second. Default: 32 times --relay-rate.")
     private @Nullable Long relayRate;
 
     @OptionTraits(OptionTrait.RESTRICTS_ACCESS)
@@ -132,7 +132,7 @@ final class AdmissionOptions {
             converter = ByteSize.class,
             order = 48,
             description =
-                    "Bandwidth limit for the messages of all mailbox clients together, in bytes per second. Default: no limit.")
+                    "Bandwidth limit for the messages of all mailbox clients together, in bytes per second. Default: 4MiB.")
     private @Nullable Long mailboxRate;
 
     @OptionTraits(OptionTrait.RESTRICTS_ACCESS)
@@ -159,7 +159,7 @@ final class AdmissionOptions {
             converter = ByteSize.class,
             order = 51,
             description =
-                    "Bandwidth limit for all transit connections together, in bytes per second. Default: no limit.")
+                    "Bandwidth limit for all transit connections together, in bytes per second. Default: 32 times --relay-rate.")
     private @Nullable Long transitRate;
 
     @OptionTraits(OptionTrait.RESTRICTS_ACCESS)
@@ -193,7 +193,7 @@ final class AdmissionOptions {
             paramLabel = "BYTES",
             converter = ByteSize.class,
             order = 54,
-            description = "Bandwidth limit for all TURN allocations together, in bytes per second. Default: no limit.")
+            description = "Bandwidth limit for all TURN allocations together, in bytes per second. Default: 32 times --relay-rate.")
     private @Nullable Long turnRate;
 
     private boolean toleratesUnknownContacts;
@@ -259,11 +259,11 @@ final class AdmissionOptions {
             AllowList unnamed = check.parse(
                     entries.stream().filter(entry -> !Contacts.isName(entry)).toList());
             // LiveSettings reports the unknown names and an unreadable file.
-            return Optional.of(new ServiceSettings.Relay(limits, check.policy(unnamed, relayRate), entries)
+            return Optional.of(new ServiceSettings.Relay(limits, check.policy(unnamed, relayRate, totalRate(userRate)), entries)
                     .with(Contacts.readOrNone(command.shell().environment())));
         }
         return Optional.of(
-                new ServiceSettings.Relay(limits, check.policy(check.peers(relayAllow), relayRate), entries));
+                new ServiceSettings.Relay(limits, check.policy(check.peers(relayAllow), relayRate, totalRate(userRate)), entries));
     }
 
     /** Validates the mailbox server's options, and returns its settings if it is enabled. */
@@ -285,7 +285,7 @@ final class AdmissionOptions {
                         mailboxConnections,
                         SeedOptions.MAILBOX_CONNECTIONS,
                         SeedOptions.MAILBOX_CONNECTIONS),
-                check.policy(check.networks(mailboxAllow), mailboxRate)));
+                check.policy(check.networks(mailboxAllow), mailboxRate, SeedOptions.MAILBOX_BYTES_PER_SECOND)));
     }
 
     /** Validates the transit relay's options, and returns its settings if it is enabled. */
@@ -298,7 +298,7 @@ final class AdmissionOptions {
                 check.count(
                         "-max-connections", transitConnections, TransitRelay.Settings.CONNECTIONS_DEFAULT, SOCKETS_MAX),
                 userRate,
-                check.policy(check.networks(transitAllow), transitRate)));
+                check.policy(check.networks(transitAllow), transitRate, totalRate(userRate))));
     }
 
     /** Validates the TURN server's options, and returns its settings if it is enabled. */
@@ -315,7 +315,11 @@ final class AdmissionOptions {
                 userRate,
                 usual.secondsMax(),
                 usual.requestsPerSecond());
-        return Optional.of(new ServiceSettings.Turn(limits, check.policy(check.networks(turnAllow), turnRate)));
+        return Optional.of(new ServiceSettings.Turn(limits, check.policy(check.networks(turnAllow), turnRate, totalRate(userRate))));
+    }
+
+    private static long totalRate(long userRate) {
+        return Math.min(SeedOptions.USERS_AT_FULL_RATE * userRate, ServicePolicy.TOTAL_BYTES_PER_SECOND_MAX);
     }
 
     /** Returns the configuration key of each service's allow-list. */
@@ -357,8 +361,8 @@ final class AdmissionOptions {
             return value == null ? fallback : value;
         }
 
-        ServicePolicy policy(AllowList allowed, @Nullable Long rate) {
-            return new ServicePolicy(allowed, bytes("-total-rate", rate, 0, ServicePolicy.TOTAL_BYTES_PER_SECOND_MAX));
+        ServicePolicy policy(AllowList allowed, @Nullable Long rate, long fallback) {
+            return new ServicePolicy(allowed, bytes("-total-rate", rate, fallback, ServicePolicy.TOTAL_BYTES_PER_SECOND_MAX));
         }
 
         AllowList peers(List<String> entries) {

@@ -10,6 +10,7 @@ import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.seed.Seed;
 import dev.starling.seed.SeedService;
 import dev.starling.seed.StunServer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,11 +18,12 @@ import java.util.Optional;
 /**
  * Formats a seed's services and addresses as text and as JSON.
  *
+ * @param turnUserFile the file that holds the generated TURN user
  * @param announced the address of {@code --announce}
  * @param monitoring the address of the monitoring server, if enabled
  */
 record SeedBanner(
-        Seed seed, TurnOptions.GeneratedUser turnUser, Optional<IpAddress> announced, Optional<Endpoint> monitoring) {
+        Seed seed, Optional<Path> turnUserFile, Optional<IpAddress> announced, Optional<Endpoint> monitoring) {
     JsonLine json() {
         Endpoint bound = seed.peer().srpEndpoint();
         JsonLine line = JsonLine.event("listening")
@@ -45,12 +47,7 @@ record SeedBanner(
         }
         mailbox().ifPresent(url -> line.with("mailbox", url));
         transit().ifPresent(hint -> line.with("transit", hint));
-        // These are the fields of a WebRTC iceServers entry.
-        turn().ifPresent(url -> line.within("turn", entry -> {
-            entry.with("urls", List.of(url));
-            turnUser.printed()
-                    .forEach((name, password) -> entry.with("username", name).with("credential", password));
-        }));
+        turn().ifPresent(url -> line.within("turn", entry -> entry.with("urls", List.of(url))));
         metricsUrl().ifPresent(url -> line.with("metrics", url));
         return line;
     }
@@ -67,7 +64,7 @@ record SeedBanner(
         return seed.transit().map(_ -> "tcp:" + seed.transitAddress());
     }
 
-    /** Returns the addresses as names and values in turn. Unlike the other forms, they never include a password. */
+    /** Returns the addresses as names and values in turn.  */
     String[] logFields() {
         List<String> fields = new ArrayList<>(List.of(
                 "peer", seed.peer().peerId().toString(), "bootstrap", String.join(",", texts(seed.endpoints()))));
@@ -104,9 +101,7 @@ record SeedBanner(
             text.append("\nanswers STUN at ").append(String.join(", ", texts(announcedReflectors())));
         }
         turn().ifPresent(url -> text.append("\nTURN server at ").append(url));
-        turnUser.file()
-                .ifPresent(file -> text.append(", user and password in ").append(TerminalText.inline(file.toString())));
-        turnUser.printed().forEach((name, password) -> text.append(", user " + name + ", password " + password));
+        turnUserFile.ifPresent(file -> text.append(", user and password in ").append(TerminalText.inline(file.toString())));
         browserAddresses()
                 .forEach(address -> text.append("\nbrowsers connect at ").append(address));
         String flags = mailbox().map(url -> " --relay-url " + url).orElse("")

@@ -114,7 +114,7 @@ public final class SeedCommand extends CliCommand {
             names = "--all",
             order = 0,
             description =
-                    "Enable all services: --relay, --stun, --turn, --mailbox, --transit and a Kademlia DHT server. Peers that run 'starling init' with this seed's address receive the generated TURN credentials.")
+                    "Enable all services: --relay, --stun, --turn, --mailbox, --transit and a Kademlia DHT server. Each peer that asks gets TURN credentials for 12 hours.")
     private boolean all;
 
     /** The number of reservations for which the connection limits were sized at the start. */
@@ -318,7 +318,7 @@ public final class SeedCommand extends CliCommand {
                 .service(SeedService.DHT, all)
                 .service(SeedService.STUN, !plan.stun.isEmpty())
                 .onRefusal(supervisor.refusals)
-                // A seed that relays only for some peers does not give its TURN user to all.
+                // A seed that relays only for some peers issues no TURN credentials.
                 .publishTurnUser(() -> all && supervisor.settings.isRelayOpen());
         plan.announced.ifPresent(seed::announce);
         plan.settings.apply(seed);
@@ -343,8 +343,11 @@ public final class SeedCommand extends CliCommand {
         } else if (banner.announced().isEmpty()
                 && AddressScope.of(banner.seed().endpoints().getFirst().ip()) == AddressScope.LOCAL_NETWORK) {
             console.note(
-                    "these addresses are private, so only this network can use them; if a NAT maps a public address to this"
-                            + " machine, as on a cloud server, add --announce PUBLIC-ADDRESS");
+                    "these addresses are private; if a NAT maps a public address to this machine, as on a cloud server, add"
+                            + " --announce PUBLIC-ADDRESS");
+        }
+        if (turn.wanted(all) && !all && !turn.hasUsers()) {
+            console.note("the TURN server has no users; add --turn-credentials-file FILE for a generated one, or --all");
         }
     }
 

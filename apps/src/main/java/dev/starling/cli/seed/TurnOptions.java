@@ -1,5 +1,6 @@
 package dev.starling.cli.seed;
 
+import dev.starling.admission.AllowList;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.CommandFailed;
@@ -8,6 +9,7 @@ import dev.starling.cli.profile.OptionTrait;
 import dev.starling.cli.profile.OptionTraits;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
+import dev.starling.core.Subnet;
 import dev.starling.net.FileProblems;
 import dev.starling.net.disk.StagedFile;
 import dev.starling.seed.Seed;
@@ -30,7 +32,7 @@ final class TurnOptions {
             names = "--turn",
             order = 22,
             description =
-                    "Also run a TURN server on the STUN port. Without --turn-user or --turn-secret-file, a user name and password are generated and printed; --state keeps them across restarts.")
+                    "Also run a TURN server on the STUN port. Its users come from --all, --turn-user, --turn-secret-file or --turn-credentials-file.")
     private boolean wanted;
 
     @OptionTraits(OptionTrait.RESTRICTS_ACCESS)
@@ -64,9 +66,17 @@ final class TurnOptions {
             paramLabel = "FILE",
             order = 33,
             description =
-                    "Write the generated TURN user to FILE as NAME:PASSWORD, readable only by its owner, and do not print"
-                            + " the password.")
+                    "Write a generated TURN user to FILE as NAME:PASSWORD, readable only by its owner; --state keeps it across restarts.")
     private @Nullable Path credentialsFile;
+
+    @OptionTraits({})
+    @Option(
+            names = "--turn-private-network",
+            paramLabel = "NETWORK",
+            split = ",",
+            order = 34,
+            description = "Let every TURN client reach the machines of this private network (CIDR); may be repeated. Default: none.")
+    private List<String> privateNetworks = new ArrayList<>();
 
     TurnOptions() {}
 
@@ -80,6 +90,10 @@ final class TurnOptions {
             throw command.usage(
                     "--turn-user, --turn-secret-file and --turn-address require --turn; add --turn or --all, or remove these options");
         }
+        if (!wanted(all) && !privateNetworks.isEmpty()) {
+            throw command.usage("--turn-private-network requires --turn; add --turn or --all, or remove this option");
+        }
+        privateNetworks.forEach(text -> network(command, text));
         if (address != null) {
             parse(command, address);
         }
@@ -105,27 +119,34 @@ final class TurnOptions {
             int colon = user.indexOf(':');
             seed.turnUser(user.substring(0, colon), user.substring(colon + 1));
         }
+        privateNetworks.forEach(text -> seed.turnPrivateNetwork(network(command, text)));
         if (secret != null) {
             seed.turnSecret(SecretFile.read(secret, command));
         }
     }
 
-    /**
-     * What the banner shows of the generated user.
-     *
-     * @param printed its password by its name; empty if there is no such user, or it is in a file
-     */
-    record GeneratedUser(Map<String, String> printed, Optional<Path> file) {}
+    private static Subnet network(CliCommand command, String text) {
+        try {
+            return AllowList.network(text.strip());
+        } catch (IllegalArgumentException invalid) {
+            throw command.usage("--turn-private-network must be a network such as 192.168.1.0/24, not \"" + text + "\"");
+        }
+    }
 
-    /** Writes the generated user to the credentials file, if there are both. */
-    GeneratedUser saveGeneratedUser(Seed seed) {
+    /** Returns whether the options give some client a means to log in. */
+    boolean hasUsers() {
+        return !users.isEmpty() || secret != null || credentialsFile != null;
+    }
+
+    /** Writes the generated user to the credentials file if there are both, and then returns that file. */
+    Optional<Path> saveGeneratedUser(Seed seed) {
         Map<String, String> generated = users.isEmpty() ? seed.turnUsers() : Map.of();
         Path file = credentialsFile;
         if (file == null || generated.isEmpty()) {
-            return new GeneratedUser(generated, Optional.empty());
+            return Optional.empty();
         }
         generated.forEach((name, password) -> writePrivately(file, name + ":" + password + "\n"));
-        return new GeneratedUser(Map.of(), Optional.of(file));
+        return Optional.of(file);
     }
 
     private static void writePrivately(Path file, String text) {

@@ -9,11 +9,19 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
+import dev.starling.peer.bootstrap.SeedTurnUser;
 import dev.starling.peer.listen.DualStack;
+import dev.starling.turn.TurnCredentials;
 import dev.starling.webrtc.WebRtc;
 import dev.starling.webrtc.WebRtcOptions;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import picocli.CommandLine.TypeConversionException;
 
 /**
@@ -29,18 +37,44 @@ public final class WebRtcSupport {
 
     /** Resolves the servers of {@code --webrtc}, and returns what adds the transports to a peer. */
     static Consumer<PeerOptions> transports(CliCommand command, List<String> urls, boolean trustCandidates) {
-        Consumer<WebRtcOptions> chosen = servers(command, "--webrtc", urls);
-        return options -> enable(options, chosen.andThen(more -> more.trustCandidates(trustCandidates)));
+        // This call reports a usage error before any peer opens.
+        servers(command, "--webrtc", urls, server -> fromSeed(command, "--webrtc", server, new HashMap<>()));
+        return options -> {
+            // A process may open several peers, and each needs credentials of its own.
+            Map<Endpoint, SeedTurnUser> own = new LinkedHashMap<>();
+            Consumer<WebRtcOptions> chosen =
+                    servers(command, "--webrtc", urls, server -> fromSeed(command, "--webrtc", server, own));
+            own.values().forEach(options::protocol);
+            enable(options, chosen.andThen(more -> more.trustCandidates(trustCandidates)));
+        };
     }
 
-    /** Returns a factory for plain connections that uses the servers of {@code --ice}. */
-    public static WebRtc open(CliCommand command, Peer peer, List<String> urls, boolean trustCandidates) {
+    private static Supplier<Optional<TurnCredentials>> fromSeed(
+            CliCommand command, String option, Endpoint server, Map<Endpoint, SeedTurnUser> seeds) {
+        if (!TurnServerAddress.hasSeed(command)) {
+            throw command.usage(option + " takes turn:HOST:PORT only with --bootstrap, whose seed then issues the"
+                    + " credentials; for another server, write turn:NAME:PASSWORD@HOST:PORT");
+        }
+        return seeds.computeIfAbsent(server, SeedTurnUser::new)::current;
+    }
+
+    /**
+     * Returns a factory for plain connections that uses the servers of {@code --ice}.
+     *
+     * @param credentials provides the credentials of each TURN server whose URL has none
+     */
+    public static WebRtc open(
+            CliCommand command,
+            Peer peer,
+            List<String> urls,
+            Function<Endpoint, Supplier<Optional<TurnCredentials>>> credentials,
+            boolean trustCandidates) {
         return WebRtc.open(
-                peer, servers(command, "--ice", urls).andThen(more -> more.trustCandidates(trustCandidates)));
+                peer, servers(command, "--ice", urls, credentials).andThen(more -> more.trustCandidates(trustCandidates)));
     }
 
     /** Resolves the URLs of STUN and TURN servers, and returns what adds them to the options. */
-    private static Consumer<WebRtcOptions> servers(CliCommand command, String option, List<String> urls) {
+    private static Consumer<WebRtcOptions> servers(CliCommand command, String option, List<String> urls, Function<Endpoint, Supplier<Optional<TurnCredentials>>> issued) {
         CommandEnvironment worlds = command.shell().worlds();
         Consumer<WebRtcOptions> all = options -> bindBothFamilies(worlds, options);
         for (String url : urls) {
@@ -52,13 +86,16 @@ public final class WebRtcSupport {
                 } else if (url.startsWith(TURN)) {
                     TurnServerAddress turn = new TurnServerAddress.Converter().convert(url);
                     Endpoint server = turn.at().endpoint(worlds);
-                    all = all.andThen(options -> options.turn(server.toString(), turn.user(), turn.password()));
+                    Supplier<Optional<TurnCredentials>> credentials = turn.hasUser()
+                            ? () -> Optional.of(new TurnCredentials(turn.user(), turn.password()))
+                            : issued.apply(server);
+                    all = all.andThen(options -> options.turn(server.toString(), credentials));
                 } else if (!url.isEmpty()) {
                     throw new IllegalArgumentException(url);
                 }
             } catch (TypeConversionException | IllegalArgumentException invalid) {
                 throw command.usage(
-                        option + " takes stun:HOST:PORT or turn:NAME:PASSWORD@HOST:PORT, not \"" + url + "\"");
+                        option + " takes stun:HOST:PORT or turn:NAME:PASSWORD@HOST:PORT, not \"" + url.replaceFirst("(?s):.*@", ":***@") + "\"");
             }
         }
         return all;

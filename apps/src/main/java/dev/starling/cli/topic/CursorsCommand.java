@@ -158,6 +158,7 @@ public final class CursorsCommand extends CliCommand {
         })) {
             session.drainOnSigterm(new DrainOptions());
             company.joinTopics(session.peer(), shell());
+            ice.start(this, session.peer());
             Documents documents = Documents.on(session.peer()).onProblem(problem -> noteOnce(problem, console));
             try (BrowserRooms rooms = BrowserRooms.on(
                             session.peer(),

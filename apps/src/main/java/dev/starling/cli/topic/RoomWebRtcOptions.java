@@ -21,8 +21,6 @@ import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -135,7 +133,8 @@ final class RoomWebRtcOptions {
             console.note("looking for the seed, which the invitation link has to name");
             seed = Optional.of(session.await("seed", () -> InvitedBrowsers.Seed.find(session.world(), peer, timeout)));
         }
-        WebRtc rtc = WebRtcSupport.open(command, peer, urls(iceServers(ice)), trustCandidates);
+        seed.flatMap(InvitedBrowsers.Seed::iceUrl).ifPresent(url -> ice.add(command, peer, url));
+        WebRtc rtc = WebRtcSupport.open(command, peer, ice.urls(), server -> ice.credentialsAt(command, server), trustCandidates);
         if (signalling != null) {
             Optional<URI> server =
                     Optional.of(signalling).filter(url -> !url.isEmpty()).map(URI::create);
@@ -143,33 +142,14 @@ final class RoomWebRtcOptions {
         }
         if (staticUrl != null) {
             InvitedBrowsers invited = new InvitedBrowsers(room, peer, seed.orElseThrow());
-            invited.serve(rtc, () -> iceServers(ice));
+            invited.serve(rtc, ice::current);
             print(invited.link(staticUrl), room.name(), command, console);
         }
     }
 
-    /** Returns the servers from {@code --ice} and that of the seed, as {@code RTCIceServer} objects. */
-    private List<?> iceServers(IceServers ice) {
-        List<Object> all = new ArrayList<>(ice.current());
-        seed.flatMap(InvitedBrowsers.Seed::iceServer).ifPresent(all::add);
-        return all;
-    }
-
-    /** Returns the same servers as JSON, so that the visitors of this peer's own page can join calls too. */
+    /** Returns the STUN and TURN servers as JSON, so that the visitors of this peer's own page can join calls too. */
     String iceJson(IceServers ice) {
-        return JsonValues.write(iceServers(ice));
-    }
-
-    /** Converts {@code RTCIceServer} objects to the URLs of the command line. */
-    private static List<String> urls(List<?> servers) {
-        List<String> urls = new ArrayList<>();
-        for (Object server : servers) {
-            Map<?, ?> fields = (Map<?, ?>) server;
-            String url = String.valueOf(fields.get("urls"));
-            String user = fields.get("username") + ":" + fields.get("credential") + "@";
-            urls.add(fields.containsKey("username") ? "turn:" + user + url.substring("turn:".length()) : url);
-        }
-        return urls;
+        return JsonValues.write(ice.current());
     }
 
     private static void print(String link, String room, CliCommand command, Console console) {

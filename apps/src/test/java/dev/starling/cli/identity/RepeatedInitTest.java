@@ -110,7 +110,7 @@ class RepeatedInitTest {
 
         settings.useServices(seed, new ServiceDirectory(4000, 4001, 5000, "u", "p"));
         assertThat(settings.values(SharedKey.ICE))
-                .containsExactly("stun:[::1]:5000", "turn:u:p@[::1]:5000", "turn:ann:secret@turn.example:3478");
+                .containsExactly("stun:[::1]:5000", "turn:[::1]:5000", "turn:ann:secret@turn.example:3478");
         assertThat(settings.includes(earlier)).isFalse();
     }
 }

@@ -48,21 +48,24 @@ class TurnCommandsTest {
     @Tag("system")
     void a_seed_s_made_up_user_gets_an_address_and_the_same_one_after_a_restart() throws Exception {
         String state = folder.resolve("seed").toString();
-        Running seed = seed("--turn", "--state", state);
+        Path file = folder.resolve("credentials");
+        Running seed = seed("--turn", "--state", state, "--turn-credentials-file", file.toString());
         Map<String, Object> said = Json.object(seed.firstLine());
         Map<?, ?> turn = (Map<?, ?>) said.get("turn");
         String reflector = (String) ((List<?>) said.get("stun")).getFirst();
         assertThat(turn.get("urls")).isEqualTo(List.of("turn:" + reflector));
-        String user = (String) turn.get("username");
-        String password = (String) turn.get("credential");
+        String user = "starling";
+        String password = Files.readString(file).strip().substring(user.length() + 1);
         assertThat(trial(reflector, user, password).get("works")).isEqualTo(true);
         Map<?, ?> wrong = trial(reflector, user, "guess");
         assertThat(wrong.get("works")).isEqualTo(false);
         assertThat(wrong.get("error")).isEqualTo("Unauthorized");
-        seed.stop();
-        Running again = seed("--turn", "--state", state);
-        Map<?, ?> after = (Map<?, ?>) Json.object(again.firstLine()).get("turn");
-        assertThat(after.get("credential")).isEqualTo(password);
+        Result ended = seed.stop();
+        assertThat(ended.out() + ended.err()).doesNotContain(password);
+        Files.delete(file);
+        Running again = seed("--turn", "--state", state, "--turn-credentials-file", file.toString());
+        again.firstLine();
+        assertThat(file).content().contains(password);
         again.stop();
     }
 
@@ -116,5 +119,19 @@ class TurnCommandsTest {
                 .contains("10.0.5.2", "--announce 192.0.2.7");
         assertThat(TurnServerCheck.warning(Endpoint.parse("10.0.5.2:3478"), relayed))
                 .isEmpty();
+    }
+
+    @Test
+    @Tag("system")
+    void a_client_without_a_password_asks_its_seed_for_credentials() throws Exception {
+        Running seed = seed("--all", "--mailbox", "0", "--transit", "0");
+        String line = seed.firstLine();
+        assertThat(line).doesNotContain("credential");
+        Map<String, Object> said = Json.object(line);
+        String server = (String) ((List<?>) said.get("stun")).getFirst();
+        String relay = (String) ((List<?>) said.get("relay")).getFirst();
+        Result result = Cli.run("netcheck", "--json", "--reflector", server, "--bootstrap", relay, "--turn", server);
+        assertThat(result.out()).as(result.err()).contains("\"turn\":{\"works\":true");
+        seed.stop();
     }
 }

@@ -145,7 +145,7 @@ public final class Seed implements AutoCloseable {
         return require(services().turnEndpoint, SeedService.TURN).toString();
     }
 
-    /** Returns the TURN passwords by user name: those of the options, or that of the generated user. */
+    /** Returns the TURN passwords by user name: those of the options, or that of the generated user, which no client is told. */
     public Map<String, String> turnUsers() {
         return services()
                 .generatedPassword

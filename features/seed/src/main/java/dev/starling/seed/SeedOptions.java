@@ -1,9 +1,11 @@
 package dev.starling.seed;
 
+import dev.starling.admission.AllowList;
 import dev.starling.admission.Refusal;
 import dev.starling.admission.ServicePolicy;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
+import dev.starling.core.Subnet;
 import dev.starling.identity.Identity;
 import dev.starling.peer.Addresses;
 import dev.starling.peer.PeerException;
@@ -13,6 +15,7 @@ import dev.starling.relay.RelayLimits;
 import dev.starling.transfer.TransitRelay;
 import dev.starling.turn.TurnLimits;
 import dev.starling.wormhole.mailbox.MailboxLimits;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -40,6 +43,15 @@ public final class SeedOptions {
     public static final RelayLimits RELAY_LIMITS =
             new RelayLimits(3600, 4096, 4096, 4096, 240, CircuitLimit.NONE, USER_BYTES_PER_SECOND);
 
+    /** The default bandwidth limit for all users of one of those services together, as a multiple of the limit for each. */
+    public static final int USERS_AT_FULL_RATE = 32;
+
+    /** The default bandwidth limit for all clients of the mailbox server together, in bytes per second. */
+    public static final long MAILBOX_BYTES_PER_SECOND = 4 << 20;
+
+    private static final ServicePolicy OPEN_AND_BOUNDED =
+            new ServicePolicy(AllowList.OPEN, USERS_AT_FULL_RATE * USER_BYTES_PER_SECOND);
+
     /** The capacity of the mailbox's WebSocket server, which is also the default limit. */
     public static final int MAILBOX_CONNECTIONS = 2000;
 
@@ -54,14 +66,15 @@ public final class SeedOptions {
     final Map<String, String> turnUsers = new LinkedHashMap<>();
     Optional<String> turnSecret = Optional.empty();
     RelayLimits relayLimits = RELAY_LIMITS;
-    ServicePolicy relayPolicy = ServicePolicy.OPEN;
+    ServicePolicy relayPolicy = OPEN_AND_BOUNDED;
     TurnLimits turnLimits = TurnLimits.DEFAULT.bytesPerSecond(USER_BYTES_PER_SECOND);
-    ServicePolicy turnPolicy = ServicePolicy.OPEN;
+    ServicePolicy turnPolicy = OPEN_AND_BOUNDED;
+    final List<Subnet> turnPrivateNetworks = new ArrayList<>();
     MailboxLimits mailboxLimits = MailboxLimits.DEFAULT;
     int mailboxConnections = MAILBOX_CONNECTIONS;
-    ServicePolicy mailboxPolicy = ServicePolicy.OPEN;
+    ServicePolicy mailboxPolicy = new ServicePolicy(AllowList.OPEN, MAILBOX_BYTES_PER_SECOND);
     TransitRelay.Settings transit = new TransitRelay.Settings(
-            TransitRelay.Settings.CONNECTIONS_DEFAULT, USER_BYTES_PER_SECOND, ServicePolicy.OPEN);
+            TransitRelay.Settings.CONNECTIONS_DEFAULT, USER_BYTES_PER_SECOND, OPEN_AND_BOUNDED);
     BooleanSupplier publishesTurnUser = () -> relayPolicy.allowed().isOpen();
     Consumer<Refusal> refusals = refusal -> log().log(System.Logger.Level.DEBUG, refusal);
     Consumer<String> warnings = text -> log().log(System.Logger.Level.WARNING, text);
@@ -165,6 +178,12 @@ public final class SeedOptions {
         return this;
     }
 
+    /** Lets every TURN client exchange datagrams with the machines of a private network. By default, the seed relays into none. */
+    public SeedOptions turnPrivateNetwork(Subnet network) {
+        turnPrivateNetworks.add(network);
+        return this;
+    }
+
     /** Adds a TURN user. A seed without users and without a {@linkplain #turnSecret secret} generates one user. */
     public SeedOptions turnUser(String name, String password) {
         turnUsers.put(name, password);
@@ -178,8 +197,8 @@ public final class SeedOptions {
     }
 
     /**
-     * Decides for each request whether a peer that asks for the seed's services receives the generated TURN user. By default
-     * it does, unless these options give the relay an allow-list. The condition runs on any thread.
+     * Decides whether a seed without TURN users issues credentials for 12 hours to each peer that asks, and accepts those that it has
+     * issued. By default it does, unless these options give the relay an allow-list. The condition runs on any thread.
      */
     public SeedOptions publishTurnUser(BooleanSupplier condition) {
         publishesTurnUser = Objects.requireNonNull(condition, "condition");

@@ -6,6 +6,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.dht.Dht;
 import dev.starling.dht.DhtOptions;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.PeerId;
 import dev.starling.identity.Hashes;
 import dev.starling.net.HostAddresses;
 import dev.starling.net.web.MailboxWebServer;
@@ -14,6 +15,7 @@ import dev.starling.peer.DrainReport.CutOff;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
+import dev.starling.peer.bootstrap.NoticeBoard;
 import dev.starling.peer.bootstrap.ServiceDirectory;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.Listening;
@@ -26,10 +28,11 @@ import dev.starling.reach.RelayService;
 import dev.starling.transfer.Mailboxes;
 import dev.starling.transfer.TransitRelay;
 import dev.starling.transfer.address.MailboxUrl;
+import dev.starling.turn.TurnCredentials;
 import dev.starling.turn.TurnServerMachine;
 import dev.starling.turn.TurnUsers;
 import java.io.IOException;
-import java.util.Arrays;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
@@ -42,6 +45,8 @@ final class SeedServices {
     static final String REALM = "starling";
 
     private static final int PASSWORD_BYTES = 18;
+    /** Clients renew their credentials every hour, and a browser keeps those that it got when it opened its page. */
+    private static final Duration CREDENTIAL_LIFETIME = Duration.ofHours(12);
 
     final Peer peer;
     final List<Endpoint> endpoints;
@@ -61,6 +66,7 @@ final class SeedServices {
     private final SeedPorts ports;
     private final Optional<VirtualHost> simulated;
     private Optional<MailboxWebServer> webServer = Optional.empty();
+    private Optional<String> issuingSecret = Optional.empty();
 
     SeedServices(
             Peer peer,
@@ -99,6 +105,7 @@ final class SeedServices {
         }
         if (relay.isPresent()) {
             ServiceDirectory.serve(peer, this::directory);
+            NoticeBoard.serve(peer);
         }
     }
 
@@ -145,19 +152,24 @@ final class SeedServices {
     }
 
     private TurnServerMachine turnMachine(IpAddress ip) {
-        Map<String, String> users = options.turnUsers;
-        if (users.isEmpty() && options.turnSecret.isEmpty()) {
-            // The password derives from the identity, so that it lasts as long as the seed's key.
-            byte[] digest = Hashes.sha256(
-                    peer.identity().sign(Bytes.utf8("starling turn user").toArray()));
-            String password = Base64.getUrlEncoder().encodeToString(Arrays.copyOf(digest, PASSWORD_BYTES));
+        TurnUsers users = new TurnUsers(REALM, options.turnUsers, options.turnSecret);
+        if (options.turnUsers.isEmpty() && options.turnSecret.isEmpty()) {
+            String password = derive("starling turn operator");
             generatedPassword = Optional.of(password);
-            users = Map.of(REALM, password);
+            issuingSecret = Optional.of(derive("starling turn secret"));
+            users = TurnUsers.issuing(REALM, Map.of(REALM, password), issuingSecret.get(), options.publishesTurnUser);
         }
-        TurnServerMachine machine = new TurnServerMachine(
-                new TurnUsers(REALM, users, options.turnSecret), options.turnLimits, ip, localAddresses());
+        TurnServerMachine machine = new TurnServerMachine(users, options.turnLimits, ip, localAddresses());
+        machine.allowPrivatePeers(options.turnPrivateNetworks);
         machine.configure(options.turnLimits, options.turnPolicy);
         return machine;
+    }
+
+    /** Returns a secret that lasts as long as the seed's key. */
+    private String derive(String purpose) {
+        return Base64.getUrlEncoder()
+                .encodeToString(Hashes.hkdfSha256(
+                        peer.identity().seed().toArray(), Bytes.utf8(purpose).toArray(), PASSWORD_BYTES));
     }
 
     private void startTransit() {
@@ -202,14 +214,20 @@ final class SeedServices {
         return Optional.of(new Endpoint(endpoints.getFirst().ip(), port));
     }
 
-    private ServiceDirectory directory() {
-        Optional<String> password = generatedPassword.filter(any -> options.publishesTurnUser.getAsBoolean());
+    private ServiceDirectory directory(PeerId caller) {
+        long expirySeconds = Duration.ofMillis(ProtocolHost.of(peer).eventLoop().epochMs())
+                .plus(CREDENTIAL_LIFETIME)
+                .toSeconds();
+        TurnCredentials turn = issuingSecret
+                .filter(any -> options.publishesTurnUser.getAsBoolean())
+                .map(secret -> TurnUsers.issue(caller.toString(), expirySeconds, secret))
+                .orElse(new TurnCredentials("", ""));
         return new ServiceDirectory(
                 mailboxEndpoint.map(Endpoint::port).orElse(0),
                 transitEndpoint.map(Endpoint::port).orElse(0),
                 stunEndpoint.map(Endpoint::port).orElse(0),
-                password.isPresent() ? REALM : "",
-                password.orElse(""));
+                turn.user(),
+                turn.password());
     }
 
     /** Stops the services. During a drain, the result completes when the lost TURN allocations have been reported. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.admission.ServicePolicy;
 import dev.starling.core.Bytes;
+import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.dht.Dht;
 import dev.starling.documents.Documents;
@@ -18,6 +19,7 @@ import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
 import dev.starling.peer.World;
+import dev.starling.peer.bootstrap.SeedTurnUser;
 import dev.starling.peer.bootstrap.ServiceDirectory;
 import dev.starling.sim.Absent;
 import dev.starling.sim.NatKind;
@@ -27,6 +29,7 @@ import dev.starling.topics.Topic;
 import dev.starling.transfer.IncomingTransfer;
 import dev.starling.transfer.OutgoingTransfer;
 import dev.starling.transfer.Transfers;
+import dev.starling.turn.TurnCredentials;
 import dev.starling.webrtc.ChannelOptions;
 import dev.starling.webrtc.PeerConnection;
 import dev.starling.webrtc.WebRtc;
@@ -36,6 +39,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -241,7 +245,7 @@ final class SeedTest {
             Peer ann = real.peer(options -> options.bootstrap(seed.address()));
             ServiceDirectory services =
                     ServiceDirectory.query(ann.connect(seed.peer().peerId(), TIMEOUT), TIMEOUT);
-            assertThat(seed.turnUsers()).containsEntry(services.turnUser(), services.turnPassword());
+            assertThat(services.turnUser()).endsWith(":" + ann.peerId());
             sendText(seed, ann, real.peer(options -> {}));
             seed.close();
             Seed again = Seed.start(
@@ -250,6 +254,33 @@ final class SeedTest {
                             .port(SeedService.MAILBOX, services.mailboxPort())
                             .port(SeedService.TRANSIT, services.transitPort()));
             assertThat(again.mailboxUrl()).isEqualTo(seed.mailboxUrl());
+        }
+    }
+
+    @Test
+    void issued_turn_credentials_are_renewed_expire_and_end_when_they_are_withdrawn() {
+        AtomicBoolean open = new AtomicBoolean(true);
+        Seed seed = Seed.start(world, options -> options.publishTurnUser(open::get));
+        SeedTurnUser user = new SeedTurnUser(Endpoint.parse(seed.turnAddress()));
+        world.peer(options -> options.srp(false).bootstrap(seed.address()).protocol(user));
+        world.run(Duration.ofSeconds(5));
+        TurnCredentials first = user.current().orElseThrow();
+        assertThat(seed.turnUsers()).doesNotContainValue(first.password());
+        assertThat(allocates(seed, first)).isTrue();
+
+        world.run(Duration.ofHours(13));
+        assertThat(allocates(seed, first)).isFalse();
+        assertThat(allocates(seed, user.current().orElseThrow())).isTrue();
+        open.set(false);
+        assertThat(allocates(seed, user.current().orElseThrow())).isFalse();
+    }
+
+    private boolean allocates(Seed seed, TurnCredentials user) {
+        try (Peer peer = world.peer(options -> options.srp(false))) {
+            return WebRtc.open(peer, options -> options.turn(seed.turnAddress(), user.user(), user.password()))
+                    .offer()
+                    .localDescription()
+                    .contains("typ relay");
         }
     }
 }

@@ -5,11 +5,13 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Addresses;
 import dev.starling.peer.PeerException;
 import dev.starling.peerstore.PeerBook;
+import dev.starling.turn.TurnCredentials;
 import dev.starling.webrtc.loop.IceServers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /** The settings of {@link WebRtc}. No STUN or TURN server is used unless it is named here. Not thread-safe. */
@@ -45,7 +47,16 @@ public final class WebRtcOptions {
      * @throws PeerException with {@code BAD_ADDRESS} for anything else
      */
     public WebRtcOptions turn(String address, String user, String password) {
-        turnServers.add(new IceServers.Turn(server("turn:", address), user, password));
+        return turn(address, () -> Optional.of(new TurnCredentials(user, password)));
+    }
+
+    /**
+     * Like {@link #turn(String, String, String)}, with credentials that expire.
+     *
+     * @param credentials called for each new connection, which does not use the server if the result is empty; it must not block
+     */
+    public WebRtcOptions turn(String address, Supplier<Optional<TurnCredentials>> credentials) {
+        turnServers.add(new IceServers.Turn(server("turn:", address), credentials));
         return this;
     }
 

@@ -58,7 +58,8 @@ public final class AllowList {
         return new AllowList(peers, networks, entries.isEmpty());
     }
 
-    private static Subnet network(String text) {
+    /** Parses an IP address or a network in CIDR notation, or throws an {@link IllegalArgumentException}. */
+    public static Subnet network(String text) {
         int slash = text.indexOf('/');
         IpAddress ip = IpAddress.parse(slash < 0 ? text : text.substring(0, slash));
         return new Subnet(ip, slash < 0 ? (ip.v4() ? 32 : 128) : Integer.parseInt(text.substring(slash + 1)));

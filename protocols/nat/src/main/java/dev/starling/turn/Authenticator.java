@@ -65,7 +65,7 @@ final class Authenticator {
         if (!nonces.isFresh(nonce.get(), from, env)) {
             return new Rejected(TurnCodec.STALE_NONCE, "Stale Nonce", true);
         }
-        return new Authenticated(new User(TurnUsers.account(name.get()), from.ip()), key.get());
+        return new Authenticated(new User(users.account(name.get()), from.ip()), key.get());
     }
 
     /** Returns the REALM and NONCE attributes that an unauthenticated client needs for its next request. */

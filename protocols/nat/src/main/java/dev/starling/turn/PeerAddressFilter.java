@@ -2,8 +2,10 @@ package dev.starling.turn;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
+import dev.starling.core.Subnet;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -12,7 +14,11 @@ import java.util.Set;
  * The machine's other addresses are forbidden.
  */
 final class PeerAddressFilter {
+    private static final int IPV6_LINK_BITS = 64;
+
     private IpAddress relayAddress;
+    /** The private networks that the operator has opened to clients. */
+    private List<Subnet> opened = List.of();
     /** The addresses of the server's sockets and of its machine. */
     private final Set<IpAddress> listening = new HashSet<>();
 
@@ -34,14 +40,18 @@ final class PeerAddressFilter {
         }
     }
 
+    void open(List<Subnet> networks) {
+        opened = List.copyOf(networks);
+    }
+
     IpAddress relayAddress() {
         return relayAddress;
     }
 
     /**
-     * Returns whether a peer address is allowed. A server in a private network also serves private addresses, and a
-     * server on loopback also serves its own machine. As in coturn, link-local addresses are forbidden, unless the
-     * server itself has one, because cloud providers run their metadata services there.
+     * Returns whether a peer address is allowed. An internal address must be in an opened network, even if the server has one itself,
+     * because a router may forward public ports to the server. A server on loopback also serves its own machine. As in coturn, link-local
+     * addresses are forbidden, unless the server itself has one, because cloud providers run their metadata services there.
      */
     boolean allows(IpAddress named) {
         IpAddress peer = named.unwrapIpv4();
@@ -51,7 +61,13 @@ final class PeerAddressFilter {
                 && (!isLinkLocal(peer) || isLinkLocal(relayAddress))
                 && (peer.equals(relayAddress) || relayAddress.isLoopback() || !listening.contains(peer))
                 && (!peer.isLoopback() || relayAddress.isLoopback())
-                && (!peer.isPrivate() || relayAddress.isPrivate() || relayAddress.isLoopback());
+                && (peer.equals(relayAddress) || !isInternal(peer) || opened.stream().anyMatch(network -> network.contains(peer)));
+    }
+
+    /** IPv6 has no NAT, so the server's neighbours behind its firewall have global addresses. */
+    private boolean isInternal(IpAddress peer) {
+        return peer.isPrivate()
+                || (!peer.v4() && !peer.isLoopback() && new Subnet(relayAddress, IPV6_LINK_BITS).contains(peer));
     }
 
     /** Tests for 169.254/16 or fe80::/10. */

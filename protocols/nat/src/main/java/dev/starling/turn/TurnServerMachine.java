@@ -9,6 +9,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.core.Machine;
+import dev.starling.core.Subnet;
 import dev.starling.stun.StunAttribute;
 import dev.starling.stun.StunCodec;
 import dev.starling.stun.StunMessage;
@@ -108,6 +109,11 @@ public final class TurnServerMachine implements Machine<DatagramInput<Void>, Dat
         this.limits = limits;
         requestRates = requestRates(limits);
         dataRates = dataRates(limits);
+    }
+
+    /** Lets clients exchange datagrams with peers in these private networks. By default, the server relays into none. */
+    public void allowPrivatePeers(List<Subnet> networks) {
+        peerFilter.open(networks);
     }
 
     private static RateTable<IpAddress> requestRates(TurnLimits limits) {

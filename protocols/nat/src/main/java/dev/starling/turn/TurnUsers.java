@@ -7,6 +7,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,8 @@ public final class TurnUsers {
     private final String realm;
     private final Map<String, Bytes> keys = new HashMap<>();
     private final @Nullable String secret;
+    /** Whether the server still honours the credentials that it has issued; null if a web server issues them. */
+    private final @Nullable BooleanSupplier issuing;
 
     /**
      * Creates the user database of one server.
@@ -31,6 +34,27 @@ public final class TurnUsers {
      * @param secret the shared secret for time-limited credentials, or empty to accept only static passwords
      */
     public TurnUsers(String realm, Map<String, String> passwords, Optional<String> secret) {
+        this(realm, passwords, secret, null);
+    }
+
+    /**
+     * Creates the user database of a server that {@linkplain #issue issues} credentials to anyone who asks. They share one account, so
+     * that a client gains no quota by asking again.
+     *
+     * @param honoured whether issued credentials are accepted at the moment; it must not block
+     */
+    public static TurnUsers issuing(String realm, Map<String, String> passwords, String secret, BooleanSupplier honoured) {
+        return new TurnUsers(realm, passwords, Optional.of(secret), honoured);
+    }
+
+    /** Returns time-limited credentials for a client, which expire at a time in seconds since 1970. */
+    public static TurnCredentials issue(String client, long expirySeconds, String secret) {
+        String user = expirySeconds + ":" + client;
+        return new TurnCredentials(user, password(user, secret));
+    }
+
+    private TurnUsers(String realm, Map<String, String> passwords, Optional<String> secret, @Nullable BooleanSupplier issuing) {
+        this.issuing = issuing;
         this.realm = realm;
         this.secret = secret.orElse(null);
         passwords.forEach((name, password) -> keys.put(name, StunSeal.longTermKey(name, realm, password)));
@@ -46,7 +70,7 @@ public final class TurnUsers {
         if (known != null || secret == null) {
             return Optional.ofNullable(known);
         }
-        return expiryMs(name) > epochMs
+        return expiryMs(name) > epochMs && (issuing == null || issuing.getAsBoolean())
                 ? Optional.of(StunSeal.longTermKey(name, realm, password(name, secret)))
                 : Optional.empty();
     }
@@ -69,7 +93,10 @@ public final class TurnUsers {
     }
 
     /** Returns the account name without any expiry prefix. Quotas apply per account. */
-    static String account(String name) {
+    String account(String name) {
+        if (issuing != null) {
+            return realm;
+        }
         int colon = name.indexOf(':');
         return colon >= 0 && expiryMs(name) > 0 ? name.substring(colon + 1) : name;
     }

@@ -10,6 +10,7 @@ import dev.starling.core.DatagramInput;
 import dev.starling.core.DatagramOutput;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
+import dev.starling.core.Subnet;
 import dev.starling.stun.Bench;
 import dev.starling.stun.StunAttribute;
 import dev.starling.stun.StunCodec;
@@ -259,8 +260,11 @@ class TurnServerMachineTest {
 
     @ParameterizedTest
     @CsvSource({"10.0.0.1, 10.0.7.7, 169.254.7.7", "fd00::1, fd00::7, fe80::7"})
-    void a_server_in_a_private_network_serves_that_one_and_not_its_link(String own, String near, String onLink) {
+    void a_server_in_a_private_network_serves_that_one_only_if_it_is_named(String own, String near, String onLink) {
         PeerAddressFilter peers = new PeerAddressFilter(IpAddress.parse(own), List.of());
+        assertThat(peers.allows(IpAddress.parse(near))).isFalse();
+        assertThat(peers.allows(IpAddress.parse(own))).as("other allocations").isTrue();
+        peers.open(List.of(new Subnet(IpAddress.parse(own), 16), new Subnet(IpAddress.parse(onLink), 16)));
         assertThat(peers.allows(IpAddress.parse(near))).isTrue();
         assertThat(peers.allows(IpAddress.parse(onLink))).isFalse();
     }
@@ -364,7 +368,8 @@ class TurnServerMachineTest {
         PeerAddressFilter peers = new PeerAddressFilter(IpAddress.parse("2001:db8::1"), List.of());
         assertThat(peers.allows(IpAddress.parse("64:ff9b::10.0.0.1"))).isFalse();
         assertThat(peers.allows(IpAddress.parse("2002:7f00:1::1"))).isFalse();
-        assertThat(peers.allows(IpAddress.parse("2001:db8::2"))).isTrue();
+        assertThat(peers.allows(IpAddress.parse("2001:db8::2"))).as("a neighbour").isFalse();
+        assertThat(peers.allows(IpAddress.parse("2001:db8:0:1::2"))).isTrue();
     }
 
     @Test

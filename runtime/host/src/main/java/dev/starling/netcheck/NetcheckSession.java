@@ -8,6 +8,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Peer;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;
+import dev.starling.peer.bootstrap.SeedTurnUser;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.DatagramJob;
 import dev.starling.peer.link.DatagramRun;
@@ -19,6 +20,7 @@ import dev.starling.reach.Connectivity;
 import dev.starling.stun.NatCheckMachine;
 import dev.starling.stun.StunCodec;
 import dev.starling.stun.StunMessage;
+import dev.starling.turn.TurnCredentials;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -116,6 +118,23 @@ public final class NetcheckSession implements AutoCloseable {
             return Connectivity.stunServers(peer).stream()
                     .limit(NatCheckMachine.REFLECTORS_MAX)
                     .toList();
+        }
+    }
+
+    /** Asks the seeds for the credentials of a TURN server, and returns empty after a timeout. */
+    public Optional<TurnCredentials> turnUserOf(List<Multiaddr> seeds, Endpoint server) {
+        SeedTurnUser user = new SeedTurnUser(server);
+        Peer peer = world.peer(options -> {
+            options.srp(false).listenByDefault(false).protocol(user);
+            seeds.forEach(seed -> options.bootstrap(seed.toString()));
+        });
+        try (peer) {
+            Duration until = world.elapsed().plus(SEED_TIMEOUT);
+            while (user.current().isEmpty() && world.elapsed().compareTo(until) < 0) {
+                checkCancelled.run();
+                world.sleep(SLICE);
+            }
+            return user.current();
         }
     }
 

@@ -10,19 +10,14 @@ import com.microsoft.playwright.Page;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import tools.jackson.databind.JsonNode;
 
 /** Rooms over a TURN server and over a slow link. */
 final class RoomNetworkTest extends RoomFixture {
     @Test
     void y_webrtc_uses_the_turn_server_that_the_peers_offer() throws IOException {
-        JsonNode turn = starling(
-                        Host.LOCAL, "seed", "--listen", "127.0.0.1:0", "--stun-listen", "127.0.0.1:3478", "--turn")
-                .report("listening")
-                .get("turn");
-        String credentials =
-                turn.get("username").asString() + ":" + turn.get("credential").asString();
-        String ice = turn.at("/urls/0").asString().replace("turn:", "turn:" + credentials + "@");
+        starling(Host.LOCAL, "seed", "--listen", "127.0.0.1:0", "--stun-listen", "127.0.0.1:3478", "--turn", "--turn-user", "ann:secret")
+                .report("listening");
+        String ice = "turn:ann:secret@127.0.0.1:3478";
         Site site = site();
         site.putPage("", bundle("pages/relayed.mjs", "--format=esm"));
         List<Server> peers = servers(2, "lobby", "--origin", site.origin(), "--ice", ice);

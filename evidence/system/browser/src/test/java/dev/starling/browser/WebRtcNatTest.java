@@ -4,6 +4,8 @@ import static dev.starling.browser.Scripts.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Page;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,8 +20,9 @@ final class WebRtcNatTest extends WebRtcFixture {
     private static final String STUN = "stun:" + SERVER;
     private static final List<?> ICE_SERVERS = List.of(Map.of("urls", STUN));
 
-    private String turn(String field) {
-        return seed().get("turn").get(field).asString();
+    private String turnPassword() throws IOException {
+        seed();
+        return Files.readString(turnCredentials()).strip().substring("starling:".length());
     }
 
     private static void awaitWebRtcConnection(Child peer) {
@@ -37,8 +40,8 @@ final class WebRtcNatTest extends WebRtcFixture {
 
     @ParameterizedTest(name = "symmetric: {0}")
     @ValueSource(booleans = {false, true})
-    void a_data_channel_crosses_two_nats(boolean symmetric) {
-        Map<String, ?> turn = Map.of("address", SERVER, "username", turn("username"), "credential", turn("credential"));
+    void a_data_channel_crosses_two_nats(boolean symmetric) throws IOException {
+        Map<String, ?> turn = Map.of("address", SERVER, "username", "starling", "credential", turnPassword());
         Child peer = channelsHost(symmetric ? HOME_SYMMETRIC : HOME, Map.of("turn", turn), "-XX:TieredStopAtLevel=1");
         Page page = testPage(symmetric ? WEB_SYMMETRIC : WEB);
         for (Offerer offerer : Offerer.values()) {
@@ -54,7 +57,7 @@ final class WebRtcNatTest extends WebRtcFixture {
     @ParameterizedTest(name = "symmetric: {0}")
     @ValueSource(booleans = {false, true})
     void js_libp2p_in_chromium_signals_through_the_relay_and_crosses_two_nats(boolean symmetric) {
-        String ice = symmetric ? "turn:" + turn("username") + ":" + turn("credential") + "@" + SERVER : STUN;
+        String ice = symmetric ? "turn:" + SERVER : STUN;
         Child peer =
                 starling(symmetric ? HOME_SYMMETRIC : HOME, "host", "--echo", "--bootstrap", relay(), "--webrtc", ice);
         Page page = testPage(symmetric ? WEB_SYMMETRIC : WEB);

@@ -79,17 +79,9 @@ public final class InvitedBrowsers {
                     .map(endpoint -> new Endpoint(endpoint.ip(), services.stunPort()));
         }
 
-        /** Returns the seed's STUN or TURN server in the form of {@code RTCIceServer}. */
-        public Optional<Map<String, Object>> iceServer() {
-            return stun().map(at -> services.turnUser().isEmpty()
-                    ? Map.<String, Object>of("urls", "stun:" + at)
-                    : Map.<String, Object>of(
-                            "urls",
-                            "turn:" + at,
-                            "username",
-                            services.turnUser(),
-                            "credential",
-                            services.turnPassword()));
+        /** Returns the URL of the seed's TURN server if it issues credentials, and otherwise that of its STUN server. */
+        public Optional<String> iceUrl() {
+            return stun().map(at -> (services.turnUser().isEmpty() ? "stun:" : "turn:") + at);
         }
     }
 

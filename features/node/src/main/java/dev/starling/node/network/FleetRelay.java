@@ -47,7 +47,7 @@ public final class FleetRelay {
             allow(members);
             running = List.of(
                     ProtocolHost.of(peer).add(relay),
-                    ServiceDirectory.serve(peer, () -> new ServiceDirectory(0, 0, 0, "", "")));
+                    ServiceDirectory.serve(peer, _ -> new ServiceDirectory(0, 0, 0, "", "")));
         } else if (!members.equals(allowed)) {
             List<PeerId> before = allowed;
             allow(members);

@@ -9,6 +9,7 @@ import dev.starling.peer.flow.ListenIp;
 import dev.starling.peer.names.NameService;
 import dev.starling.peer.names.RepeatedLookup;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.turn.TurnCredentials;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,17 +19,13 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The configured STUN and TURN servers. A server with a host name is used as soon as it is resolved. Thread-safe. */
 public final class IceServers {
-    /** A TURN server with its long-term credentials. */
-    public record Turn(Multiaddr address, String user, String password) {
-        @Override
-        public String toString() {
-            return user + "@" + address;
-        }
-    }
+    /** A TURN server, which is left out while its credentials are empty. */
+    public record Turn(Multiaddr address, Supplier<Optional<TurnCredentials>> credentials) {}
 
     private record Lookup(RepeatedLookup running, Pending<Boolean> answered) {}
 
@@ -74,7 +71,7 @@ public final class IceServers {
                 stun.stream().flatMap(address -> endpoint(address).stream()).toList(),
                 turn.stream()
                         .flatMap(server -> endpoint(server.address())
-                                .map(at -> new IceConfig.TurnServer(at, server.user(), server.password()))
+                                .flatMap(at -> server.credentials().get().map(now -> new IceConfig.TurnServer(at, now.user(), now.password())))
                                 .stream())
                         .toList(),
                 relayOnly,

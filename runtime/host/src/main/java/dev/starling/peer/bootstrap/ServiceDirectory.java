@@ -1,5 +1,6 @@
 package dev.starling.peer.bootstrap;
 
+import dev.starling.encoding.PeerId;
 import dev.starling.encoding.ProtoReader;
 import dev.starling.encoding.ProtoWriter;
 import dev.starling.peer.Connection;
@@ -8,25 +9,25 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.Subscription;
 import java.time.Duration;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /**
  * The services of a seed, which {@code starling init} asks for. They are at the seed's own host, and port 0 means that
  * a service does not run. The format is in {@code docs/protocol/tunnels.md}.
  *
- * @param turnUser empty unless the seed lets every peer use its TURN server, which has the STUN port
+ * @param turnUser the caller's time-limited user name for the TURN server, which has the STUN port; empty unless every peer may use it
  */
 public record ServiceDirectory(int mailboxPort, int transitPort, int stunPort, String turnUser, String turnPassword) {
     /** What {@code seed --all} runs, for a seed that cannot be asked. */
     public static final ServiceDirectory ASSUMED = new ServiceDirectory(4000, 4001, 3478, "", "");
 
-    private static final String PROTOCOL = "/starling/services/1.0.0";
+    static final String PROTOCOL = "/starling/services/1.0.0";
     private static final int BYTES_MAX = 4096;
     private static final int PORT_MAX = 65_535;
 
     /** Answers each query of another peer with the current services. */
-    public static Subscription serve(Peer peer, Supplier<ServiceDirectory> services) {
-        return peer.handle(PROTOCOL, stream -> stream.write(services.get().encode()));
+    public static Subscription serve(Peer peer, Function<PeerId, ServiceDirectory> services) {
+        return peer.handle(PROTOCOL, stream -> stream.write(services.apply(stream.connection().remote()).encode()));
     }
 
     private byte[] encode() {
@@ -81,7 +82,7 @@ public record ServiceDirectory(int mailboxPort, int transitPort, int stunPort, S
 
     private static String credential(ProtoReader in) {
         String text = in.text(BYTES_MAX);
-        if (!text.matches("[A-Za-z0-9+/=_.-]*")) {
+        if (!text.matches("[A-Za-z0-9+/=_.:-]*")) {
             throw new IllegalArgumentException("invalid TURN credentials");
         }
         return text;
