@@ -144,7 +144,7 @@ public final class InitCommand extends CliCommand {
             console.note(
                     List.of(
                             "commands will use the public IPFS network to find peers and to start hole punching.",
-                            "Its nodes learn your peer id, your IP addresses, when you are online, the names of your tunnels,"
+                            "Its nodes learn your peer id, your IP addresses, when you are online,"
                                     + " and whom you look for, but no content.",
                             "Its relays carry only 2 minutes and 128 KiB, so you need a direct path. 'send' and 'pair' use"
                                     + " magic-wormhole's public servers.",

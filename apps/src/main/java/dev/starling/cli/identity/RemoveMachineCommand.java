@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         header = "Remove a machine from the fleet, permanently and everywhere.",
         description = {
-            "Each member then refuses that identity, even if it is also a paired contact. Offline members learn of it from any other member."
+            "Each member then refuses that identity, even if it is also a paired contact. Offline members learn of it from a seed or any other member."
                     + " Exits with 1 if a member has not confirmed in time; the removal still stands, and 'starling status' shows the rest.",
             "",
             "With --json one line {\"event\":\"removal\",\"name\",\"peerId\",\"unconfirmed\"}."
@@ -103,7 +103,7 @@ final class RemoveMachineCommand extends CliCommand {
                 () -> unconfirmed.isEmpty()
                         ? "all machines have removed " + machine.name()
                         : "not confirmed yet: " + String.join(", ", unconfirmed)
-                                + "\nthey apply the removal when they reach a member that knows it, so keep 'starling up' running");
+                                + "\nthey apply the removal when they reach a seed or a member that knows it, so keep 'starling up' running");
         if (storageProblem.isPresent() && !unconfirmed.isEmpty()) {
             throw new CommandFailed("this machine has not stored the removal (" + storageProblem.get()
                     + "), so it can forget it; repair that, and run this command again");

@@ -9,13 +9,14 @@ import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** The options that decide which entries of a folder a command passes to unknown peers. */
-@OptionTraits({})
 public final class WalkOptions {
     static final String FOLLOW_LINKS = "Include the targets of symbolic links that lead out of the folder.";
 
+    @OptionTraits({})
     @Option(names = "--hidden", order = 20, description = "Include files and folders whose names begin with a dot.")
     private boolean hidden;
 
+    @OptionTraits({})
     @Option(names = "--follow-links", order = 21, description = FOLLOW_LINKS)
     private boolean followLinks;
 

@@ -11,10 +11,12 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Hashes;
 import dev.starling.identity.Identity;
+import dev.starling.net.tunnel.Tunnels;
 import dev.starling.node.fleet.CallerProof;
 import dev.starling.node.fleet.FleetState;
 import dev.starling.node.fleet.Member;
 import dev.starling.node.fleet.Membership;
+import dev.starling.node.fleet.SealedState;
 import dev.starling.node.host.CloneWarnings;
 import dev.starling.node.host.ContactLinks;
 import dev.starling.node.host.FleetRestorer;
@@ -33,6 +35,7 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.bootstrap.BootstrapStatus;
+import dev.starling.peer.bootstrap.NoticeBoard;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.reach.Ticket;
 import dev.starling.seed.Seed;
@@ -156,6 +159,34 @@ final class FleetHostTest {
         world.run(ofSeconds(3));
         assertThat(desktop.fleet().unconfirmed(laptop.peer.peerId())).isEmpty();
         assertThat(nas.service.problem()).isEmpty();
+    }
+
+    /** Starts the NAS again with the state that it had, and lets the laptop log in at once. */
+    private void assertRefusedByRestarted(Identity identity, FleetState stored) {
+        Machine again = new Machine(identity);
+        again.state = stored;
+        String address = again.peer.addresses().getFirst().toString();
+        laptop.peer.connect(Multiaddr.parse(address), ofSeconds(10));
+        assertThatThrownBy(() -> Tunnels.on(laptop.peer).service(Multiaddr.parse(address), "ssh").open())
+                .hasMessageNotContaining("timed out");
+        assertThat(again.peer.status().counters()).doesNotContainKey("host.tunnel-opened");
+        world.run(ofSeconds(2));
+        assertThat(again.state.revoked()).containsExactly(laptop.peer.peerId());
+    }
+
+    @Test
+    void a_machine_that_was_off_learns_of_a_removal_from_the_seed_before_it_admits_anyone() {
+        Identity identity = nas.peer.identity();
+        world.crash(nas.peer);
+        removeLaptop();
+        world.run(ofSeconds(2));
+        world.crash(desktop.peer);
+        // The removed machine can neither replace that notice nor read it.
+        Connection toSeed = laptop.peer.connect(seed.peer().peerId(), ofSeconds(10));
+        NoticeBoard.post(toSeed, laptop.peer.peerId(), laptop.peer.identity(), List.of(identity.peerId()), SealedState.seal(laptop.fleet()));
+        assertThat(NoticeBoard.fetch(toSeed, laptop.peer.peerId(), laptop.peer.identity(), List.of(desktop.peer.peerId()))).isEmpty();
+
+        assertRefusedByRestarted(identity, nas.state);
     }
 
     @Test

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Keeps a peer's exposed services, answers {@link AccessRequest}s and remembers delegations. This class is thread-safe. */
@@ -29,6 +30,7 @@ final class AccessServer implements HostProtocol {
     private final Map<String, Predicate<? super PeerId>> hidden = new ConcurrentHashMap<>();
 
     private final AtomicBoolean started = new AtomicBoolean();
+    private volatile Consumer<? super PeerId> beforeDecision = caller -> {};
 
     AccessServer(Peer peer) {
         this.peer = peer;
@@ -48,6 +50,21 @@ final class AccessServer implements HostProtocol {
     void hide(String prefix, Predicate<? super PeerId> members) {
         hidden.put(prefix, members);
         start();
+    }
+
+    void beforeDecision(Consumer<? super PeerId> step) {
+        beforeDecision = step;
+    }
+
+    /** Blocks until the rules are up to date for a caller. */
+    void awaitRules(PeerId caller) {
+        beforeDecision.accept(caller);
+    }
+
+    /** Returns whether no service has a name that the caller must not guess. Hidden names have a rule of their own. */
+    private boolean knowsAllNames(PeerId caller) {
+        return services.entrySet().stream()
+                .allMatch(one -> one.getValue().allows(caller) || hidden.keySet().stream().anyMatch(one.getKey()::startsWith));
     }
 
     /** Returns whether a service exists and allows a connected caller. */
@@ -130,13 +147,14 @@ final class AccessServer implements HostProtocol {
     private long decide(AccessRequest request, Stream stream) {
         PeerId caller = stream.connection().remote();
         Optional<PeerId> principal = request.principal(caller, peer.peerId());
+        principal.ifPresent(this::awaitRules);
         OptionalLong refusal = refuseIfHidden(request.name(), caller, principal);
         if (refusal.isPresent()) {
             return refusal.getAsLong();
         }
         Exposure service = services.get(request.name());
         if (service == null) {
-            return AccessResponse.UNKNOWN_SERVICE;
+            return principal.filter(this::knowsAllNames).isPresent() ? AccessResponse.UNKNOWN_SERVICE : AccessResponse.DENIED;
         }
         if (principal.isEmpty()) {
             service.reportRefusal(caller, "its delegation is invalid");

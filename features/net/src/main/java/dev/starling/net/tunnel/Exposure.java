@@ -6,18 +6,23 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.Stream;
 import dev.starling.peer.StreamHandler;
 import dev.starling.peer.Subscription;
+import dev.starling.peer.listen.HiddenProtocols;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.resumable.ResumableStream;
 import dev.starling.resumable.ResumableStreams;
+import dev.starling.resumableprotocol.ResumeCodec;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -26,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 /** A local server that other peers can use under a name, from {@link Tunnels#expose}. This class is thread-safe. */
 public final class Exposure implements AutoCloseable {
     static final String NOT_ALLOWED = "it is not among the allowed peers";
+    private static final int UNREPORTED_REFUSALS_MAX = 64;
 
     private final String name;
 
@@ -42,6 +48,8 @@ public final class Exposure implements AutoCloseable {
     private volatile Predicate<? super PeerId> allowed;
     private volatile @Nullable Subscription handler;
     private volatile @Nullable UdpTarget udp;
+    private final List<Runnable> restrictions = new CopyOnWriteArrayList<>();
+    private final AtomicInteger unreportedRefusals = new AtomicInteger();
 
     Exposure(Peer peer, String name, Predicate<? super PeerId> allowed, AccessServer access, TunnelContext context) {
         this.name = name;
@@ -82,12 +90,31 @@ public final class Exposure implements AutoCloseable {
     private void register(Peer peer, BiConsumer<PeerId, Stream> target) {
         try {
             access.add(name, this);
+            String protocol = Tunnels.protocol(name);
+            Predicate<PeerId> audience = remote -> allows(access.principalOf(remote));
+            restrictions.add(((HiddenProtocols) host).restrict(protocol, audience, this::onRefusedNegotiation));
+            restrictions.add(((HiddenProtocols) host).restrict(ResumeCodec.openProtocol(protocol), audience, remote -> {}));
             handler = ResumableStreams.on(peer)
-                    .handle(Tunnels.protocol(name), context.resumeTimeout(), stream -> serve(stream, target));
+                    .handle(protocol, context.resumeTimeout(), stream -> serve(stream, target));
         } catch (RuntimeException e) {
             close();
             throw e;
         }
+    }
+
+    /** The listeners may block, so they do not run on the event loop. */
+    private void onRefusedNegotiation(PeerId remote) {
+        if (unreportedRefusals.incrementAndGet() > UNREPORTED_REFUSALS_MAX) {
+            unreportedRefusals.decrementAndGet();
+            return;
+        }
+        host.spawn("tunnel refusal", () -> {
+            try {
+                reportRefusal(access.principalOf(remote), NOT_ALLOWED);
+            } finally {
+                unreportedRefusals.decrementAndGet();
+            }
+        });
     }
 
     boolean allows(PeerId caller) {
@@ -110,6 +137,7 @@ public final class Exposure implements AutoCloseable {
     private void serve(Stream stream, BiConsumer<PeerId, Stream> target) {
         PeerId remote = stream.connection().remote();
         PeerId caller = access.principalOf(remote);
+        access.awaitRules(caller);
         if (!admits(caller)) {
             stream.reset();
             return;
@@ -230,5 +258,6 @@ public final class Exposure implements AutoCloseable {
         if (splices.close() && registered != null) {
             registered.close();
         }
+        restrictions.forEach(Runnable::run);
     }
 }

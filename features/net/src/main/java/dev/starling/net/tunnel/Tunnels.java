@@ -148,7 +148,7 @@ public final class Tunnels {
      * that address more than the allowed peers. This method does not block.
      *
      * @param name the name of the service; see {@link #protocol}
-     * @param allowed decides who may connect, before the target is contacted. It is called on any thread, and must not
+     * @param allowed decides who may connect, before the target is contacted, and who learns the name. It is called on any thread, and must not
      *     block
      * @throws PeerException with {@code UNSUPPORTED} if the name is in use, or {@code PROTOCOL} if it is invalid
      */
@@ -189,6 +189,15 @@ public final class Tunnels {
                     .hide(start, (id, caller) -> access.allows(prefix + id.substring(start.length()), caller));
         }
         access.hide(prefix, members);
+        return this;
+    }
+
+    /**
+     * Sets a step that runs before the rules decide about a caller's new connection, for example to learn of a revocation. It runs on the
+     * thread of the request, and may block for a few seconds. This method does not block.
+     */
+    public Tunnels beforeAccess(Consumer<? super PeerId> step) {
+        access.beforeDecision(Objects.requireNonNull(step, "step"));
         return this;
     }
 

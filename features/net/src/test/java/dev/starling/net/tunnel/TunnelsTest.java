@@ -256,10 +256,30 @@ class TunnelsTest {
                 .isThrownBy(() ->
                         stranger.open(server.addresses().getFirst(), "/x/app").read());
 
+        Eventually.holds(() -> serverEvents.size() == 2);
         assertThat(serverEvents).map(TunnelEvent::kind).containsOnly(TunnelEvent.Kind.REFUSED);
         assertThat(server.status().counters()).containsEntry("host.tunnel-refused", 2L);
         // The first connection that the target sees is the allowed peer's.
         passOneByte(dial(forwarding), accept());
+    }
+
+    @Test
+    void only_an_allowed_peer_learns_the_name_of_a_tunnel() {
+        Peer friend = world.peer(options -> options.srp(false));
+        Peer stranger = world.peer(options -> options.srp(false));
+        exposure.allow(friend.peerId()::equals);
+        assertThat(protocolsSeenBy(friend)).contains("/x/app");
+        assertThat(protocolsSeenBy(stranger)).noneMatch(id -> id.contains("/x/"));
+        for (String guess : List.of("app", "other")) {
+            assertThatExceptionOfType(PeerException.class)
+                    .isThrownBy(() -> Tunnels.on(stranger).service(Ticket.of(server), guess).open())
+                    .withMessageContaining("refuses access");
+        }
+    }
+
+    private List<String> protocolsSeenBy(Peer other) {
+        Duration timeout = Duration.ofSeconds(10);
+        return other.connect(server.addresses().getFirst(), timeout).identified().await(timeout).orElseThrow().message().protocols();
     }
 
     @Test

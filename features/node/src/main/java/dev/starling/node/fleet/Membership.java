@@ -238,6 +238,10 @@ public final class Membership {
         return new Membership(fleet, lists, List.of());
     }
 
+    public boolean hasSameLists(Membership other) {
+        return lists.equals(other.lists);
+    }
+
     /** Returns the canonical encoding, which is the same on machines that know the same. */
     public Bytes encode() {
         ProtoWriter out = new ProtoWriter().bytes(1, fleet);

@@ -5,20 +5,24 @@ import dev.starling.node.fleet.FleetState;
 import dev.starling.node.fleet.Member;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.bootstrap.NoticeBoard;
+import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Keeps a host from using a machine whose removal it has missed. That machine would not tell, so other members are asked while it is dialed.
- * This class is thread-safe.
+ * Keeps a host from using or admitting a machine whose removal it has missed. That machine would not tell, so the seeds and other members are
+ * asked. One instance guards one direction. This class is thread-safe.
  *
  * <p>The host opens no service, and {@code ping}, {@code call}, {@code identify} and {@code perf} do not begin, until they have responded, or 250
  * ms after the first has. It waits at most 1 s for their connections, or 3 s before it listens at a forwarded port, and 2 s more for an
@@ -29,20 +33,49 @@ final class DialGuard {
     private static final long VALID_NS = Duration.ofSeconds(30).toNanos();
 
     private static final int ASKED_MAX = 16;
+    private static final int SEEDS_MAX = 4;
 
     private record Started(FleetInquiry inquiry, long timeNs) {}
 
     private final ProfileHost profile;
     private final PeerId member;
     private final Predicate<Connection> exchange;
-    private final Set<PeerId> silent = ConcurrentHashMap.newKeySet();
+    private final Predicate<Connection> readNotices;
+    private final Predicate<Member> decisive;
+    private final Set<String> silent = ConcurrentHashMap.newKeySet();
     private final Map<PeerId, Started> byTarget = new TreeMap<>();
 
-    /** @param member the identity for which the host acts */
-    DialGuard(ProfileHost profile, PeerId member, Predicate<Connection> exchange) {
+    /**
+     * @param member the identity for which the host acts
+     * @param exchange exchanges the state with a member, and returns whether that has succeeded
+     * @param readNotices does the same with a seed
+     * @param decisive selects the members whose response shortens the wait for the others
+     */
+    DialGuard(ProfileHost profile, PeerId member, Predicate<Connection> exchange, Predicate<Connection> readNotices, Predicate<Member> decisive) {
         this.profile = profile;
         this.member = member;
         this.exchange = exchange;
+        this.readNotices = readNotices;
+        this.decisive = decisive;
+    }
+
+    /** Discards the earlier responses, and awaits every source again. */
+    synchronized void forget() {
+        byTarget.clear();
+        silent.clear();
+    }
+
+    /** Blocks until the others have been asked about a member that calls. The host's rules then reflect their responses. */
+    void holdCaller(PeerId caller, Duration wait) {
+        FleetState state = profile.refresh().fleet();
+        if (isOtherMember(caller, state)) {
+            inquiryFor(caller, state).await(wait);
+        }
+    }
+
+    private boolean isOtherMember(PeerId peer, FleetState state) {
+        return state.self().filter(member::equals).isPresent()
+                && state.others().stream().anyMatch(one -> one.id().equals(peer));
     }
 
     /**
@@ -53,8 +86,7 @@ final class DialGuard {
      */
     void verify(PeerId target, Runnable dial, Duration wait) {
         FleetState state = requireNotRemoved(target);
-        if (state.self().filter(member::equals).isEmpty()
-                || state.others().stream().noneMatch(one -> one.id().equals(target))) {
+        if (!isOtherMember(target, state)) {
             return;
         }
         FleetInquiry inquiry = inquiryFor(target, state);
@@ -107,15 +139,39 @@ final class DialGuard {
         Set<PeerId> connected =
                 profile.peer().connections().stream().map(Connection::remote).collect(Collectors.toSet());
         String caller = profile.peer().peerId().toString();
-        List<Member> asked = state.others().stream()
+        List<FleetInquiry.Source> asked = state.others().stream()
                 .filter(one -> !one.id().equals(target))
                 .sorted(Comparator.comparing((Member one) -> !one.heldKey())
                         .thenComparing(one -> !connected.contains(one.id()))
                         .thenComparingInt(one -> Integer.reverse((one.id() + caller).hashCode())))
                 .limit(ASKED_MAX)
+                .map(one -> new FleetInquiry.Source(
+                        one.id().toString(), timeout -> one.ticket().connect(profile.peer(), timeout), exchange, decisive.test(one)))
                 .toList();
-        FleetInquiry inquiry = new FleetInquiry(profile.peer(), asked, silent, exchange);
+        FleetInquiry inquiry = new FleetInquiry(profile.peer(), seeds(target), asked, silent);
         inquiry.start();
         return new Started(inquiry, nowNs());
+    }
+
+    /** Returns the connected seeds, or else the configured ones. */
+    private List<FleetInquiry.Source> seeds(PeerId target) {
+        ProtocolHost host = ProtocolHost.of(profile.peer());
+        Map<String, Function<Duration, Connection>> dials = new LinkedHashMap<>();
+        List<HostConnection> connected = host.connections().stream()
+                .filter(one -> host.isBootstrapPeer(one.remote()))
+                .toList();
+        connected.stream()
+                .filter(one -> !one.remote().equals(target))
+                .filter(one -> !one.identified().isDone() || one.supportsProtocol(NoticeBoard.PROTOCOL))
+                .forEach(one -> dials.put("seed " + one.remote(), _ -> one));
+        if (connected.isEmpty()) {
+            host.bootstrap().forEach(address -> dials.put(address.toString(), timeout -> profile.peer().connect(address, timeout)));
+        } else {
+            silent.removeAll(dials.keySet());
+        }
+        return dials.entrySet().stream()
+                .limit(SEEDS_MAX)
+                .map(seed -> new FleetInquiry.Source(seed.getKey(), seed.getValue(), readNotices, /* decisive= */ false))
+                .toList();
     }
 }

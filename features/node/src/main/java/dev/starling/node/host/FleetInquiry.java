@@ -1,7 +1,5 @@
 package dev.starling.node.host;
 
-import dev.starling.encoding.PeerId;
-import dev.starling.node.fleet.Member;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -14,9 +12,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** One attempt to get the fleet's state from a few members. Each that fails is replaced by the next. This class is thread-safe. */
+/** One attempt to get the fleet's state from the seeds and a few members. Each that fails is replaced by the next. This class is thread-safe. */
 final class FleetInquiry {
     private static final int ASKED_AT_ONCE = 4;
     private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(10);
@@ -27,30 +26,37 @@ final class FleetInquiry {
     /** The further wait for a member that is connected, and therefore likely to respond. */
     private static final Duration EXCHANGE_WAIT = Duration.ofSeconds(2);
 
+    /**
+     * A member or a seed that may know of a removal.
+     *
+     * @param name identifies it across inquiries
+     * @param exchange gets the state over a connection, and returns whether that has succeeded
+     * @param decisive whether its response shortens the wait for the others
+     */
+    record Source(String name, Function<Duration, Connection> dial, Predicate<Connection> exchange, boolean decisive) {}
+
     private final Peer peer;
-    private final Predicate<Connection> exchange;
-    private final Deque<Member> remaining;
-    private final Set<PeerId> silent;
-    private final Set<PeerId> dialing = new HashSet<>();
+    private final List<Source> seeds;
+    private final Deque<Source> remaining;
+    private final Set<String> silent;
+    private final Set<String> dialing = new HashSet<>();
     private final Pending<Boolean> settled;
     private int exchanging;
     private boolean overdue;
     private boolean responded;
 
-    /**
-     * @param silent the members that have delayed an earlier inquiry, whose dials are not awaited again. This inquiry updates that concurrent set
-     * @param exchange exchanges the state on a connection, and returns whether that has succeeded
-     */
-    FleetInquiry(Peer peer, List<Member> members, Set<PeerId> silent, Predicate<Connection> exchange) {
+    /** @param silent the sources that have delayed an earlier inquiry, whose dials are not awaited again. This inquiry updates that concurrent set */
+    FleetInquiry(Peer peer, List<Source> seeds, List<Source> members, Set<String> silent) {
         this.peer = peer;
+        this.seeds = seeds;
         this.silent = silent;
-        this.exchange = exchange;
         remaining = new ArrayDeque<>(members);
         settled = ProtocolHost.of(peer).pending();
     }
 
     synchronized void start() {
-        peer.connections().forEach(connection -> silent.remove(connection.remote()));
+        peer.connections().forEach(connection -> silent.remove(connection.remote().toString()));
+        seeds.forEach(this::begin);
         for (int asked = 0; asked < ASKED_AT_ONCE; asked++) {
             askNext();
         }
@@ -58,32 +64,34 @@ final class FleetInquiry {
     }
 
     private void askNext() {
-        Optional.ofNullable(remaining.poll()).ifPresent(member -> {
-            dialing.add(member.id());
-            ProtocolHost.of(peer).spawn("fleet inquiry", () -> ask(member));
-        });
+        Optional.ofNullable(remaining.poll()).ifPresent(this::begin);
     }
 
-    private void ask(Member member) {
+    private void begin(Source source) {
+        dialing.add(source.name());
+        ProtocolHost.of(peer).spawn("fleet inquiry", () -> ask(source));
+    }
+
+    private void ask(Source source) {
         Connection connection;
         try {
-            connection = member.ticket().connect(peer, DIAL_TIMEOUT);
+            connection = source.dial().apply(DIAL_TIMEOUT);
         } catch (PeerException offline) {
-            dialEnded(member, /* connected= */ false);
+            dialEnded(source, /* connected= */ false);
             return;
         }
-        dialEnded(member, /* connected= */ true);
-        boolean success = exchange.test(connection);
+        dialEnded(source, /* connected= */ true);
+        boolean success = source.exchange().test(connection);
         exchangeEnded(success);
-        if (success) {
+        if (success && source.decisive()) {
             settleWithin(AFTER_FIRST_RESPONSE);
         }
     }
 
-    private synchronized void dialEnded(Member member, boolean connected) {
-        dialing.remove(member.id());
+    private synchronized void dialEnded(Source source, boolean connected) {
+        dialing.remove(source.name());
         if (connected) {
-            silent.remove(member.id());
+            silent.remove(source.name());
             exchanging++;
         } else {
             askNext();
@@ -119,7 +127,7 @@ final class FleetInquiry {
         settleIfDone();
     }
 
-    /** Blocks until the members have responded or failed. Those that are not connected within the given time may still respond later. */
+    /** Blocks until the sources have responded or failed. Those that are not connected within the given time may still respond later. */
     void await(Duration dialWait) {
         if (settled.await(dialWait).isEmpty()) {
             stopAwaitingDials();
@@ -127,7 +135,7 @@ final class FleetInquiry {
         }
     }
 
-    /** Returns whether no member has responded, and none is still being asked. */
+    /** Returns whether no source has responded, and none is still being asked. */
     synchronized boolean hasFailed() {
         return !responded && exchanging == 0 && dialing.isEmpty();
     }

@@ -6,10 +6,13 @@ import dev.starling.identity.Hashes;
 import dev.starling.identity.Identity;
 import dev.starling.node.fleet.CallerProof;
 import dev.starling.node.fleet.FleetState;
+import dev.starling.node.fleet.Member;
 import dev.starling.node.fleet.Membership;
+import dev.starling.node.fleet.SealedState;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
+import dev.starling.peer.bootstrap.NoticeBoard;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.serving.StreamRetirement;
@@ -29,7 +32,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Exchanges the fleet's state with each connected member, and excludes the removed machines from a host. It dials no peer, and works in
+ * Exchanges the fleet's state with each connected member, leaves removals at the seeds, and excludes the removed machines from a host. It works in
  * either world. This class is thread-safe.
  */
 public final class FleetService {
@@ -64,6 +67,9 @@ public final class FleetService {
     private final FleetState.Store store;
     private final Consumer<String> notes;
     private final DialGuard guard;
+    private final CallerGuard callers;
+    /** The visits to the seeds, by connection. */
+    private final Map<Long, Progress> bySeed = new HashMap<>();
     private final Map<Long, Progress> byConnection = new HashMap<>();
     private final Set<PeerId> excluded = new HashSet<>();
 
@@ -87,7 +93,9 @@ public final class FleetService {
         this.store = store;
         this.notes = notes;
         host = ProtocolHost.of(profile.peer());
-        guard = new DialGuard(profile, member.peerId(), this::exchangeNow);
+        guard = new DialGuard(profile, member.peerId(), this::exchangeNow, this::readNotices, _ -> true);
+        callers = new CallerGuard(host, new DialGuard(profile, member.peerId(), this::exchangeNow, this::readNotices, Member::heldKey));
+        profile.guardCallers(callers);
     }
 
     /** Applies the current state, and starts the exchanges that are due. Call this about twice a second. */
@@ -99,7 +107,9 @@ public final class FleetService {
             return;
         }
         state.membership().ifPresent(this::storeIfChanged);
+        callers.observe();
         state.active().ifPresent(this::spread);
+        state.active().ifPresent(this::visitSeeds);
     }
 
     /** Like {@link #poll}, for a host that only dials. Such a host may have another identity on purpose. */
@@ -121,7 +131,9 @@ public final class FleetService {
 
     /** Returns whether an exchange or a write is running, for which a command that ends should wait briefly. */
     public synchronized boolean isBusy() {
-        return storing || byConnection.values().stream().anyMatch(progress -> progress.running);
+        return storing
+                || byConnection.values().stream().anyMatch(progress -> progress.running)
+                || bySeed.values().stream().anyMatch(progress -> progress.running);
     }
 
     /** Returns why this host may miss or forget a removal. */
@@ -210,6 +222,65 @@ public final class FleetService {
                 progress.running = true;
                 host.spawn("fleet", () -> finish(progress, request(connection, known)));
             }
+        }
+    }
+
+    /** Reads the notices of each newly connected seed. A key holder also leaves the lists there whenever they change. */
+    private void visitSeeds(Membership known) {
+        List<HostConnection> seeds = host.connections().stream()
+                .filter(one -> host.isBootstrapPeer(one.remote()) && one.supportsProtocol(NoticeBoard.PROTOCOL))
+                .toList();
+        bySeed.keySet().retainAll(seeds.stream().map(Connection::number).collect(Collectors.toSet()));
+        boolean posts = !known.removed().isEmpty() && known.entry(member.peerId()).filter(Member::heldKey).isPresent();
+        for (Connection seed : seeds) {
+            Progress progress = bySeed.computeIfAbsent(seed.number(), _ -> new Progress());
+            boolean due = progress.failures == 0 || host.eventLoop().nowNs() >= progress.retryNs;
+            boolean current = progress.delivered.filter(last -> !posts || last.hasSameLists(known)).isPresent();
+            if (due && !progress.running && !current) {
+                progress.running = true;
+                host.spawn("fleet notices", () -> {
+                    boolean posted = !posts || postNotice(seed, known);
+                    finish(progress, readNotices(seed) && posted ? Optional.of(known) : Optional.empty());
+                });
+            }
+        }
+    }
+
+    private boolean postNotice(Connection seed, Membership known) {
+        try {
+            NoticeBoard.post(seed, profile.peer().peerId(), member, idsOf(known), SealedState.seal(known));
+            return true;
+        } catch (PeerException e) {
+            host.incrementCounter("fleet-exchange-failed");
+            return false;
+        }
+    }
+
+    private static List<PeerId> idsOf(Membership known) {
+        return known.members().stream().map(Member::id).limit(Membership.MEMBERS_MAX).toList();
+    }
+
+    /** Applies the lists that key holders have left at a seed, and returns whether the seed has responded. */
+    private boolean readNotices(Connection seed) {
+        Optional<Membership> known = profile.refresh().fleet().active();
+        if (known.isEmpty()) {
+            return false;
+        }
+        try {
+            for (Bytes notice : NoticeBoard.fetch(seed, profile.peer().peerId(), member, idsOf(known.get()))) {
+                SealedState.open(known.get().fleet(), notice).ifPresent(profile::anticipate);
+            }
+        } catch (PeerException e) {
+            return false;
+        }
+        excludeRemovedNow();
+        return true;
+    }
+
+    private synchronized void excludeRemovedNow() {
+        FleetState state = excludeRemoved();
+        if (!isOtherIdentity(state)) {
+            state.membership().ifPresent(this::storeIfChanged);
         }
     }
 

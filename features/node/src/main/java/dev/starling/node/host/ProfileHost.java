@@ -69,6 +69,7 @@ public final class ProfileHost implements TunnelHost {
     private final List<Forwarded> forwarded = new ArrayList<>();
     private @Nullable Tunnels tunnels;
     private volatile @Nullable DialGuard guard;
+    private volatile @Nullable CallerGuard callerGuard;
     private Contacts applied = Contacts.NONE;
     private Optional<Membership> unstored = Optional.empty();
     private Duration resumeTimeout = RESUME_TIMEOUT;
@@ -139,6 +140,17 @@ public final class ProfileHost implements TunnelHost {
         guard = value;
     }
 
+    void guardCallers(CallerGuard value) {
+        callerGuard = value;
+    }
+
+    private void holdCaller(PeerId caller) {
+        CallerGuard present = callerGuard;
+        if (present != null) {
+            present.hold(caller);
+        }
+    }
+
     /** Returns whether any service is offered. Without one, the host does not depend on the contacts. */
     public synchronized boolean offersServices() {
         return !offered.isEmpty();
@@ -146,7 +158,7 @@ public final class ProfileHost implements TunnelHost {
 
     synchronized Tunnels tunnels() {
         if (tunnels == null) {
-            tunnels = Tunnels.on(peer).onEvent(event -> report(TunnelNotice.of(event)));
+            tunnels = Tunnels.on(peer).onEvent(event -> report(TunnelNotice.of(event))).beforeAccess(this::holdCaller);
             tunnels.hideServices(
                     ContactNetwork.INTERNAL_PREFIX,
                     caller -> refresh().nameOf(caller).isPresent());

@@ -108,6 +108,11 @@ record DefaultProtocolHost(
     }
 
     @Override
+    public Runnable restrict(String id, Predicate<PeerId> allowed, Consumer<PeerId> refused) {
+        return host.protocols().restrict(id, allowed, refused);
+    }
+
+    @Override
     public PeerObservers observers() {
         return host.observers();
     }

@@ -61,9 +61,13 @@ final class IdentifyService implements HostProtocol {
         return (HostedConnection) connection;
     }
 
+    private IdentifyMessage message(HostConnection connection) {
+        return self.message(connection.remoteAddress(), hosted(connection).host().protocols().restrictedIds(connection.remote()));
+    }
+
     private StreamUse<?> respond(HostConnection connection) {
         hosted(connection).pushState().version = self.version();
-        return new StreamUse<>(new IdentifySender(self.message(connection.remoteAddress())), new ResponseResult());
+        return new StreamUse<>(new IdentifySender(message(connection)), new ResponseResult());
     }
 
     /** A response stays open for a round trip, in which it must not keep a host at its limit from replacing the connection. */
@@ -138,7 +142,7 @@ final class IdentifyService implements HostProtocol {
         connection.open(
                 List.of(IdentifyMessage.PUSH_PROTOCOL),
                 new StreamUse<>(
-                        new IdentifySender(self.message(connection.remoteAddress())), new PushResult(connection, now)));
+                        new IdentifySender(message(connection)), new PushResult(connection, now)));
     }
 
     /** Handles the result of a push. */

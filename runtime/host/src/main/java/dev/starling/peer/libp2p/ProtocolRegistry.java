@@ -35,9 +35,13 @@ import org.jspecify.annotations.Nullable;
  * {@link HostProtocol}. Methods may be called from any thread unless they state otherwise.
  */
 final class ProtocolRegistry {
+    private record Audience(Predicate<PeerId> allowed, Consumer<PeerId> refused) {}
+
     private final Map<String, InboundStreamHandler> services = new ConcurrentHashMap<>();
     /** The rules for hidden protocol ids, by their prefix. */
     private final Map<String, BiPredicate<String, PeerId>> hidden = new ConcurrentHashMap<>();
+    /** The audience of each protocol id that only some peers see. */
+    private final Map<String, Audience> restricted = new ConcurrentHashMap<>();
     /** The protocols whose {@code begin} has been called. */
     private final List<HostProtocol> started = new CopyOnWriteArrayList<>();
     /** The protocols that were added and are waiting for {@code begin}. */
@@ -76,6 +80,12 @@ final class ProtocolRegistry {
         hidden.put(prefix, visible);
     }
 
+    Runnable restrict(String id, Predicate<PeerId> allowed, Consumer<PeerId> refused) {
+        Audience audience = new Audience(allowed, refused);
+        restricted.putIfAbsent(id, audience);
+        return () -> restricted.remove(id, audience);
+    }
+
     /** Returns a setup that negotiates a hidden protocol only if the connection's peer may see it. */
     ConnectionSetup restrict(ConnectionSetup setup, Supplier<PeerId> remote) {
         Predicate<String> supported = setup.supported().and(id -> isVisible(id, remote));
@@ -89,6 +99,11 @@ final class ProtocolRegistry {
                     return false;
                 }
             }
+            Audience audience = restricted.get(id);
+            if (audience != null && !audience.allowed().test(remote.get())) {
+                audience.refused().accept(remote.get());
+                return false;
+            }
             return true;
         } catch (RuntimeException e) {
             failed.accept("the access rule of " + id, e);
@@ -96,10 +111,30 @@ final class ProtocolRegistry {
         }
     }
 
-    /** Returns the sorted protocol ids to advertise. */
+    private boolean isHidden(String id) {
+        return hidden.keySet().stream().anyMatch(id::startsWith);
+    }
+
+    /** Returns the sorted restricted ids that a peer may see, in addition to {@link #ids}. */
+    List<String> restrictedIds(PeerId remote) {
+        List<String> visible = new ArrayList<>();
+        restricted.forEach((id, audience) -> {
+            try {
+                if (serves(id) && !isHidden(id) && audience.allowed().test(remote)) {
+                    visible.add(id);
+                }
+            } catch (RuntimeException e) {
+                failed.accept("the access rule of " + id, e);
+            }
+        });
+        visible.sort(null);
+        return visible;
+    }
+
+    /** Returns the sorted protocol ids to advertise to every peer. */
     List<String> ids() {
         return services.keySet().stream()
-                .filter(id -> hidden.keySet().stream().noneMatch(id::startsWith))
+                .filter(id -> !isHidden(id) && !restricted.containsKey(id))
                 .sorted()
                 .toList();
     }

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /**
  * This host's identify information. Each remote peer receives only the addresses that it can use. It is written on the
@@ -95,11 +96,16 @@ public final class LocalIdentifyInfo {
 
     /** Returns the identify message for a connection with this remote address. */
     public IdentifyMessage message(Multiaddr observed) {
+        return message(observed, List.of());
+    }
+
+    /** Like {@link #message(Multiaddr)}, with protocol ids that only this connection's peer may see. */
+    public IdentifyMessage message(Multiaddr observed, List<String> restricted) {
         Advertisement advertisement = addresses.to(NetworkScope.at(observed));
         return new IdentifyMessage(
                 Optional.of(PublicKey.ed25519(identity.publicKey())),
                 advertisement.addresses(),
-                protocols,
+                restricted.isEmpty() ? protocols : Stream.concat(protocols.stream(), restricted.stream()).toList(),
                 Optional.of(observed),
                 Optional.of(PROTOCOL_VERSION),
                 Optional.of(agent),
