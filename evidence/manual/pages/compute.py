@@ -13,6 +13,7 @@ def volunteer_a_computer(network: Network) -> None:
     desktop, laptop = network.lan('desktop', 'laptop')
     # The owner would otherwise finish the samples before a volunteer has started.
     job = desktop.start_shell(network.page.command('--out primes/', 'desktop') + ' --cores 0 --copies 1')
+    network.placeholders.update(VALUE=job.prints(r'STARLING_SECRET=(\w+) '))
     volunteer = laptop.start('volunteer --mdns')
     job.exits(seconds=400)
     desktop.has('primes/1000000.txt', b'78498\n')
@@ -21,7 +22,7 @@ def volunteer_a_computer(network: Network) -> None:
 
 def volunteer_at_night(network: Network) -> None:
     desktop, laptop = network.lan('desktop', 'laptop')
-    job = desktop.start_shell(network.page.command('--out primes/', 'desktop') + ' --cores 0 --copies 1')
+    job = desktop.start_shell(network.page.command('--out primes/', 'desktop') + ' --cores 0 --copies 1 --open')
     address = job.prints(r'--bootstrap (\S+)\s')
     # In this time zone, it is the hour after midnight.
     zone = 'TZ=Etc/GMT$(printf %+d $((($(date -u +%-H) + 12) % 24 - 12))) '

@@ -9,9 +9,11 @@ import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
+import dev.starling.cli.session.Admission;
 import dev.starling.cli.session.DiscoveryOptions;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
+import dev.starling.cli.session.SecretOptions;
 import dev.starling.cli.transfer.WalkOptions;
 import dev.starling.compute.Limits;
 import dev.starling.compute.ProgramRefused;
@@ -59,7 +61,7 @@ import picocli.CommandLine.Parameters;
                     + " result to stdout. It runs in a sandbox and gives the same result on every"
                     + " computer. Run the same command again to resume.",
             "",
-            "Volunteers join with 'starling volunteer' and can see the program and the inputs. A"
+            "Volunteers join with the printed invitation, and can see the program and the inputs. A"
                     + " result is accepted when two volunteers agree, or"
                     + " when it comes from one with a good record. If two disagree, this computer computes the result itself.",
             "",
@@ -76,7 +78,7 @@ public final class ComputeCommand extends CliCommand {
     private static final int PROGRAM_FILE_BYTES_MAX = 256 << 20;
     private static final int COPIES_MAX = 9;
     private static final Set<String> WITH_OTHERS =
-            Set.of("--copies", "--page", "--bootstrap", "--listen", "--mdns", "--private");
+            Set.of("--copies", "--page", "--bootstrap", "--listen", "--mdns", "--private", "--open");
     /** The time after which a missing connection is reported. */
     private static final Duration CONNECT_WARNING_DELAY = Duration.ofSeconds(10);
 
@@ -152,6 +154,9 @@ public final class ComputeCommand extends CliCommand {
     private Long fuel = Limits.DEFAULT.fuel();
 
     @Mixin
+    private final SecretOptions secrets = new SecretOptions();
+
+    @Mixin
     private final WalkOptions walk = new WalkOptions();
 
     public ComputeCommand(Shell shell) {
@@ -161,6 +166,7 @@ public final class ComputeCommand extends CliCommand {
     @Override
     public void checkValues() {
         settings.check(this);
+        secrets.check(this);
         if (copies != null && (copies < 1 || copies > COPIES_MAX)) {
             throw usage("--copies must be from 1 to " + COPIES_MAX + ", not " + copies);
         }
@@ -272,8 +278,10 @@ public final class ComputeCommand extends CliCommand {
             Console console, byte[] program, JobOptions options, DistributedUnits units, JobReporter report)
             throws IOException {
         Path folder = given(out, "");
+        // The result folder names the job, so a resumed one has the same secret.
+        Admission admission = VolunteerCommand.admission(secrets, this, console, folder.toRealPath().toString());
         try (HostSession session = session(console, folder);
-                Jobs jobs = Jobs.on(session.peer());
+                Jobs jobs = Jobs.on(session.peer(), VolunteerCommand.accessOf(admission));
                 Job job = jobs.prepare(program, units, options)) {
             int port = session.peer().addresses().stream()
                     .flatMap(address -> address.endpoint().stream())
@@ -285,7 +293,7 @@ public final class ComputeCommand extends CliCommand {
                     .write(folder);
             units.recall(job);
             job.begin();
-            String invitation = invitation(session.peer());
+            String invitation = invitation(session.peer(), admission);
             console.note("volunteers can join with  " + invitation);
             int needed = copies == null ? 2 : copies;
             if (options.cores() == 0 && needed > 1) {
@@ -355,9 +363,9 @@ public final class ComputeCommand extends CliCommand {
     }
 
     /** Returns the command that volunteers run to join. */
-    private static String invitation(Peer peer) {
+    private static String invitation(Peer peer, Admission admission) {
         JoinAddresses join = JoinAddresses.of(peer);
-        return "starling volunteer " + join.options()
+        return admission.invitation("volunteer " + join.options())
                 + switch (join.scope()) {
                     case INTERNET -> "";
                     case LOCAL_NETWORK -> "  # in this network only; other networks need a 'starling seed --relay'";

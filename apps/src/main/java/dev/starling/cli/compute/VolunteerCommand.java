@@ -6,19 +6,26 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
+import dev.starling.cli.session.Admission;
 import dev.starling.cli.session.DiscoveryOptions;
 import dev.starling.cli.session.DrainOptions;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
+import dev.starling.cli.session.SecretOptions;
 import dev.starling.display.SizeText;
 import dev.starling.node.jobs.DailyTimeRange;
 import dev.starling.node.jobs.IdleMonitor;
+import dev.starling.node.profile.NameFolder;
+import dev.starling.node.profile.UserFolders;
 import dev.starling.programs.jobs.Employment;
+import dev.starling.programs.jobs.JobAccess;
 import dev.starling.programs.jobs.Volunteer;
 import dev.starling.programs.jobs.VolunteerOptions;
+import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -30,7 +37,7 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
         header = "Donate this computer's idle time to other people's jobs.",
         description = {
-            "Computes for any connected peer that runs 'starling compute'. Programs run in a sandbox without access to files or the"
+            "Computes for the 'starling compute' whose invitation you run, or with --open for any open job. Programs run in a sandbox without access to files or the"
                     + " network. Ctrl-C stops them at once; finished work is still credited.",
             "",
             "Pauses while other programs keep the computer busy, and while it runs on battery.",
@@ -39,8 +46,8 @@ import picocli.CommandLine.TypeConversionException;
                     + " and at the end {\"event\":\"summary\",\"jobs\",\"done\",\"credit\"}."
         },
         footer = {
-            "  starling volunteer --mdns",
-            "  starling volunteer --bootstrap /ip4/192.0.2.7/tcp/9001 --hours 22:00-07:00 --cores 2"
+            "  STARLING_SECRET=… starling volunteer --mdns",
+            "  starling volunteer --open --bootstrap /ip4/192.0.2.7/tcp/9001 --hours 22:00-07:00 --cores 2"
         })
 public final class VolunteerCommand extends CliCommand {
     private static final int CORES_MAX = 1_024;
@@ -77,6 +84,9 @@ public final class VolunteerCommand extends CliCommand {
     private boolean always;
 
     @Mixin
+    private final SecretOptions secrets = new SecretOptions();
+
+    @Mixin
     private final DiscoveryOptions company = new DiscoveryOptions();
 
     @Mixin
@@ -93,6 +103,7 @@ public final class VolunteerCommand extends CliCommand {
     @Override
     public void checkValues() {
         settings.check(this);
+        secrets.check(this);
         int parallelism = parallelism();
         if (parallelism < 1 || parallelism > CORES_MAX) {
             throw usage("--cores must be from 1 to " + CORES_MAX + ", not " + parallelism);
@@ -111,14 +122,20 @@ public final class VolunteerCommand extends CliCommand {
         int parallelism = parallelism();
         VolunteerOptions options = new VolunteerOptions(parallelism, memory, VolunteerOptions.DEFAULT.time());
         JobPrinter printer = new JobPrinter(console);
+        Optional<Admission> given = secrets.given(this);
+        Admission admission = given.orElseGet(() -> admission(secrets, this, console, "volunteer"));
         try (HostSession session = HostSession.open(shell(), console, settings, company::apply);
-                Volunteer volunteer = Volunteer.on(session.peer(), options, printer::onJob)) {
+                Volunteer volunteer = Volunteer.on(session.peer(), accessOf(admission), options, printer::onJob)) {
             session.drainOnSigterm(new DrainOptions());
             console.note(
                     company.hasBootstrap()
                             ? "offering " + parallelism + (parallelism == 1 ? " core" : " cores")
                                     + "; press Ctrl-C to stop"
                             : "waiting for jobs; press Ctrl-C to stop");
+            if (given.isEmpty()) {
+                console.note("without a job's invitation or --open, only jobs that start like this can use this computer:  "
+                        + admission.invitation("compute …"));
+            }
             if (company.isIsolated()) {
                 console.note(
                         "only jobs on this machine can find this volunteer; for others, add --mdns for the local network, or the --bootstrap option that"
@@ -137,6 +154,18 @@ public final class VolunteerCommand extends CliCommand {
             }
         }
         return 0;
+    }
+
+    /** A job stores nothing under its secret, so without a profile, as in a container, one for this run is enough. */
+    static Admission admission(SecretOptions secrets, CliCommand command, Console console, String name) {
+        return UserFolders.of(command.shell().environment()).isPresent()
+                ? secrets.resolve(command, console, NameFolder.Kind.JOB, name)
+                : secrets.given(command)
+                        .orElseGet(() -> new Admission(Optional.of(NameFolder.newSecret(new SecureRandom())), Admission.Source.NEW));
+    }
+
+    static JobAccess accessOf(Admission admission) {
+        return admission.secret().map(JobAccess::withSecret).orElse(JobAccess.OPEN);
     }
 
     /** Pauses and resumes computing, so that the computer's owner has priority. */

@@ -100,7 +100,7 @@ class ComputeCommandTest {
             "1",
             "--json"
         };
-        Result first = Cli.run(arguments);
+        Result first = atHome().call(arguments);
         assertThat(first.exitCode()).as(first.err()).isEqualTo(1);
         assertThat(first.err()).contains("starling volunteer --bootstrap /ip4/127.0.0.1/tcp/");
         assertThat(first.lines())
@@ -108,7 +108,7 @@ class ComputeCommandTest {
                         "{\"event\":\"failed-unit\",\"unit\":\"word\",\"reason\":\"the program exited with code 2: a number is wanted\"}")
                 .endsWith("{\"event\":\"summary\",\"units\":2,\"done\":1,\"failed\":1,\"computations\":2}");
         Files.writeString(inputs.resolve("word"), "100");
-        assertThat(Cli.run(arguments).lines())
+        assertThat(atHome().call(arguments).lines())
                 .containsExactly("{\"event\":\"summary\",\"units\":2,\"done\":2,\"failed\":0,\"computations\":1}");
         assertThat(folder.resolve("out/word")).hasContent("25");
     }
@@ -118,14 +118,14 @@ class ComputeCommandTest {
         String lines =
                 Files.writeString(folder.resolve("numbers.jsonl"), "10\n100\n").toString();
         String out = folder.resolve("out").toString();
-        Cli.Running job = new Cli().start("compute", PRIMES, "--inputs", lines, "--out", out, "--cores", "0", "--json");
+        Cli.Running job = atHome().start("compute", PRIMES, "--inputs", lines, "--out", out, "--cores", "0", "--json");
         job.until("needs 2 volunteers");
         Matcher invitation =
-                Pattern.compile("volunteer --bootstrap (\\S+/p2p/\\w+)").matcher(job.notes());
+                Pattern.compile("STARLING_SECRET=(\\w+) starling volunteer --bootstrap (\\S+/p2p/\\w+)").matcher(job.notes());
         assertThat(invitation.find()).isTrue();
-        String[] volunteer = {"volunteer", "--always", "--cores", "1", "--bootstrap", invitation.group(1)};
-        Cli.Running first = new Cli().start(volunteer);
-        Cli.Running second = new Cli().start(volunteer);
+        String[] volunteer = {"volunteer", "--always", "--cores", "1", "--bootstrap", invitation.group(2)};
+        Cli.Running first = new Cli().variable("STARLING_SECRET", invitation.group(1)).start(volunteer);
+        Cli.Running second = new Cli().variable("STARLING_SECRET", invitation.group(1)).start(volunteer);
         try {
             job.until("\"summary\"", Duration.ofMinutes(4));
             Result result = job.end();
@@ -224,7 +224,7 @@ class ComputeCommandTest {
     @Test
     @Tag("system")
     void a_volunteer_without_a_way_to_find_jobs_says_so() throws InterruptedException {
-        Cli.Running volunteer = new Cli().start("volunteer", "--always");
+        Cli.Running volunteer = atHome().start("volunteer", "--always");
         volunteer.until("only jobs on this machine");
         assertThat(volunteer.stop().err()).contains("--mdns", "--bootstrap");
     }
@@ -237,16 +237,20 @@ class ComputeCommandTest {
         String at = (String) ((List<?>) Json.object(seed.firstLine()).get("relay")).getFirst();
         LocalTime now = LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.MINUTES);
         String later = now.plusHours(3) + "-" + now.plusHours(4);
-        Cli.Running volunteer = new Cli().start("volunteer", "--hours", later, "--bootstrap", at);
+        Cli.Running volunteer = new Cli().start("volunteer", "--open", "--hours", later, "--bootstrap", at);
         volunteer.until("paused: ");
         String lines =
                 Files.writeString(folder.resolve("numbers.jsonl"), "10\n").toString();
         String out = folder.resolve("out").toString();
         Cli.Running job =
-                new Cli().start("compute", PRIMES, "--inputs", lines, "--out", out, "--cores", "0", "--bootstrap", at);
+                new Cli().start("compute", PRIMES, "--inputs", lines, "--out", out, "--cores", "0", "--open", "--bootstrap", at);
         job.until("no volunteer is computing", Duration.ofSeconds(45));
         assertThat(job.stop().err()).contains("in use", "--always");
         volunteer.stop();
         seed.stop();
+    }
+
+    private Cli atHome() {
+        return new Cli().variable("STARLING_HOME", folder.resolve("profile").toString());
     }
 }

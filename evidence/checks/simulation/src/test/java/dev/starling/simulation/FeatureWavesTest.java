@@ -47,6 +47,7 @@ import dev.starling.peer.Stream;
 import dev.starling.peer.World;
 import dev.starling.programs.bittorrent.TorrentMaker;
 import dev.starling.programs.jobs.Job;
+import dev.starling.programs.jobs.JobAccess;
 import dev.starling.programs.jobs.JobOptions;
 import dev.starling.programs.jobs.JobUnits;
 import dev.starling.programs.jobs.Jobs;
@@ -357,12 +358,12 @@ class FeatureWavesTest {
         Peer owner = waves.peer();
         Peer worker = waves.peer();
         Copying work = new Copying(world);
-        Volunteer volunteer = Volunteer.on(worker, work, new VolunteerOptions(2, 1 << 30, ofHours(1)), job -> {});
+        Volunteer volunteer = Volunteer.on(worker, JobAccess.OPEN, work, new VolunteerOptions(2, 1 << 30, ofHours(1)), job -> {});
         worker.connect(owner.addresses(), TIMEOUT);
         waves.run(
                 wave -> {
                     for (boolean cancels : List.of(true, false)) {
-                        try (Job job = Jobs.on(owner, work)
+                        try (Job job = Jobs.on(owner, JobAccess.OPEN, work)
                                 .submit(
                                         new byte[1],
                                         work,

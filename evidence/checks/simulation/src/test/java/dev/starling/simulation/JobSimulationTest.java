@@ -24,6 +24,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.World;
 import dev.starling.programs.jobs.Job;
+import dev.starling.programs.jobs.JobAccess;
 import dev.starling.programs.jobs.JobOptions;
 import dev.starling.programs.jobs.Jobs;
 import dev.starling.programs.jobs.Programs;
@@ -85,7 +86,7 @@ class JobSimulationTest {
                     node,
                     options -> options.bootstrap("/ip4/" + owner.host().ip() + "/tcp/4001/p2p/" + owner.peerId()));
             Volunteer volunteer =
-                    Volunteer.on(peer, programs, new VolunteerOptions(UNITS, 1 << 30, Duration.ofHours(1)), _ -> {});
+                    Volunteer.on(peer, JobAccess.withSecret("nest"), programs, new VolunteerOptions(UNITS, 1 << 30, Duration.ofHours(1)), _ -> {});
             node.cancelWith("return the units", () -> {
                 volunteer.cores(0);
                 scenario.work();
@@ -144,7 +145,7 @@ class JobSimulationTest {
         Peer peer = node.register(
                 simulation.world().peer(node.identity(), options -> state.accept(options.bootstrap(address))));
         Volunteer volunteer =
-                Volunteer.on(peer, programs, new VolunteerOptions(cores, 1 << 30, Duration.ofHours(1)), job -> {});
+                Volunteer.on(peer, JobAccess.withSecret("nest"), programs, new VolunteerOptions(cores, 1 << 30, Duration.ofHours(1)), job -> {});
         volunteers.put(node, volunteer);
         boolean returnsUnits = variety.chooses(node + " returns units");
         Operations operations = new Operations(simulation, node);
@@ -166,7 +167,7 @@ class JobSimulationTest {
             ResultStore store = new ResultStore(files, new Journal(files.journal()));
             DistributedUnits units = new DistributedUnits(store, new Listener(node));
             Peer peer = node.openPeer(options -> options.listen("/ip4/0.0.0.0/tcp/4001"));
-            Job job = Jobs.on(peer, programs).prepare(new byte[1], units, settings);
+            Job job = Jobs.on(peer, JobAccess.withSecret("nest"), programs).prepare(new byte[1], units, settings);
             units.recall(job);
             job.begin();
             address = peer.addresses().getFirst().toString();

@@ -27,6 +27,7 @@ import dev.starling.node.jobs.WorkUnits;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.programs.jobs.Job;
+import dev.starling.programs.jobs.JobAccess;
 import dev.starling.programs.jobs.JobOptions;
 import dev.starling.programs.jobs.Jobs;
 import dev.starling.programs.jobs.Programs;
@@ -153,7 +154,7 @@ final class ReopeningStepsTest {
         try (ResultFolder _ = ResultFolder.open(out, "copying", files)) {
             ResultStore store = new ResultStore(files, new Journal(files.journal()));
             DistributedUnits units = new DistributedUnits(store, program);
-            try (Job job = Jobs.on(peer, program)
+            try (Job job = Jobs.on(peer, JobAccess.OPEN, program)
                     .prepare(new byte[1], units, JobOptions.of("copying").cores(1))) {
                 units.recall(job);
                 job.begin();

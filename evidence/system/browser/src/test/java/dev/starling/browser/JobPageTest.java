@@ -12,6 +12,7 @@ import dev.starling.net.RealWorld;
 import dev.starling.peer.Peer;
 import dev.starling.peer.World;
 import dev.starling.programs.jobs.Job;
+import dev.starling.programs.jobs.JobAccess;
 import dev.starling.programs.jobs.JobOptions;
 import dev.starling.programs.jobs.JobUnits;
 import dev.starling.programs.jobs.Jobs;
@@ -106,9 +107,9 @@ final class JobPageTest {
             VolunteerOptions lent = new VolunteerOptions(2, 1 << 30, Duration.ofHours(1));
             String address = boss.addresses().getFirst().toString();
             for (Made made : new Made[] {honest, honest, liar}) {
-                Volunteer.on(peer(world, address), made, lent, news -> {});
+                Volunteer.on(peer(world, address), JobAccess.OPEN, made, lent, news -> {});
             }
-            Jobs jobs = Jobs.on(boss, honest);
+            Jobs jobs = Jobs.on(boss, JobAccess.OPEN, honest);
             Job job = jobs.submit(
                     new byte[] {1},
                     new Numbers(),

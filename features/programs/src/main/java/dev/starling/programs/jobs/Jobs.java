@@ -21,10 +21,8 @@ public final class Jobs implements AutoCloseable {
     /** The size limit, in bytes, of a program that can be sent to volunteers. */
     public static final int PROGRAM_BYTES_MAX = WorkCodec.CONTENT_MAX;
 
-    /** The protocol id by which volunteers recognize a submitter. */
+    /** The protocol id of open jobs. */
     static final String PROTOCOL = "/starling/work/1.0.0";
-    /** The topic on which submitters announce their jobs. */
-    static final String TOPIC = "starling-jobs";
 
     private static final Duration ANNOUNCE_INTERVAL = Duration.ofSeconds(30);
 
@@ -32,38 +30,45 @@ public final class Jobs implements AutoCloseable {
     private record Registration(Jobs jobs) implements HostProtocol {}
 
     private final ProtocolHost host;
+    private final JobAccess access;
     private final Programs programs;
     private final List<Job> running = new CopyOnWriteArrayList<>();
     private final List<Subscription> memberships = new CopyOnWriteArrayList<>();
     private final Topic topic;
     private volatile boolean closed;
 
-    private Jobs(Peer peer, ProtocolHost host, Programs programs) {
+    private Jobs(Peer peer, ProtocolHost host, JobAccess access, Programs programs) {
+        this.access = access;
         this.host = host;
         this.programs = programs;
-        topic = Gossip.on(peer).topic(TOPIC);
+        topic = Gossip.on(peer).topic(access.topic());
         // A call for workers has no value after its jobs have ended.
         Linger.of(ProtocolHost.of(peer)).remove(topic);
     }
 
-    /** Returns the jobs of a peer. Programs run in child processes. */
-    public static Jobs on(Peer peer) {
-        return on(peer, Programs.IN_PROCESSES);
+    /** Returns the jobs of a peer, which only the volunteers with the same access can see. Programs run in child processes. */
+    public static Jobs on(Peer peer, JobAccess access) {
+        return on(peer, access, Programs.IN_PROCESSES);
     }
 
     /**
      * Returns the jobs of a peer, with another runtime for programs. If the peer already has an instance, that one is
      * returned unchanged.
+     *
+     * @throws IllegalArgumentException if that instance has another access
      */
-    public static Jobs on(Peer peer, Programs programs) {
+    public static Jobs on(Peer peer, JobAccess access, Programs programs) {
         ProtocolHost host = ProtocolHost.of(peer);
         Optional<Registration> present = host.findProtocol(Registration.class);
         if (present.isPresent()) {
+            if (!present.get().jobs().access.isSame(access)) {
+                throw new IllegalArgumentException("this peer's jobs have another access; close them first, or use a second peer");
+            }
             return present.get().jobs();
         }
-        Jobs made = new Jobs(peer, host, programs);
-        InFlight.of(host).ignore(PROTOCOL);
-        made.memberships.add(peer.handle(PROTOCOL, made::serve));
+        Jobs made = new Jobs(peer, host, access, programs);
+        InFlight.of(host).ignore(access.protocol());
+        made.memberships.add(peer.handle(access.protocol(), made::serve));
         made.memberships.add(host.add(new Registration(made)));
         host.spawn("calls for helpers", made::announce);
         return made;
@@ -92,6 +97,9 @@ public final class Jobs implements AutoCloseable {
 
     /** Assigns a volunteer to the job with the fewest volunteers. */
     private void serve(Stream stream) {
+        if (!access.authenticate(host, stream, /* asSubmitter= */ true)) {
+            return;
+        }
         running.removeIf(Job::isOver);
         running.stream()
                 .filter(Job::hasBegun)

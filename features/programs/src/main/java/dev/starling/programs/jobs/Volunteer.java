@@ -42,6 +42,7 @@ public final class Volunteer implements AutoCloseable {
 
     private final Peer peer;
     private final ProtocolHost host;
+    private final JobAccess access;
     private final Programs programs;
     private final VolunteerOptions options;
     private final Consumer<? super Employment> listener;
@@ -56,29 +57,30 @@ public final class Volunteer implements AutoCloseable {
     /** The jobs by submitter and program. Guarded by itself. */
     private final Map<String, RemoteJob> jobs = new TreeMap<>();
 
-    private Volunteer(Peer peer, Programs programs, VolunteerOptions options, Consumer<? super Employment> listener) {
+    private Volunteer(Peer peer, JobAccess access, Programs programs, VolunteerOptions options, Consumer<? super Employment> listener) {
         this.peer = peer;
+        this.access = access;
         this.programs = programs;
         this.options = options;
         this.listener = listener;
         host = ProtocolHost.of(peer);
         executor = new UnitExecutor(host, programs);
-        topic = Gossip.on(peer).topic(Jobs.TOPIC);
+        topic = Gossip.on(peer).topic(access.topic());
     }
 
     /**
-     * Starts to compute for other peers, without blocking.
+     * Starts to compute for the submitters with the same access, without blocking.
      *
      * @param listener receives each change of a job, one at a time; it must not block
      */
-    public static Volunteer on(Peer peer, VolunteerOptions options, Consumer<? super Employment> listener) {
-        return on(peer, Programs.IN_PROCESSES, options, listener);
+    public static Volunteer on(Peer peer, JobAccess access, VolunteerOptions options, Consumer<? super Employment> listener) {
+        return on(peer, access, Programs.IN_PROCESSES, options, listener);
     }
 
     /** Starts to compute, with another runtime for programs. */
     public static Volunteer on(
-            Peer peer, Programs programs, VolunteerOptions options, Consumer<? super Employment> listener) {
-        Volunteer made = new Volunteer(peer, programs, options, listener);
+            Peer peer, JobAccess access, Programs programs, VolunteerOptions options, Consumer<? super Employment> listener) {
+        Volunteer made = new Volunteer(peer, access, programs, options, listener);
         made.executor.cores(options.cores());
         made.calls = made.topic.subscribe(made::onAnnouncement);
         made.membership = made.host.add(made.new SubmitterDetector());
@@ -115,7 +117,7 @@ public final class Volunteer implements AutoCloseable {
 
         @Override
         public void identified(HostConnection connection, Identified identify) {
-            if (identify.message().protocols().contains(Jobs.PROTOCOL) && serving.add(connection.remote())) {
+            if (identify.message().protocols().contains(access.protocol()) && serving.add(connection.remote())) {
                 host.spawn("volunteers", () -> serveSubmitter(connection.remote()));
             }
         }
@@ -125,7 +127,7 @@ public final class Volunteer implements AutoCloseable {
         message.from().filter(from -> !serving.contains(from)).ifPresent(from -> {
             try {
                 // Opening a stream connects the peer, and identify then does the rest.
-                peer.open(from, Jobs.PROTOCOL).close();
+                peer.open(from, access.protocol()).close();
             } catch (PeerException unreachable) {
                 host.incrementCounter("work-unreachable");
             }
@@ -138,7 +140,7 @@ public final class Volunteer implements AutoCloseable {
         try {
             while (!closed) {
                 try {
-                    failures = serve(submitter, peer.open(submitter, Jobs.PROTOCOL)) ? 0 : failures + 1;
+                    failures = serve(submitter, peer.open(submitter, access.protocol())) ? 0 : failures + 1;
                 } catch (PeerException gone) {
                     if (host.connections().stream()
                             .noneMatch(connection -> connection.remote().equals(submitter))) {
@@ -165,6 +167,14 @@ public final class Volunteer implements AutoCloseable {
 
     /** Serves one stream, and returns whether it had a job that ran to its end. */
     private boolean serve(PeerId submitter, Stream stream) {
+        try {
+            if (!access.authenticate(host, stream, /* asSubmitter= */ false)) {
+                return false;
+            }
+        } catch (PeerException e) {
+            stream.reset();
+            throw e;
+        }
         WorkStream frames = new WorkStream(host, stream);
         streams.add(frames);
         try {

@@ -6,7 +6,7 @@
  * computes for the submitters that its peer finds:
  *
  * <pre>{@code
- * try (Volunteer volunteer = Volunteer.on(peer, VolunteerOptions.DEFAULT, job -> System.out.println(job.name()))) {
+ * try (Volunteer volunteer = Volunteer.on(peer, JobAccess.withSecret(secret), VolunteerOptions.DEFAULT, job -> System.out.println(job.name()))) {
  *     world.sleep(Duration.ofHours(1));
  * }
  * }</pre>

@@ -172,16 +172,17 @@ class JobsTest {
             lent.getLast().connect(boss.addresses(), Duration.ofSeconds(20));
         }
         Numbers numbers = new Numbers(300);
-        Jobs jobs = Jobs.on(boss, line.honest("owner"));
+        Jobs jobs = Jobs.on(boss, JobAccess.withSecret("nest"), line.honest("owner"));
         Job job = jobs.submit(PROGRAM, numbers, new JobOptions("squares", Limits.DEFAULT, WorkRules.DEFAULT, 1));
         List<Volunteer> volunteers = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             Squares honest = line.honest("volunteer " + i);
             volunteers.add(Volunteer.on(
-                    lent.get(i), honest, new VolunteerOptions(2, 1 << 30, Duration.ofHours(1)), news -> {}));
+                    lent.get(i), JobAccess.withSecret("nest"), honest, new VolunteerOptions(2, 1 << 30, Duration.ofHours(1)), news -> {}));
         }
         Volunteer liar = Volunteer.on(
                 lent.getLast(),
+                JobAccess.withSecret("nest"),
                 line.worker("liar", Duration.ofMillis(5), number -> 7),
                 new VolunteerOptions(1, 1 << 30, Duration.ofHours(1)),
                 news -> {});
@@ -207,14 +208,14 @@ class JobsTest {
             worker.connect(submitter.addresses(), Duration.ofSeconds(20));
             world.sleep(Duration.ofSeconds(5));
             Squares squares = new Squares(world, Duration.ofMillis(20), number -> number * number);
-            try (Jobs jobs = Jobs.on(submitter, squares)) {
+            try (Jobs jobs = Jobs.on(submitter, JobAccess.withSecret("nest"), squares)) {
                 Numbers numbers = new Numbers(5);
                 Job job = jobs.submit(
                         PROGRAM, numbers, JobOptions.of("squares").cores(0).copies(1));
                 // The identify push that announces the job protocol arrives before the volunteer exists.
                 world.sleep(Duration.ofSeconds(5));
                 VolunteerOptions options = new VolunteerOptions(1, 1 << 30, Duration.ofHours(1));
-                try (Volunteer _ = Volunteer.on(worker, squares, options, news -> {})) {
+                try (Volunteer _ = Volunteer.on(worker, JobAccess.withSecret("nest"), squares, options, news -> {})) {
                     assertThat(job.await(Duration.ofSeconds(10))).isTrue();
                 }
                 numbers.areRight();
@@ -243,7 +244,7 @@ class JobsTest {
         try (World world = RealWorld.open()) {
             Numbers numbers = new Numbers(50);
             Squares squares = new Squares(world, Duration.ZERO, number -> number * number);
-            try (Jobs jobs = Jobs.on(peer(world, List.of()), squares)) {
+            try (Jobs jobs = Jobs.on(peer(world, List.of()), JobAccess.withSecret("nest"), squares)) {
                 Job job =
                         jobs.prepare(PROGRAM, numbers, new JobOptions("squares", Limits.DEFAULT, WorkRules.DEFAULT, 2));
                 job.recall(4, "", List.of(Job.OWN));
@@ -263,7 +264,7 @@ class JobsTest {
         try (World world = SimulatedWorld.seeded(3)) {
             Peer boss = peer(world, List.of());
             AtomicInteger runs = new AtomicInteger();
-            try (Jobs jobs = Jobs.on(boss, counted(world, runs));
+            try (Jobs jobs = Jobs.on(boss, JobAccess.withSecret("nest"), counted(world, runs));
                     Volunteer one = volunteer(world, boss, runs);
                     Volunteer other = volunteer(world, boss, runs)) {
                 JobOptions options = JobOptions.of("squares").cores(0);
@@ -302,7 +303,7 @@ class JobsTest {
         try (World world = SimulatedWorld.seeded(3)) {
             Peer boss = peer(world, List.of());
             AtomicInteger runs = new AtomicInteger();
-            try (Jobs jobs = Jobs.on(boss, counted(world, runs));
+            try (Jobs jobs = Jobs.on(boss, JobAccess.withSecret("nest"), counted(world, runs));
                     Volunteer _ = volunteer(world, boss, runs)) {
                 Numbers numbers = new Numbers(3);
                 Job first =
@@ -330,7 +331,7 @@ class JobsTest {
 
     private static Volunteer volunteer(World world, Peer boss, AtomicInteger runs) {
         VolunteerOptions lent = new VolunteerOptions(1, 1 << 30, Duration.ofHours(1));
-        return Volunteer.on(peer(world, List.of(boss)), counted(world, runs), lent, news -> {});
+        return Volunteer.on(peer(world, List.of(boss)), JobAccess.withSecret("nest"), counted(world, runs), lent, news -> {});
     }
 
     private static void finish(Jobs jobs, Numbers numbers, JobOptions options) {
@@ -348,14 +349,38 @@ class JobsTest {
             Squares squares = new Squares(world, Duration.ofMillis(20), number -> number * number);
             JobOptions options = JobOptions.of("squares").cores(0).copies(1);
             VolunteerOptions lent = new VolunteerOptions(1, 1 << 30, Duration.ofHours(1));
-            try (Jobs jobs = Jobs.on(boss, squares);
-                    Volunteer _ = Volunteer.on(peer(world, List.of(boss)), squares, lent, news -> {})) {
+            try (Jobs jobs = Jobs.on(boss, JobAccess.withSecret("nest"), squares);
+                    Volunteer _ = Volunteer.on(peer(world, List.of(boss)), JobAccess.withSecret("nest"), squares, lent, news -> {})) {
                 jobs.submit(PROGRAM, new Numbers(5), options).close();
                 for (int i = 0; i < 2; i++) {
                     Numbers numbers = new Numbers(5);
                     assertThat(jobs.submit(PROGRAM, numbers, options).await(Duration.ofMinutes(1)))
                             .isTrue();
                     numbers.areRight();
+                }
+            }
+        }
+    }
+
+    @Test
+    void a_job_and_a_volunteer_meet_only_with_the_same_access() {
+        try (World world = SimulatedWorld.seeded(3).strict()) {
+            Peer submitter = peer(world, List.of());
+            Squares squares = new Squares(world, Duration.ofMillis(20), number -> number * number);
+            VolunteerOptions options = new VolunteerOptions(1, 1 << 30, Duration.ofHours(1));
+            try (Jobs jobs = Jobs.on(submitter, JobAccess.withSecret("nest"), squares)) {
+                Job job = jobs.submit(PROGRAM, new Numbers(5), JobOptions.of("squares").cores(0).quorum(1));
+                for (JobAccess other : List.of(JobAccess.OPEN, JobAccess.withSecret("guess"))) {
+                    Peer worker = peer(world, List.of(submitter));
+                    try (Volunteer stranger = Volunteer.on(worker, other, squares, options, news -> {})) {
+                        assertThat(job.await(Duration.ofMinutes(1))).isFalse();
+                        assertThat(stranger.jobs()).isEmpty();
+                        assertThat(worker.status().counters().containsKey("host.work-wrong-secret")).isEqualTo(!other.isSame(JobAccess.OPEN));
+                    }
+                }
+                Peer invited = peer(world, List.of(submitter));
+                try (Volunteer _ = Volunteer.on(invited, JobAccess.withSecret("nest"), squares, options, news -> {})) {
+                    assertThat(job.await(Duration.ofMinutes(1))).isTrue();
                 }
             }
         }

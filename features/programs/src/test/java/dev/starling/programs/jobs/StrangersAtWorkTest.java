@@ -134,7 +134,7 @@ class StrangersAtWorkTest {
     void who_wants_the_program_again_and_again_or_has_units_that_do_not_exist_is_sent_away() {
         Peer boss = peer();
         Numbers numbers = new Numbers(1000, "", new ConcurrentHashMap<>());
-        try (Jobs jobs = Jobs.on(boss, new Echo())) {
+        try (Jobs jobs = Jobs.on(boss, JobAccess.OPEN, new Echo())) {
             Job job = jobs.submit(PROGRAM, numbers, new JobOptions("echo", Limits.DEFAULT, WorkRules.DEFAULT, 1));
             Stream greedy = toJob(boss);
             say(greedy, new WorkFrame.ProgramRequest());
@@ -168,7 +168,7 @@ class StrangersAtWorkTest {
             stream.readAll(1000);
         });
         try (Volunteer volunteer =
-                Volunteer.on(peer(boss), new Echo(), new VolunteerOptions(1, 1 << 30, LONG), news::add)) {
+                Volunteer.on(peer(boss), JobAccess.OPEN, new Echo(), new VolunteerOptions(1, 1 << 30, LONG), news::add)) {
             world.sleep(Duration.ofMinutes(2));
             assertThat(volunteer.running()).isZero();
             assertThat(news).hasSize(1);
@@ -197,7 +197,7 @@ class StrangersAtWorkTest {
             }
         });
         try (Volunteer volunteer =
-                Volunteer.on(peer(boss), new Echo(), new VolunteerOptions(1, 1 << 30, LONG), news -> {})) {
+                Volunteer.on(peer(boss), JobAccess.OPEN, new Echo(), new VolunteerOptions(1, 1 << 30, LONG), news -> {})) {
             world.sleep(Duration.ofSeconds(30));
             assertThat(volunteer.employments()).hasSize(1);
             assertThat(heard.stream().filter(WorkMessage.Return.class::isInstance))
@@ -211,8 +211,8 @@ class StrangersAtWorkTest {
     void after_a_job_no_process_of_it_is_left_and_the_next_one_is_not_taken_for_it() {
         Peer boss = peer();
         List<Employment> news = new ArrayList<>();
-        Volunteer volunteer = Volunteer.on(peer(boss), new Echo(), new VolunteerOptions(2, 1 << 30, LONG), news::add);
-        try (Jobs jobs = Jobs.on(boss, new Echo())) {
+        Volunteer volunteer = Volunteer.on(peer(boss), JobAccess.OPEN, new Echo(), new VolunteerOptions(2, 1 << 30, LONG), news::add);
+        try (Jobs jobs = Jobs.on(boss, JobAccess.OPEN, new Echo())) {
             for (String edition : List.of("first ", "second ")) {
                 Numbers numbers = new Numbers(20, edition, new ConcurrentHashMap<>());
                 Limits limits = new Limits(edition.length(), 1 << 20, 1000, LONG);
