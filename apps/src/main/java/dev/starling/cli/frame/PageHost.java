@@ -19,7 +19,8 @@ public final class PageHost {
         List<String> own = worlds.ownAddresses().stream()
                 .filter(address -> address.v4() && !address.isLoopback())
                 .map(IpAddress::toString)
-                .sorted(Comparator.comparing(address -> !address.startsWith("192.168.")))
+                .sorted(Comparator.comparing((String address) -> !address.startsWith("192.168."))
+                        .thenComparing(address -> !IpAddress.parse(address).isPrivate()))
                 .toList();
         return own.isEmpty() ? List.of("127.0.0.1") : own;
     }

@@ -10,6 +10,7 @@ import dev.starling.cli.frame.PageHost;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.terminal.QrCodeRenderer;
+import dev.starling.core.IpAddress;
 import dev.starling.display.SizeText;
 import dev.starling.hostname.HostNames;
 import dev.starling.transfer.Contents;
@@ -18,6 +19,7 @@ import dev.starling.wormhole.Code;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,7 +57,7 @@ final class PageOptions {
             names = "--into",
             paramLabel = "DIR",
             order = 7,
-            description = "With --page, the folder in which uploaded files are saved. Default: the current folder.")
+            description = "With --page, the folder in which uploaded files are saved. Default: a new folder named uploads.")
     private @Nullable Path into;
 
     @Option(
@@ -101,7 +103,7 @@ final class PageOptions {
                 code.text(),
                 contents,
                 text,
-                into == null ? Path.of("") : into,
+                into == null ? newUploadFolder() : into,
                 Set.copyOf(hostNames),
                 new EventPrinter(console, done));
         try (FilePageServer table = command.shell().worlds().startFilePage(plan)) {
@@ -132,10 +134,19 @@ final class PageOptions {
         return ExitCode.DONE;
     }
 
+    /** A visitor must not place a file where a program would find it, such as a makefile in the current folder. */
+    private static Path newUploadFolder() {
+        Path folder = Path.of("uploads");
+        for (int number = 2; Files.exists(folder, LinkOption.NOFOLLOW_LINKS); number++) {
+            folder = Path.of("uploads-" + number);
+        }
+        return folder;
+    }
+
     private static void printUrl(CliCommand command, Console console, int port, Code code) {
-        String page = "http://"
-                + PageHost.reachedAt(command.shell().worlds(), PageHost.EVERYWHERE)
-                        .getFirst() + ":" + port + "/";
+        String host = PageHost.reachedAt(command.shell().worlds(), PageHost.EVERYWHERE).getFirst();
+        IpAddress ip = IpAddress.parse(host);
+        String page = (ip.isLoopback() ? "http://" : "https://") + host + ":" + port + "/";
         String whole = page + "#" + URLEncoder.encode(code.text(), StandardCharsets.UTF_8);
         if (!console.json() && command.shell().outIsTerminal()) {
             console.out().lineNow(QrCodeRenderer.lines(whole));
@@ -146,7 +157,10 @@ final class PageOptions {
                         .with("port", port)
                         .with("code", code.text()),
                 () -> "page: " + page + "\ncode: " + TerminalText.inline(code.text()));
-        console.note("open this page in a browser on the same network; the transfer is not encrypted");
+        console.note(
+                ip.isPrivate()
+                        ? "open this page in a browser on the same network, and accept this machine's own certificate"
+                        : "this machine has no address in a private network, so only it can open the page; for others, leave out --page");
     }
 
     /** Prints one line for each event on the page. */

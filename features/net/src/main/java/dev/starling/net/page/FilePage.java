@@ -1,6 +1,10 @@
 package dev.starling.net.page;
 
 import dev.starling.core.Bytes;
+import dev.starling.core.IpAddress;
+import dev.starling.core.Subnet;
+import dev.starling.identity.Identity;
+import dev.starling.net.HostAddresses;
 import dev.starling.net.http.HttpException;
 import dev.starling.net.http.HttpExchange;
 import dev.starling.net.http.HttpServer;
@@ -19,6 +23,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -35,8 +40,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A web page through which any browser on the local network downloads the offered files and uploads its own. A short
- * code controls access. The traffic is not encrypted, because browsers require a publicly certified name for TLS, so an
- * eavesdropper on the network can read it.
+ * code controls access. Other machines must be in the local network and use HTTPS, with a self-signed
+ * certificate, so the code never crosses a network in the clear.
  *
  * <p>An upload is unsent until the command confirms it, and continues after a lost connection, a reload or a closed tab. A file of more
  * than 256 MiB must be chosen again after a reload, and then resumes.
@@ -50,6 +55,7 @@ public final class FilePage implements AutoCloseable {
     private static final int CODE_BYTES_MAX = 1000;
     private static final int VISITORS_MAX = 1000;
     private static final int PARTS_MAX = 100;
+    private static final int IPV6_LINK_BITS = 64;
     /** The limits on wrong codes, for one address and in total. A code of two words has 65,536 possibilities. */
     private static final int GUESSES_OF_ONE_MAX = 10;
 
@@ -86,12 +92,13 @@ public final class FilePage implements AutoCloseable {
      * @param host the local address to listen on; {@code 0.0.0.0} for all
      * @param port the port, or 0 for any free one
      * @param from the name of this machine, which the page shows
-     * @param into the folder for uploads
+     * @param into the folder for uploads; if it does not exist, the first upload creates it
      */
     public record Settings(String host, int port, String code, String from, Path into, Listener watch) {}
 
     private final HttpServer server;
     private final RequestGuard guard;
+    private final List<IpAddress> localAddresses = HostAddresses.localAddresses();
     private final Settings settings;
     private final String text;
     private final PageDownloads downloads;
@@ -133,6 +140,7 @@ public final class FilePage implements AutoCloseable {
             throws IOException {
         ServerSocket socket = ListeningSocket.open(settings.host(), settings.port());
         FilePage page = new FilePage(socket, settings, contents, text, hostNames);
+        page.server.acceptTls(Identity.generate(new SecureRandom()));
         page.server.start("file page", page.new Requests());
         Thread.ofVirtual().name("file page reporter").start(page::reportRefusals);
         return page;
@@ -181,12 +189,21 @@ public final class FilePage implements AutoCloseable {
 
     private void answer(HttpExchange exchange) throws IOException {
         String host = exchange.header("host").orElse("");
+        InetAddress client = exchange.remote().getAddress();
+        if (!isInLocalNetwork(IpAddress.of(client.getAddress()), localAddresses)) {
+            respondText(exchange, 403, "This page serves only the sender's local network.");
+            return;
+        }
         // HTTP/1.0 has no Host header, and no browser uses it.
         if (!host.isEmpty() && !guard.allowsHost(host)) {
             respondText(
                     exchange,
                     403,
                     "This page is not served under that name. Open it by the address that the sender shows, or ask the sender to allow the name with --allow-host.");
+            return;
+        }
+        if (!exchange.isEncrypted() && !client.isLoopbackAddress()) {
+            redirectToHttps(exchange, host);
             return;
         }
         if (exchange.header("origin")
@@ -219,6 +236,23 @@ public final class FilePage implements AutoCloseable {
         } else {
             rejectMethod(exchange);
         }
+    }
+
+    /** Private addresses count, and so do this machine's own and the others of its IPv6 links, which have no NAT. */
+    static boolean isInLocalNetwork(IpAddress client, List<IpAddress> own) {
+        return client.isLoopback()
+                || client.isPrivate()
+                || own.stream().anyMatch(ip -> ip.v4() ? ip.equals(client) : new Subnet(ip, IPV6_LINK_BITS).contains(client));
+    }
+
+    /** The browser keeps the URL's fragment, which holds the code. */
+    private static void redirectToHttps(HttpExchange exchange, String host) throws IOException {
+        Map<String, String> headers = headers("text/plain; charset=utf-8");
+        boolean redirects = exchange.method().equals("GET") && !host.isEmpty();
+        if (redirects) {
+            headers.put("Location", "https://" + host + "/");
+        }
+        exchange.respond(redirects ? 302 : 403, headers, Bytes.utf8("Open this page with https.").toArray());
     }
 
     static void respondText(HttpExchange exchange, int status, String text) throws IOException {

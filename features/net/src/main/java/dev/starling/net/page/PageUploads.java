@@ -1,6 +1,8 @@
 package dev.starling.net.page;
 
 import dev.starling.display.VisibleText;
+import dev.starling.net.FileProblems;
+import dev.starling.net.disk.FileSync;
 import dev.starling.net.files.DownloadFolder;
 import dev.starling.net.http.HttpExchange;
 import dev.starling.net.page.FilePage.Listener;
@@ -67,9 +69,12 @@ final class PageUploads implements AutoCloseable {
     private final Map<UploadKey, Path> completed = new HashMap<>();
 
     private boolean closed;
+    /** Whether the folder has existed. One that the user removes later is not created again. */
+    private boolean hasFolder;
 
     PageUploads(Path into, Listener watch) {
         this.into = into;
+        hasFolder = Files.exists(into);
         this.watch = watch;
     }
 
@@ -126,6 +131,7 @@ final class PageUploads implements AutoCloseable {
         if (uploads.size() >= AT_ONCE_MAX) {
             evictIdle();
         }
+        createFolder();
         Listing listing = listing(key);
         DownloadFolder place = place(listing);
         OptionalLong free = place.free();
@@ -140,6 +146,17 @@ final class PageUploads implements AutoCloseable {
         begun.part.folderMode(0);
         uploads.put(key, begun);
         return begun;
+    }
+
+    private void createFolder() {
+        try {
+            if (!hasFolder) {
+                FileSync.createFolders(into);
+                hasFolder = true;
+            }
+        } catch (IOException e) {
+            throw new PeerException(FileProblems.code(e), "cannot create " + into + ": " + FileProblems.text(e), e);
+        }
     }
 
     /**

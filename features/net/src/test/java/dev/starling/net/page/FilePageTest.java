@@ -3,6 +3,7 @@ package dev.starling.net.page;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.starling.core.IpAddress;
 import dev.starling.net.files.FolderContents;
 import dev.starling.net.http.RequestTarget;
 import dev.starling.testing.Eventually;
@@ -437,5 +438,13 @@ class FilePageTest implements FilePage.Listener {
             assertThat(Files.getLastModifiedTime(into.resolve("old" + timeMs)).toMillis())
                     .isEqualTo(timeMs);
         }
+    }
+
+    @Test
+    void only_the_local_network_is_served() {
+        List<IpAddress> own = List.of(IpAddress.parse("192.0.2.7"), IpAddress.parse("2001:db8::7"));
+        assertThat(List.of("127.0.0.1", "192.168.1.9", "192.0.2.7", "2001:db8::9", "192.0.2.8", "2001:db8:0:1::9"))
+                .filteredOn(client -> !FilePage.isInLocalNetwork(IpAddress.parse(client), own))
+                .containsExactly("192.0.2.8", "2001:db8:0:1::9");
     }
 }
