@@ -119,7 +119,7 @@ final class FetchOptions {
                 // The message below applies.
             }
             throw new TypeConversionException(
-                    "\"" + UrlText.redact(bare) + "\" is not a base URL such as https://example.org");
+                    "\"" + UrlText.redactQuery(bare) + "\" is not a base URL such as https://example.org");
         }
     }
 

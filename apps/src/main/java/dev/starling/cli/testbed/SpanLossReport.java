@@ -4,6 +4,7 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.testbed.JobTraces;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Reports once which spans the exporters lost, also if Ctrl-C or an exception ends the run. */
 final class SpanLossReport implements AutoCloseable {
@@ -11,6 +12,7 @@ final class SpanLossReport implements AutoCloseable {
     private final Console console;
     private final boolean toServers;
     private boolean finished;
+    private @Nullable List<String> ended;
 
     /**
      * Creates the report of one run.
@@ -23,10 +25,18 @@ final class SpanLossReport implements AutoCloseable {
         this.console = console;
     }
 
+    /** Ends the traces once, and returns their losses without printing them. */
+    List<String> end() {
+        if (ended == null) {
+            ended = traces.finish();
+        }
+        return ended;
+    }
+
     /** Ends the traces, prints their losses, and returns whether there were none. */
     boolean finish() {
         finished = true;
-        List<String> losses = traces.finish();
+        List<String> losses = end();
         losses.forEach(console::note);
         if (console.json() && !losses.isEmpty()) {
             console.out()

@@ -24,6 +24,7 @@ import dev.starling.testbed.scenario.Recording;
 import dev.starling.testbed.scenario.ScenarioRun;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -434,7 +435,11 @@ public final class TestbedCommand extends CliCommand {
             MainJob.Summary summary = job.summary();
             boolean played = !page.isFresh();
             if (!played) {
-                summary(console, summary, job.problems(summary));
+                List<String> problems = new ArrayList<>(job.problems(summary));
+                // A single round ends here, so its summary can say whether its spans have arrived.
+                List<String> lost = once ? losses.end() : List.of();
+                problems.addAll(lost);
+                summary(console, summary, problems, summary.ok() && lost.isEmpty());
             }
             if (!once) {
                 page.direct(testbed, file, world, job, started);
@@ -519,6 +524,10 @@ public final class TestbedCommand extends CliCommand {
     }
 
     static void summary(Console console, MainJob.Summary summary, List<String> problems) {
+        summary(console, summary, problems, summary.ok());
+    }
+
+    private static void summary(Console console, MainJob.Summary summary, List<String> problems, boolean ok) {
         Supplier<JsonLine> line = () -> TestbedSummaryFormatter.snapshot(
                         JsonLine.event("summary")
                                 .with("world", summary.world())
@@ -536,7 +545,7 @@ public final class TestbedCommand extends CliCommand {
                         summary.snapshot())
                 .within("traces", traces -> TestbedSummaryFormatter.traces(traces, summary.traces()))
                 .with("problems", problems)
-                .with("ok", summary.ok());
+                .with("ok", ok);
         TextStyle paint = console.paint();
         Supplier<String> text = () -> String.format(
                 Locale.ROOT,

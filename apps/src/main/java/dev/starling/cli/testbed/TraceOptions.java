@@ -159,7 +159,7 @@ final class TraceOptions {
     private static void check(CliCommand command, String option, @Nullable String url) {
         if (url != null && !isHttpUrl(url)) {
             throw command.usage(option + " takes an http or https URL with a host and a port from 1 to " + Ports.MAX
-                    + ", not " + Excerpt.quote(UrlText.redact(url)));
+                    + ", not " + Excerpt.quote(UrlText.redactQuery(url)));
         }
     }
 

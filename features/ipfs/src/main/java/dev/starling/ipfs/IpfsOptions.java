@@ -89,7 +89,7 @@ public final class IpfsOptions {
                 || url.getRawAuthority() == null
                 || url.getRawQuery() != null) {
             throw new IllegalArgumentException(
-                    UrlText.redact(url.toString()) + " is not a base URL such as https://example.org");
+                    UrlText.redactQuery(url.toString()) + " is not a base URL such as https://example.org");
         }
     }
 

@@ -7,9 +7,11 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
+import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import javax.net.ssl.SSLHandshakeException;
@@ -65,10 +67,11 @@ final class CollectorClient implements AutoCloseable {
             String why;
             try {
                 HttpResponse<byte[]> answer = client.send(request, HttpResponse.BodyHandlers.ofByteArray());
-                if (answer.statusCode() < 300) {
+                boolean accepted = answer.statusCode() < 300;
+                if (accepted && !isWebPage(answer)) {
                     return answer.body();
                 }
-                why = name + " answered " + answer.statusCode();
+                why = name + " answered " + (accepted ? "with a web page, so it is not a collector" : answer.statusCode());
                 retryable = RETRYABLE.contains(answer.statusCode());
                 askedMs = 1000
                         * answer.headers()
@@ -96,6 +99,13 @@ final class CollectorClient implements AutoCloseable {
             }
             waitMs *= 2;
         }
+    }
+
+    /** A login portal or a web server may respond to any request with 200. */
+    private static boolean isWebPage(HttpResponse<byte[]> answer) {
+        return answer.body().length > 0
+                && (answer.headers().firstValue("Content-Type").orElse("").toLowerCase(Locale.ROOT).contains("html")
+                        || new String(answer.body(), StandardCharsets.ISO_8859_1).startsWith("<"));
     }
 
     private HttpRequest request(byte[] body) throws IOException {

@@ -1,6 +1,8 @@
 package dev.starling.trace;
 
 import dev.starling.encoding.ProtoReader;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 
 /**
  * A collector's response to an accepted batch: OTLP's {@code ExportTraceServiceResponse}.
@@ -12,7 +14,7 @@ record OtlpResponse(long rejectedSpans, String message) {
     private static final int MESSAGE_BYTES_MAX = 4_096;
     private static final OtlpResponse ALL_ACCEPTED = new OtlpResponse(0, "");
 
-    static OtlpResponse parse(byte[] body) {
+    static OtlpResponse parse(byte[] body) throws IOException {
         try {
             OtlpResponse answer = ALL_ACCEPTED;
             ProtoReader in = ProtoReader.of(body);
@@ -23,8 +25,11 @@ record OtlpResponse(long rejectedSpans, String message) {
             }
             return answer;
         } catch (IllegalArgumentException notOtlp) {
-            // Proxies may respond with 200 and their own page. Nothing is known to be rejected in that case.
-            return ALL_ACCEPTED;
+            // Some collectors send the empty response in OTLP's JSON encoding.
+            if (new String(body, StandardCharsets.UTF_8).replaceAll("\\s", "").matches("\\{(\"partialSuccess\":(\\{}|null))?}")) {
+                return ALL_ACCEPTED;
+            }
+            throw new IOException("the response is not one of OTLP, so the server may not be a collector", notOtlp);
         }
     }
 

@@ -2,12 +2,14 @@ package dev.starling.trace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -87,6 +89,14 @@ final class CollectorClientTest {
                     .isThrownBy(() -> client.send(BODY))
                     .withMessageContaining("x-key")
                     .withMessageNotContaining("secret");
+        }
+    }
+
+    @Test
+    void a_web_page_is_no_delivery() throws IOException {
+        try (Receiver portal = new Receiver(new Receiver.Answer(200, 0, "<html>Log in</html>".getBytes(StandardCharsets.UTF_8)));
+                CollectorClient client = new CollectorClient(portal.uri(), "application/json", Map.of())) {
+            assertThatThrownBy(() -> client.send(BODY)).hasMessageContaining("web page");
         }
     }
 }

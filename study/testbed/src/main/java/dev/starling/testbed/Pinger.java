@@ -101,6 +101,9 @@ public final class Pinger implements AutoCloseable {
                 error.set(Optional.of(NO_ANSWER));
             }
             return answered;
+        } catch (RuntimeException e) {
+            error.set(Optional.of(e.toString()));
+            throw e;
         } finally {
             endSpan.ifPresent(Runnable::run);
         }

@@ -48,6 +48,11 @@ public final class UrlText {
         return PASSWORD.matcher(text).replaceAll("$1***@");
     }
 
+    /** Like {@link #redact}, and also replaces the query and the fragment, which may hold a token. */
+    public static String redactQuery(String text) {
+        return redact(text).replaceFirst("(?s)([?#]).+", "$1***");
+    }
+
     private static String escape(String text, String alsoSafe) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         StringBuilder escaped = new StringBuilder();
