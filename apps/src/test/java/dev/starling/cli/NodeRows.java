@@ -92,6 +92,7 @@ final class NodeRows {
                 row(seed + "--log-level loud", "--log-level", "loud"),
                 row(seed + "--log-format xml", "--log-format", "xml"),
                 row(seed + "--metrics nowhere", "--metrics", "nowhere"),
+                row("seed --turn --turn-private-network home", "--turn-private-network", "home"),
                 row(seed + "--turn-credentials-file " + EMPTY, "--turn-credentials-file"));
         return Stream.of(perService, limits, others).flatMap(rows -> rows);
     }

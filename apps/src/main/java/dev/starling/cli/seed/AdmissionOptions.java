@@ -302,7 +302,7 @@ final class AdmissionOptions {
     }
 
     /** Validates the TURN server's options, and returns its settings if it is enabled. */
-    Optional<ServiceSettings.Turn> turn(CliCommand command, boolean enabled, long userRate) {
+    Optional<ServiceSettings.Turn> turn(CliCommand command, boolean enabled, long userRate, ServiceSettings.TurnAccounts accounts) {
         Checker check = new Checker(command, "--turn");
         if (!check.isEnabled(enabled, hasTurnOption())) {
             return Optional.empty();
@@ -315,7 +315,7 @@ final class AdmissionOptions {
                 userRate,
                 usual.secondsMax(),
                 usual.requestsPerSecond());
-        return Optional.of(new ServiceSettings.Turn(limits, check.policy(check.networks(turnAllow), turnRate, totalRate(userRate))));
+        return Optional.of(new ServiceSettings.Turn(limits, check.policy(check.networks(turnAllow), turnRate, totalRate(userRate)), accounts));
     }
 
     private static long totalRate(long userRate) {

@@ -26,6 +26,9 @@ record RunningServices(Seed seed) {
         seed.transit().ifPresent(server -> settings.transit().ifPresent(server::configure));
         seed.stun()
                 .ifPresent(server -> settings.turn().ifPresent(turn -> server.configure(turn.limits(), turn.policy())));
+        settings.turn()
+                .map(ServiceSettings.Turn::accounts)
+                .ifPresent(accounts -> seed.replaceTurnUsers(accounts.passwords(), accounts.secret()));
     }
 
     /** Reads the status of the peer, which waits for the event loop of the Stream Relay Protocol. */

@@ -203,7 +203,7 @@ public final class SeedCommand extends CliCommand {
                 admission.relay(this, relay.enabled(), userRate),
                 admission.mailbox(this, wormhole.hasMailbox()),
                 admission.transit(this, wormhole.relays(), userRate),
-                admission.turn(this, turn.wanted(all), userRate));
+                admission.turn(this, turn.wanted(all), userRate, turn.accounts(this)));
     }
 
     /** Returns the values of the options that only a restart can change, by key. Call it before {@link #settings}. */

@@ -52,7 +52,14 @@ record ServiceSettings(
 
     record Mailbox(MailboxLimits limits, int connections, ServicePolicy policy) {}
 
-    record Turn(TurnLimits limits, ServicePolicy policy) {}
+    record Turn(TurnLimits limits, ServicePolicy policy, TurnAccounts accounts) {}
+
+    record TurnAccounts(Map<String, String> passwords, Optional<String> secret) {
+        @Override
+        public String toString() {
+            return "TurnAccounts" + passwords.keySet();
+        }
+    }
 
     /** Selects the services of a new seed, and sets their limits. */
     void apply(SeedOptions seed) {
@@ -63,7 +70,11 @@ record ServiceSettings(
         relay.ifPresent(wanted -> seed.relay(wanted.limits(), wanted.policy()));
         mailbox.ifPresent(wanted -> seed.mailbox(wanted.limits(), wanted.connections(), wanted.policy()));
         transit.ifPresent(seed::transit);
-        turn.ifPresent(wanted -> seed.turn(wanted.limits(), wanted.policy()));
+        turn.ifPresent(wanted -> {
+            seed.turn(wanted.limits(), wanted.policy());
+            wanted.accounts().passwords().forEach(seed::turnUser);
+            wanted.accounts().secret().ifPresent(seed::turnSecret);
+        });
     }
 
     /** Returns the names of the enabled services that have no allow-list. */
@@ -111,6 +122,6 @@ record ServiceSettings(
                         new Mailbox(one.limits(), one.connections(), narrow.apply("mailbox-allow", one.policy()))),
                 transit.map(one -> new TransitRelay.Settings(
                         one.connections(), one.bytesPerSecond(), narrow.apply("transit-allow", one.policy()))),
-                turn.map(one -> new Turn(one.limits(), narrow.apply("turn-allow", one.policy()))));
+                turn.map(one -> new Turn(one.limits(), narrow.apply("turn-allow", one.policy()), one.accounts())));
     }
 }

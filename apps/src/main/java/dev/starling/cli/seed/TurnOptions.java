@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,7 +36,7 @@ final class TurnOptions {
                     "Also run a TURN server on the STUN port. Its users come from --all, --turn-user, --turn-secret-file or --turn-credentials-file.")
     private boolean wanted;
 
-    @OptionTraits(OptionTrait.RESTRICTS_ACCESS)
+    @OptionTraits({OptionTrait.RESTRICTS_ACCESS, OptionTrait.RELOADABLE})
     @Option(
             names = "--turn-user",
             paramLabel = "NAME:PASSWORD",
@@ -44,7 +45,7 @@ final class TurnOptions {
                     "Credentials of a TURN user; may be repeated. Other users of this machine can see them in the process list.")
     private List<String> users = new ArrayList<>();
 
-    @OptionTraits(OptionTrait.RESTRICTS_ACCESS)
+    @OptionTraits({OptionTrait.RESTRICTS_ACCESS, OptionTrait.RELOADABLE})
     @Option(
             names = "--turn-secret-file",
             paramLabel = "FILE",
@@ -112,17 +113,20 @@ final class TurnOptions {
         }
     }
 
-    /** Adds the users and the public address of the server that listens at this endpoint. */
+    /** Sets the private networks and the public address of the server that listens at this endpoint. */
     void apply(CliCommand command, SeedOptions seed, Endpoint listen, Optional<IpAddress> announced) {
         seed.turnAddress(address == null && announced.isPresent() ? announced.get() : own(command, listen));
+        privateNetworks.forEach(text -> seed.turnPrivateNetwork(network(command, text)));
+    }
+
+    /** Returns the users of the checked options, and reads the secret. */
+    ServiceSettings.TurnAccounts accounts(CliCommand command) {
+        Map<String, String> passwords = new LinkedHashMap<>();
         for (String user : users) {
             int colon = user.indexOf(':');
-            seed.turnUser(user.substring(0, colon), user.substring(colon + 1));
+            passwords.put(user.substring(0, colon), user.substring(colon + 1));
         }
-        privateNetworks.forEach(text -> seed.turnPrivateNetwork(network(command, text)));
-        if (secret != null) {
-            seed.turnSecret(SecretFile.read(secret, command));
-        }
+        return new ServiceSettings.TurnAccounts(passwords, Optional.ofNullable(secret).map(file -> SecretFile.read(file, command)));
     }
 
     private static Subnet network(CliCommand command, String text) {

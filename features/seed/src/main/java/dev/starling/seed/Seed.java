@@ -20,7 +20,6 @@ import dev.starling.transfer.TransitRelay;
 import dev.starling.webrtc.WebRtcOptions;
 import dev.starling.wormhole.transit.Hints;
 import java.net.URI;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -150,7 +149,15 @@ public final class Seed implements AutoCloseable {
         return services()
                 .generatedPassword
                 .map(password -> Map.of(SeedServices.REALM, password))
-                .orElse(Collections.unmodifiableMap(options.turnUsers));
+                .orElse(services().turnUsers);
+    }
+
+    /**
+     * Replaces the TURN users and the shared secret, and ends the allocations of the credentials that are withdrawn. Without either, a seed
+     * that has had some accepts no client, and one that issues credentials continues to.
+     */
+    public void replaceTurnUsers(Map<String, String> passwords, Optional<String> secret) {
+        services().replaceTurnUsers(passwords, secret);
     }
 
     /** Returns the URL of the mailbox server. */

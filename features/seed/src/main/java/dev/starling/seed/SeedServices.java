@@ -34,6 +34,7 @@ import dev.starling.turn.TurnUsers;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +57,8 @@ final class SeedServices {
     Optional<StunServer> stun = Optional.empty();
     Optional<Endpoint> stunEndpoint = Optional.empty();
     Optional<Endpoint> turnEndpoint = Optional.empty();
-    Optional<String> generatedPassword = Optional.empty();
+    volatile Optional<String> generatedPassword = Optional.empty();
+    volatile Map<String, String> turnUsers;
     Optional<Mailboxes> mailboxes = Optional.empty();
     Optional<Endpoint> mailboxEndpoint = Optional.empty();
     Optional<TransitRelay> transit = Optional.empty();
@@ -66,7 +68,7 @@ final class SeedServices {
     private final SeedPorts ports;
     private final Optional<VirtualHost> simulated;
     private Optional<MailboxWebServer> webServer = Optional.empty();
-    private Optional<String> issuingSecret = Optional.empty();
+    private volatile Optional<String> issuingSecret = Optional.empty();
 
     SeedServices(
             Peer peer,
@@ -79,6 +81,7 @@ final class SeedServices {
         this.ports = ports;
         this.relay = relay;
         this.simulated = simulated;
+        turnUsers = Collections.unmodifiableMap(options.turnUsers);
         Endpoint bound = peer.srpEndpoint();
         endpoints = reachable(bound.ip()).stream()
                 .map(ip -> new Endpoint(ip, bound.port()))
@@ -163,6 +166,15 @@ final class SeedServices {
         machine.allowPrivatePeers(options.turnPrivateNetworks);
         machine.configure(options.turnLimits, options.turnPolicy);
         return machine;
+    }
+
+    void replaceTurnUsers(Map<String, String> passwords, Optional<String> secret) {
+        if (generatedPassword.isEmpty() || !passwords.isEmpty() || secret.isPresent()) {
+            generatedPassword = Optional.empty();
+            issuingSecret = Optional.empty();
+            turnUsers = Map.copyOf(passwords);
+            stun.ifPresent(server -> server.replaceUsers(new TurnUsers(REALM, passwords, secret)));
+        }
     }
 
     /** Returns a secret that lasts as long as the seed's key. */

@@ -19,6 +19,7 @@ import dev.starling.peer.problems.Limit;
 import dev.starling.stun.StunServerMachine;
 import dev.starling.turn.TurnLimits;
 import dev.starling.turn.TurnServerMachine;
+import dev.starling.turn.TurnUsers;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -143,6 +144,10 @@ public final class StunServer {
     public void configure(TurnLimits limits, ServicePolicy policy) {
         turnLimits = limits;
         turn.ifPresent(machine -> run.onLoop(() -> machine.configure(limits, policy)));
+    }
+
+    void replaceUsers(TurnUsers users) {
+        turn.ifPresent(machine -> run.onLoop(() -> machine.replaceUsers(users)));
     }
 
     /** Passes the server's counters to a callback, which runs on the server's event loop and must not block. */

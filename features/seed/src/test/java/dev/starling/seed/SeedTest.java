@@ -39,6 +39,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -282,5 +284,16 @@ final class SeedTest {
                     .localDescription()
                     .contains("typ relay");
         }
+    }
+
+    @Test
+    void a_withdrawn_turn_user_loses_its_allocations_before_the_next_datagram() {
+        Seed seed = Seed.start(world, options -> options.turnUser("ann", "a").turnUser("ben", "b"));
+        seed.turnUsers().forEach((user, password) -> WebRtc.open(client(seed), options -> options.turn(seed.turnAddress(), user, password)).offer().localDescription());
+        seed.replaceTurnUsers(Map.of("ann", "a"), Optional.empty());
+        assertThat(allocates(seed, new TurnCredentials("ben", "b"))).isFalse();
+        Pending<Long> left = world.pending();
+        seed.stun().orElseThrow().readCounters(counters -> left.complete(counters.get("turn.allocations")));
+        assertThat(left.await(TIMEOUT)).contains(1L);
     }
 }

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,10 +101,10 @@ final class AllocationHandler {
     }
 
     /** Deletes the allocations of the clients that an allow-list excludes. */
-    void revoke(AllowList allowed, Env<? super DatagramOutput<Void>> env) {
+    void revoke(AllowList allowed, Predicate<String> accounts, Env<? super DatagramOutput<Void>> env) {
         for (Allocation allocation : List.copyOf(bySocket.values())) {
             IpAddress client = allocation.client.endpoint().ip();
-            if (!allowed.allows(client)) {
+            if (!allowed.allows(client) || !accounts.test(allocation.user.account())) {
                 refusals.add("allocation", Refusal.REVOKED, client);
                 end(allocation, env);
             }

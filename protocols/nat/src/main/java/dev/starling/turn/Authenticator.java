@@ -34,11 +34,19 @@ final class Authenticator {
 
     private static final int BAD_REQUEST = 400;
 
-    private final TurnUsers users;
+    private TurnUsers users;
     private final NonceIssuer nonces = new NonceIssuer();
 
     Authenticator(TurnUsers users) {
         this.users = users;
+    }
+
+    void users(TurnUsers next) {
+        users = next;
+    }
+
+    TurnUsers users() {
+        return users;
     }
 
     /**

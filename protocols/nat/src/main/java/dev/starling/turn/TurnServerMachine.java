@@ -74,6 +74,8 @@ public final class TurnServerMachine implements Machine<DatagramInput<Void>, Dat
     private ServicePolicy policy = ServicePolicy.OPEN;
     /** Whether the allocations have yet to be checked against a new allow-list. */
     private boolean revocationDue;
+    /** The users against which the allocations were last checked. */
+    private TurnUsers checkedUsers;
 
     private RateTable<IpAddress> requestRates;
     private RateTable<Authenticator.User> dataRates;
@@ -104,11 +106,18 @@ public final class TurnServerMachine implements Machine<DatagramInput<Void>, Dat
      */
     public TurnServerMachine(TurnUsers users, TurnLimits limits, IpAddress own, Collection<IpAddress> local) {
         authenticator = new Authenticator(users);
+        checkedUsers = users;
         peerFilter = new PeerAddressFilter(own, local);
         allocations = new AllocationHandler(limits, peerFilter, refusals);
         this.limits = limits;
         requestRates = requestRates(limits);
         dataRates = dataRates(limits);
+    }
+
+    /** Replaces the users, and ends the allocations whose credentials are no longer accepted. Call this between two inputs. */
+    public void replaceUsers(TurnUsers users) {
+        authenticator.users(users);
+        revocationDue = true;
     }
 
     /** Lets clients exchange datagrams with peers in these private networks. By default, the server relays into none. */
@@ -145,7 +154,7 @@ public final class TurnServerMachine implements Machine<DatagramInput<Void>, Dat
             totalRate = total == 0 ? null : TokenBucket.perSecond(total, burstBytes(total));
         }
         this.policy = policy;
-        revocationDue = allocations.size() > 0;
+        revocationDue |= allocations.size() > 0;
     }
 
     /**
@@ -163,7 +172,8 @@ public final class TurnServerMachine implements Machine<DatagramInput<Void>, Dat
         allocations.expire(env);
         if (revocationDue) {
             revocationDue = false;
-            allocations.revoke(policy.allowed(), env);
+            allocations.revoke(policy.allowed(), account -> authenticator.users().stillAccepts(account, checkedUsers), env);
+            checkedUsers = authenticator.users();
         }
         switch (input) {
             case DatagramInput.Received<Void>(int socket, Endpoint from, byte[] data) -> {

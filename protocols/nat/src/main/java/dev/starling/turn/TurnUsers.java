@@ -6,6 +6,7 @@ import dev.starling.stun.StunSeal;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TurnUsers {
     private static final int SECONDS_DIGITS_MAX = 18;
+    private static final String ISSUED_ACCOUNT = "issued";
 
     private final String realm;
     private final Map<String, Bytes> keys = new HashMap<>();
@@ -75,6 +77,13 @@ public final class TurnUsers {
                 : Optional.empty();
     }
 
+    /** Returns whether the credentials with which an account has logged in under earlier users are still accepted. */
+    boolean stillAccepts(String account, TurnUsers earlier) {
+        return earlier.keys.containsKey(account)
+                ? earlier.keys.get(account).equals(keys.get(account))
+                : Objects.equals(secret, earlier.secret) && (issuing == null || issuing.getAsBoolean());
+    }
+
     /** Returns the expiry time in a user name, or 0 if the name has no expiry. */
     private static long expiryMs(String name) {
         int colon = name.indexOf(':');
@@ -94,8 +103,8 @@ public final class TurnUsers {
 
     /** Returns the account name without any expiry prefix. Quotas apply per account. */
     String account(String name) {
-        if (issuing != null) {
-            return realm;
+        if (issuing != null && !keys.containsKey(name)) {
+            return ISSUED_ACCOUNT;
         }
         int colon = name.indexOf(':');
         return colon >= 0 && expiryMs(name) > 0 ? name.substring(colon + 1) : name;
