@@ -39,8 +39,7 @@ import picocli.CommandLine.Parameters;
                     + " or \"stalled\"."
         },
         footer = {
-            "  starling torrent get debian.iso.torrent",
-            "  starling torrent get holiday.torrent --output /mnt/photos --seed",
+            "  starling torrent get debian.iso.torrent --output /mnt/images --seed",
             "  starling torrent get 'magnet:?xt=urn:btih:c12fe1c06bba254a9dc9f519b335aa7c1367a88a&dn=holiday'"
         })
 public final class GetTorrentCommand extends CliCommand {

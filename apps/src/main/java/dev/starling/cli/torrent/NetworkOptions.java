@@ -4,6 +4,7 @@ import dev.starling.cli.address.PortConverter;
 import dev.starling.cli.address.UdpAddress;
 import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.profile.OptionTraits;
 import dev.starling.core.Endpoint;
 import dev.starling.net.torrent.TorrentOptions;
 import dev.starling.peer.PeerException;
@@ -68,6 +69,10 @@ final class NetworkOptions {
             description = "Also connect to peers and trackers at private (LAN) addresses.")
     private boolean nearby;
 
+    @OptionTraits({})
+    @Option(names = "--bypass-proxy", order = 17, description = "Contact peers directly although a SOCKS proxy is set.")
+    private boolean bypassProxy;
+
     NetworkOptions() {}
 
     void check(CliCommand command) {
@@ -120,6 +125,7 @@ final class NetworkOptions {
         return options.host(host)
                 .uploadLimit(uploadLimit)
                 .privateAddresses(nearby)
+                .bypassProxy(bypassProxy)
                 .dht(!noDht)
                 .dhtReadOnly(onlyReads);
     }

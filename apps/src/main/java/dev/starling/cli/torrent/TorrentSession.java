@@ -25,6 +25,9 @@ record TorrentSession(World world, StopSignal stop) implements AutoCloseable {
     /** Converts a failure of the library, and adds the option or command that its remedy needs. */
     static CommandFailed failure(Console console, PeerException cause) {
         String message = String.valueOf(cause.getMessage());
+        if (Subcode.PROXY_BYPASSED.is(cause)) {
+            return new CommandFailed(message + console.advice(" with ", "--bypass-proxy", ""));
+        }
         if (Subcode.UNUSABLE_TARGET.is(cause)) {
             return new CommandFailed(message + console.advice(" with ", "--output", ""));
         }

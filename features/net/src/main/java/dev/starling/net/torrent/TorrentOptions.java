@@ -6,12 +6,16 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.hostname.HostAndPort;
+import dev.starling.net.http.ProxySettings;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
+import dev.starling.peer.problems.Subcode;
+import dev.starling.platform.Variables;
 import dev.starling.programs.bittorrent.TorrentClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -34,6 +38,7 @@ public final class TorrentOptions {
     private TorrentConfig config = TorrentConfig.DEFAULT;
     private boolean dht = true;
     private boolean dhtReadOnly;
+    private boolean bypassesProxy;
 
     final List<Endpoint> peers = new ArrayList<>();
 
@@ -155,9 +160,13 @@ public final class TorrentOptions {
     /**
      * Opens a client with the address, limits and DHT settings of these options, for example to seed. It returns when the port is bound.
      *
-     * @throws PeerException with {@code CANNOT_BIND} if the port is not available
+     * @throws PeerException with {@code CANNOT_BIND} if the port is not available, or {@code UNSUPPORTED} if the client would
+     *     {@linkplain #bypassProxy bypass a SOCKS proxy}
      */
     public TorrentClient openClient(World world) {
+        if (!bypassesProxy && !world.isSimulated()) {
+            refuseIfProxied(Variables.ofProcess());
+        }
         TorrentClient client = listen(world).onNotice(noticeListener);
         if (dhtReadOnly) {
             client.makeDhtReadOnly();
@@ -166,6 +175,24 @@ public final class TorrentOptions {
             client.addDhtBootstrap(node.host(), node.port());
         }
         return client;
+    }
+
+    /**
+     * Sets whether the client runs although the environment names a SOCKS proxy. By default it refuses, because peers, UDP trackers and the DHT
+     * are contacted directly, and learn this machine's address.
+     */
+    public TorrentOptions bypassProxy(boolean value) {
+        bypassesProxy = value;
+        return this;
+    }
+
+    static void refuseIfProxied(Map<String, String> environment) {
+        new ProxySettings(environment).socksVariable().ifPresent(variable -> {
+            throw Subcode.PROXY_BYPASSED.exception(
+                    PeerException.Code.UNSUPPORTED,
+                    variable + " names a SOCKS proxy, but torrent peers would be contacted directly and learn your address;"
+                            + " unset it, or accept that");
+        });
     }
 
     private TorrentClient listen(World world) {

@@ -36,6 +36,8 @@ public enum Subcode {
     UNUSABLE_TARGET,
     /** A transfer has ended, but some entries of the folder were left out. */
     INCOMPLETE,
+    /** The operation cannot use the user's SOCKS proxy. */
+    PROXY_BYPASSED,
     /** A file is not a valid torrent. */
     INVALID_TORRENT,
     /** A thread has kept waiting after its world or peer was closed. */
