@@ -71,7 +71,8 @@ final class ContentDownload {
                         .with("bytes", end.doneBytes())
                         .with("files", end.files())
                         .with("keptBytes", end.resumedBytes())
-                        .with("leftOut", result.changes().leftOut().size()),
+                        .with("leftOut", result.changes().leftOut().size())
+                        .with("ok", result.changes().leftOut().isEmpty()),
                 () -> "saved " + console.paint().strong(TerminalText.inline(target.toString())) + " ("
                         + (end.files() == 1 ? "" : end.files() + " files, ") + SizeText.of((double) end.doneBytes())
                         + (end.resumedBytes() == 0

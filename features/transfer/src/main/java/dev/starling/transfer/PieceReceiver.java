@@ -183,7 +183,7 @@ final class PieceReceiver {
             part.reportChanges(notes);
             notSent = announced.omissions();
             notSent.forEach(omission -> notes.accept("left out by the sender: " + omission));
-            notSaved = part.omissions();
+            notSaved = part.unsavedEntries();
             return where;
         }
     }

@@ -83,7 +83,7 @@ public interface Store {
         default void reportChanges(Consumer<String> to) {}
 
         /** Describes each entry that could not be saved, by its path and the reason. Call this after {@link #finish}. */
-        default List<String> omissions() {
+        default List<String> unsavedEntries() {
             return List.of();
         }
 

@@ -23,7 +23,7 @@ class PieceReceiverTest {
                 return switch (method.getName()) {
                     case "part" -> self;
                     case "present" -> new BitSet();
-                    case "omissions" -> List.of();
+                    case "unsavedEntries" -> List.of();
                     default -> null;
                 };
             });

@@ -281,7 +281,7 @@ final class PartialDownload implements Store.Part {
     }
 
     @Override
-    public List<String> omissions() {
+    public List<String> unsavedEntries() {
         return List.copyOf(omissions);
     }
 

@@ -238,7 +238,7 @@ class FolderContentsTest {
         try (Store.Part part = DownloadFolder.of(folder, "copy").part(listing)) {
             part.write(0, new byte[] {'x'}, 0, 1);
             part.finish();
-            assertThat(part.omissions()).singleElement().asString().contains("\"a\"");
+            assertThat(part.unsavedEntries()).singleElement().asString().contains("\"a\"");
         }
         try (Stream<Path> saved = Files.walk(folder)) {
             assertThat(saved.map(path -> folder.relativize(path).toString()))

@@ -131,7 +131,7 @@ public final class DownloadTarget {
     /** Reports how the saved files differ from the torrent, and returns their path. It throws if an entry is missing. */
     public Path finished(String location, Consumer<String> notices) {
         Objects.requireNonNull(opened).reportChanges(notices);
-        List<String> omissions = opened.omissions();
+        List<String> omissions = opened.unsavedEntries();
         if (!omissions.isEmpty()) {
             throw Subcode.INCOMPLETE.exception(
                     PeerException.Code.STORAGE,

@@ -79,8 +79,8 @@ public final class SelectedFiles implements Store.Part {
     }
 
     @Override
-    public List<String> omissions() {
-        return selected.omissions();
+    public List<String> unsavedEntries() {
+        return selected.unsavedEntries();
     }
 
     @Override
