@@ -5,6 +5,7 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.OpenDefault;
+import dev.starling.cli.frame.Prompts;
 import dev.starling.cli.session.BootstrapOption;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
@@ -28,6 +29,8 @@ import picocli.CommandLine.Option;
 
 /** The options and the session with which two machines meet by a one-time code. */
 final class CodeOptions {
+    static final List<String> FROM_STDIN = List.of("-");
+
     private static final Duration MAILBOX_TIMEOUT = Duration.ofSeconds(20);
 
     /** An exchange that blocks until both sides have finished. */
@@ -60,13 +63,20 @@ final class CodeOptions {
                                 + "\" is not a valid mailbox server; expected e.g. ws://192.0.2.7:4000/v1")));
     }
 
+    /** Parses the arguments. For {@code -}, it reads the code from stdin, so that other users cannot see it in the process list. */
     static Optional<Code> parse(List<String> code, CliCommand command) {
         if (code.isEmpty()) {
             return Optional.empty();
         }
+        String text = code.equals(FROM_STDIN)
+                ? Prompts.ask(command.shell(), "code:")
+                        .filter(line -> !line.isBlank())
+                        .orElseThrow(() -> command.usage("missing argument CODE: enter the code that the other machine has"
+                                + " printed, on stdin or as the argument"))
+                : String.join(" ", code);
         Code typed;
         try {
-            typed = Code.typed(String.join(" ", code));
+            typed = Code.typed(text);
         } catch (IllegalArgumentException e) {
             throw command.usage(String.valueOf(e.getMessage()));
         }
@@ -80,7 +90,7 @@ final class CodeOptions {
     /**
      * Runs an exchange. Without a given code, it prints a new one.
      *
-     * @param instruction what to run on the other machine, up to the code
+     * @param instruction what to run on the other machine
      * @param alternative further advice for an unreachable server
      */
     <T> T meet(
@@ -93,7 +103,7 @@ final class CodeOptions {
         Optional<URI> mailbox = mailbox(command);
         Consumer<Code> named = code -> console.result(
                 () -> JsonLine.event("code").with("code", code.text()),
-                () -> "code: " + console.paint().strong(code.text()) + "\non the other machine, " + instruction + code
+                () -> "code: " + console.paint().strong(code.text()) + "\non the other machine, enter it after you " + instruction
                         + mailbox.map(url -> " --relay-url " + url).orElse(""));
         List<Multiaddr> seeds =
                 mailbox.map(url -> fallbackSeeds(url, given.isPresent())).orElse(List.of());

@@ -10,6 +10,9 @@ import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.session.LockoutGuard;
+import dev.starling.cli.session.ProfileEdit;
+import dev.starling.encoding.PeerId;
+import dev.starling.net.disk.StagedFile;
 import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.Setting;
 import dev.starling.node.profile.UserFolders;
@@ -17,7 +20,9 @@ import dev.starling.peer.PeerException;
 import dev.starling.reach.Ticket;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -155,8 +160,8 @@ public final class ContactsCommand extends ActionsCommand {
 
     @Command(
             header = "Remove a contact.",
-            description = "A running 'starling expose' that allows the contact by name closes its connections within a"
-                    + " second. With --json one line {\"event\":\"removed\",\"name\"}.",
+            description = "Its connections close within a second, also where an allow-list has its peer id instead of its name."
+                    + " With --json one line {\"event\":\"removed\",\"name\"}.",
             footer = "  starling contacts remove desktop")
     static final class Remove extends CliCommand {
         @Parameters(arity = "0..1", paramLabel = "NAME", description = "The name of the contact to remove.")
@@ -167,6 +172,41 @@ public final class ContactsCommand extends ActionsCommand {
         Remove(Shell shell, ContactKeys keys) {
             super(shell);
             this.keys = keys;
+        }
+
+        /** Puts the contact's name in place of its peer id in the allow-lists, so that they end with it. An emptied list might admit everyone. */
+        private boolean replacePeerId(String stored, Contacts before, Console console) {
+            Optional<PeerId> id = before.named(stored)
+                    .map(Ticket::peerId)
+                    .filter(peer -> before.without(stored).nameOf(peer).isEmpty());
+            if (id.isEmpty() || configuration().inFile().stream().noneMatch(setting -> allows(setting, id.get()))) {
+                return false;
+            }
+            ProfileEdit.edit(this, StagedFile.Access.DEFAULT, file -> {
+                for (Setting setting : file.settings()) {
+                    if (allows(setting, id.get())) {
+                        file.replaceValues(setting.path(), entries(setting).map(entry -> isPeer(entry, id.get()) ? stored : entry).toList());
+                        console.note(setting.origin() + " had the peer id of " + stored + ", which admits no peer now");
+                    }
+                }
+            });
+            return true;
+        }
+
+        private static boolean allows(Setting setting, PeerId peer) {
+            return setting.key().endsWith("allow") && entries(setting).anyMatch(entry -> isPeer(entry, peer));
+        }
+
+        private static Stream<String> entries(Setting setting) {
+            return setting.values().stream().flatMap(value -> Stream.of(value.split(","))).map(String::strip);
+        }
+
+        private static boolean isPeer(String entry, PeerId peer) {
+            try {
+                return Ticket.parse(entry).peerId().equals(peer);
+            } catch (PeerException nameOrNetwork) {
+                return false;
+            }
         }
 
         @Override
@@ -185,7 +225,11 @@ public final class ContactsCommand extends ActionsCommand {
                 console.note(advice);
             }
             LockoutGuard.checkContacts(this, console, before, before.without(stored));
+            boolean edited = replacePeerId(stored, before, console);
             Contacts.remove(UserFolders.required(shell().environment()), stored);
+            if (edited) {
+                ProfileEdit.reloadUp(this, console);
+            }
             console.result(() -> JsonLine.event("removed").with("name", stored), () -> "removed " + stored);
             if (Contacts.readOrNone(shell().environment()).named(stored).isPresent()) {
                 console.note("every rule for " + stored

@@ -41,7 +41,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "  starling fleet create desktop",
             "  starling fleet add laptop",
-            "  starling fleet join 7-crossover-clockwork",
+            "  starling fleet join",
             "  starling fleet remove laptop"
         })
 public final class FleetCommand extends ActionsCommand {
@@ -146,7 +146,7 @@ public final class FleetCommand extends ActionsCommand {
                     this,
                     console,
                     Optional.empty(),
-                    "run:\n  starling fleet join ",
+                    "run:\n  starling fleet join",
                     "",
                     (transfers, named, options) -> transfers.exchange(
                             Enrollment.PURPOSE,

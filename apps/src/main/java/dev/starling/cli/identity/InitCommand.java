@@ -2,6 +2,7 @@ package dev.starling.cli.identity;
 
 import dev.starling.cli.address.SeedAddressConverter;
 import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.ExitCode;
@@ -9,15 +10,18 @@ import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.profile.Configuration;
+import dev.starling.cli.profile.OptionTraits;
 import dev.starling.cli.profile.SharedKey;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
+import dev.starling.cli.session.ProfileIdentity;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.identity.Identity;
 import dev.starling.identity.KeyFormat;
 import dev.starling.net.disk.StagedFile;
 import dev.starling.node.profile.IdentityUse;
+import dev.starling.node.profile.ProfileFiles;
 import dev.starling.node.profile.TomlFile;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.peer.Connection;
@@ -99,6 +103,10 @@ public final class InitCommand extends CliCommand {
             description = "Do not ask " + Configuration.PUBLIC_ROUTER
                     + " for the providers of IPFS content. It would learn your IP address and the CIDs that you fetch.")
     private boolean noRouter;
+
+    @OptionTraits({})
+    @Option(names = "--new-identity", order = 12, description = "Create another key, because the earlier one is lost.")
+    private boolean newIdentity;
 
     public InitCommand(Shell shell) {
         super(shell);
@@ -192,11 +200,18 @@ public final class InitCommand extends CliCommand {
     /** Returns the profile's identity, which is {@code fresh} if it had none. */
     private Identity identity(UserFolders folders, Identity fresh, Console console) {
         Path key = folders.identityFile();
-        if (!folders.hasIdentity() || isEmptyFile(key)) {
+        boolean missing = !ProfileFiles.mayExist(key) || isEmptyFile(key);
+        if (newIdentity && !missing) {
+            throw new CommandFailed("--new-identity replaces only a lost key; move " + key + " away first");
+        }
+        if (missing && folders.hadIdentity() && !newIdentity) {
+            throw folders.lostIdentity();
+        }
+        if (missing) {
             folders.create(folders.data());
             folders.whileLocked("identity", () -> {
                 boolean empty = isEmptyFile(key);
-                if (empty || !folders.hasIdentity()) {
+                if (empty || !ProfileFiles.mayExist(key)) {
                     shell().worlds().keys().write(key, fresh, KeyFormat.IDENTITY, /* replace= */ empty);
                 }
                 if (empty) {
@@ -206,7 +221,7 @@ public final class InitCommand extends CliCommand {
                 }
             });
         }
-        return shell().worlds().keys().read(key, false);
+        return ProfileIdentity.read(shell(), folders);
     }
 
     /** Earlier releases leave an empty key file if they are killed. */

@@ -41,7 +41,7 @@ import picocli.CommandLine.Parameters;
         header = "Join a fleet with the code of 'starling fleet add', or with the backup of its key.",
         description = "With --json one line {\"event\":\"joined\",\"name\",\"peerId\",\"ticket\",\"members\"}.",
         footer = {
-            "  starling fleet join 7-crossover-clockwork",
+            "  starling fleet join",
             "  starling fleet join --restore /media/stick/fleet.key --name desktop --force"
         })
 final class JoinFleetCommand extends CliCommand {
@@ -51,7 +51,7 @@ final class JoinFleetCommand extends CliCommand {
     @Parameters(
             arity = "0..*",
             paramLabel = "CODE",
-            description = "The code that the machine with the fleet key has printed.")
+            description = "The code that the machine with the fleet key has printed. Default: prompt for it.")
     private List<String> code = new ArrayList<>();
 
     @Option(
@@ -101,15 +101,11 @@ final class JoinFleetCommand extends CliCommand {
 
     @Override
     public int run(Console console) {
-        Optional<Code> given = CodeOptions.parse(code, this);
         Path key = backup;
-        if (key == null && given.isEmpty()) {
-            throw usage(
-                    "missing argument CODE: run 'starling fleet add NAME' on the machine that has created the fleet");
-        }
-        if (key == null ? name != null || !members.isEmpty() : name == null || given.isPresent()) {
+        if (key == null ? name != null || !members.isEmpty() : name == null || !code.isEmpty()) {
             throw usage("give either CODE, or --restore FILE with --name NAME; --member needs --restore");
         }
+        Optional<Code> given = CodeOptions.parse(key == null && code.isEmpty() ? CodeOptions.FROM_STDIN : code, this);
         FleetFile file = FleetCommand.fileOf(this);
         Backup restored = key == null ? null : readBackup(key);
         Ticket present = OwnTicket.of(shell(), null, meeting.bootstrap(), List.of());

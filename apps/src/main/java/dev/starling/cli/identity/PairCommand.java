@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
             "With --json {\"event\":\"code\",\"code\"} on the first machine, and {\"event\":\"paired\",\"name\",\"peerId\","
                     + "\"ticket\"} on both."
         },
-        footer = {"  starling pair laptop", "  starling pair desktop 7-crossover-clockwork"})
+        footer = {"  starling pair laptop", "  starling pair desktop -"})
 public final class PairCommand extends CliCommand {
 
     @Parameters(
@@ -44,7 +44,7 @@ public final class PairCommand extends CliCommand {
             arity = "0..*",
             paramLabel = "CODE",
             description =
-                    "The code that 'starling pair' printed on the other machine. Without it, a new code is created and printed.")
+                    "The code that 'starling pair' printed on the other machine, or - to prompt for it. Without it, a new code is created and printed.")
     private List<String> code = new ArrayList<>();
 
     @Option(
@@ -93,7 +93,7 @@ public final class PairCommand extends CliCommand {
                 this,
                 console,
                 given,
-                "run this with its name for this one:\n  starling pair NAME ",
+                "run this with its name for this one:\n  starling pair NAME -",
                 ", or exchange the tickets of 'starling id' and use 'starling contacts add'",
                 (transfers, named, options) -> Ticket.parse(transfers.exchange(own.toString(), named, options)));
         if (other.peerId().equals(own.peerId())) {

@@ -5,6 +5,7 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.core.Bytes;
 import dev.starling.identity.Hashes;
 import dev.starling.identity.Identity;
+import dev.starling.node.profile.ProfileFiles;
 import dev.starling.node.profile.RunningCommands;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.peer.PeerException;
@@ -20,7 +21,17 @@ public final class ProfileIdentity {
         return UserFolders.of(shell.environment())
                 .filter(UserFolders::hasIdentity)
                 .map(UserFolders::owned)
-                .map(folders -> shell.worlds().keys().read(folders.identityFile(), false));
+                .map(folders -> read(shell, folders));
+    }
+
+    /** Reads the key of a profile that has an identity, or throws with {@code STORAGE}. */
+    public static Identity read(Shell shell, UserFolders folders) {
+        if (!ProfileFiles.mayExist(folders.identityFile())) {
+            throw folders.lostIdentity();
+        }
+        Identity identity = shell.worlds().keys().read(folders.identityFile(), false);
+        folders.recordIdentity(identity.peerId());
+        return identity;
     }
 
     /** Derives the lasting identity of a role whose peer must be reachable beside the profile's host. */

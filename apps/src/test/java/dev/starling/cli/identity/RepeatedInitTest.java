@@ -12,7 +12,9 @@ import dev.starling.peer.bootstrap.ServiceDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -69,6 +71,29 @@ class RepeatedInitTest {
         assertThat(settings.hasPassword()).isTrue();
         settings.useServices(Multiaddr.parse("/ip4/127.0.0.2/tcp/1"), ServiceDirectory.ASSUMED);
         assertThat(settings.hasPassword()).isFalse();
+    }
+
+    @Test
+    void removing_a_contact_also_withdraws_its_peer_id_from_the_allow_lists() throws IOException {
+        String id = "12D3KooWD3eckifWpRn9wQpMG9R9hX3sD158z7EqHWmweQAJU5SA";
+        run("init");
+        run("contacts", "add", "ann", id);
+        assertThat(run("expose", "22", "--name", "ssh", "--allow", id, "--save").exitCode()).isZero();
+        Files.writeString(home.resolve("config.toml"), "\n[expose.web]\ntarget = \"80\"\nallow = \"" + id + "\"\n", StandardOpenOption.APPEND);
+        assertThat(run("contacts", "remove", "ann").exitCode()).isZero();
+        assertThat(home.resolve("config.toml")).content().doesNotContain(id);
+    }
+
+    @Test
+    void a_lost_key_is_refused_until_the_user_asks_for_a_new_identity() throws IOException {
+        run("init");
+        Files.delete(home.resolve("identity.key"));
+        for (String command : List.of("init", "id", "host")) {
+            assertThat(run(command).err()).as(command).contains("is lost", "starling init --new-identity");
+        }
+        assertThat(home.resolve("identity.key")).doesNotExist();
+        assertThat(run("init", "--new-identity").out()).contains("created the identity");
+        assertThat(run("init", "--new-identity").exitCode()).isEqualTo(1);
     }
 
     @Test

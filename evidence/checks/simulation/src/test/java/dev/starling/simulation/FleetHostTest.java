@@ -11,6 +11,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Hashes;
 import dev.starling.identity.Identity;
+import dev.starling.net.tunnel.RemoteService;
 import dev.starling.net.tunnel.Tunnels;
 import dev.starling.node.fleet.CallerProof;
 import dev.starling.node.fleet.FleetState;
@@ -48,7 +49,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
@@ -190,6 +193,23 @@ final class FleetHostTest {
     }
 
     @Test
+    void a_removed_contact_loses_a_running_service_that_allows_its_peer_id() {
+        AtomicReference<Contacts> contacts = new AtomicReference<>(Contacts.of(Map.of("laptop", laptop.ticket)));
+        Peer friend = world.peer(options -> options.listen("/ip4/0.0.0.0/tcp/4001"));
+        ProfileHost host = new ProfileHost(friend, contacts::get, _ -> {});
+        host.serve("web", List.of(laptop.peer.peerId().toString()), (_, stream) -> stream.read());
+        RemoteService service = Tunnels.on(laptop.peer).service(friend.addresses().getFirst(), "web");
+        Stream open = service.open();
+        world.run(ofSeconds(1));
+
+        contacts.set(Contacts.NONE);
+        host.refresh();
+
+        assertThatThrownBy(open::read).isInstanceOf(PeerException.class);
+        assertThatThrownBy(() -> service.open().read()).isInstanceOf(PeerException.class);
+    }
+
+    @Test
     void a_new_machine_brings_its_own_admission_and_a_removal_while_the_key_holder_is_offline() {
         world.crash(desktop.peer);
         removeLaptop();
@@ -320,6 +340,8 @@ final class FleetHostTest {
         assertThat(second.timeToLogIn(nas)).isLessThan(usual.plusMillis(1500));
         world.run(ofMinutes(1));
         assertThat(second.timeToLogIn(nas)).isLessThan(usual);
+        // It would otherwise still be dialing its seed when the accounts are checked.
+        world.crash(desktop.peer);
     }
 
     @Test

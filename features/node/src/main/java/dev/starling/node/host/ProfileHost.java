@@ -25,6 +25,7 @@ import dev.starling.peer.serving.InFlight;
 import dev.starling.reach.Ticket;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +59,35 @@ public final class ProfileHost implements TunnelHost {
 
     private interface Rule {
         Predicate<PeerId> under(Contacts contacts);
+    }
+
+    /** Also excludes each contact that is removed while a rule is in force, even if the rule names its peer id. The host's lock guards it. */
+    private static final class UntilRemoved implements Rule {
+        private final Rule rule;
+        private Set<PeerId> known = Set.of();
+        private Set<PeerId> removed = Set.of();
+
+        UntilRemoved(Rule rule) {
+            this.rule = rule;
+        }
+
+        static Rule of(TunnelDeclaration tunnel) {
+            return tunnel.everyone() ? tunnel::rule : new UntilRemoved(tunnel::rule);
+        }
+
+        @Override
+        public Predicate<PeerId> under(Contacts contacts) {
+            Set<PeerId> all = new HashSet<>(known);
+            all.addAll(contacts.pairedIds());
+            known = Set.copyOf(all);
+            // A damaged file is no removal, because a peer id in a rule is the way back in.
+            Set<PeerId> candidates = contacts.isComplete() ? known : removed;
+            Set<PeerId> excluded = candidates.stream()
+                    .filter(id -> contacts.nameOf(id).isEmpty())
+                    .collect(Collectors.toUnmodifiableSet());
+            removed = excluded;
+            return rule.under(contacts).and(caller -> !excluded.contains(caller));
+        }
     }
 
     private record Listener(Predicate<TunnelNotice> filter, Consumer<TunnelNotice> consumer) {}
@@ -192,8 +222,8 @@ public final class ProfileHost implements TunnelHost {
 
     @Override
     public synchronized Subscription serve(String service, List<String> allowed, Handler handler) {
-        Rule rule = contacts ->
-                TunnelDeclaration.rule(allowed, contacts).and(caller -> ContactServices.isFor(service, caller));
+        Rule rule = new UntilRemoved(contacts ->
+                TunnelDeclaration.rule(allowed, contacts).and(caller -> ContactServices.isFor(service, caller)));
         exemptFromDrain(service);
         Exposure exposure = tunnelsThatWait(Optional.empty())
                 .serve(
@@ -223,9 +253,9 @@ public final class ProfileHost implements TunnelHost {
     @Override
     public synchronized Subscription expose(
             TunnelDeclaration tunnel, Optional<Duration> resumeTimeout, Consumer<TunnelNotice> notices) {
-        Exposure exposure =
-                tunnelsThatWait(resumeTimeout).expose(tunnel.name(), tunnel.target(), tunnel.rule(refresh()));
-        Registration service = add(tunnel.name(), new Offered(exposure, Optional.of(tunnel.target()), tunnel::rule));
+        Rule rule = UntilRemoved.of(tunnel);
+        Exposure exposure = tunnelsThatWait(resumeTimeout).expose(tunnel.name(), tunnel.target(), rule.under(refresh()));
+        Registration service = add(tunnel.name(), new Offered(exposure, Optional.of(tunnel.target()), rule));
         Registration listener =
                 listen(notice -> notice.exposed() && notice.name().equals(tunnel.name()), notices);
         return Registration.of(service::drain, () -> {
@@ -237,8 +267,9 @@ public final class ProfileHost implements TunnelHost {
     /** Gives an exposed service the allow-list of a new declaration. The connections of peers that are still allowed stay open. */
     synchronized void changeAccess(TunnelDeclaration tunnel) {
         Offered before = Objects.requireNonNull(offered.get(tunnel.name()));
-        offered.put(tunnel.name(), new Offered(before.exposure(), before.target(), tunnel::rule));
-        before.exposure().allow(tunnel.rule(refresh()));
+        Rule rule = UntilRemoved.of(tunnel);
+        offered.put(tunnel.name(), new Offered(before.exposure(), before.target(), rule));
+        before.exposure().allow(rule.under(refresh()));
     }
 
     private Registration add(String name, Offered service) {

@@ -1,13 +1,17 @@
 package dev.starling.node.profile;
 
+import dev.starling.encoding.PeerId;
 import dev.starling.net.FileProblems;
 import dev.starling.net.disk.FileSync;
 import dev.starling.net.disk.HomeFolder;
 import dev.starling.net.disk.OwnerOnly;
+import dev.starling.net.disk.StagedFile;
 import dev.starling.peer.PeerException;
 import dev.starling.platform.Platform;
+import dev.starling.util.Excerpt;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -110,9 +114,46 @@ public record UserFolders(Path config, Path data) {
         return data.resolve("running.d");
     }
 
-    /** Returns whether {@code init} has created an identity. A broken link counts, so that it is reported and not replaced. */
+    /** Returns whether {@code init} has created an identity. A broken link or a lost key counts, so that it is reported and not replaced. */
     public boolean hasIdentity() {
-        return ProfileFiles.mayExist(identityFile());
+        return ProfileFiles.mayExist(identityFile()) || hadIdentity();
+    }
+
+    /** Returns whether other files show that the profile has used a key. */
+    public boolean hadIdentity() {
+        return Files.exists(peerIdFile()) || Files.exists(new FleetFile(this).path());
+    }
+
+    private Path peerIdFile() {
+        return data.resolve("identity.id");
+    }
+
+    /** Notes the key's peer id, by which the loss of the key is noticed. A read-only profile stays as it is. */
+    public void recordIdentity(PeerId id) {
+        try {
+            if (!recordedIdentity().equals(Optional.of(id.toString()))) {
+                StagedFile.replace(peerIdFile(), (id + "\n").getBytes(StandardCharsets.UTF_8), StagedFile.Access.OWNER_ONLY);
+            }
+        } catch (IOException readOnly) {
+            // The key itself is usable, and the next command tries again.
+        }
+    }
+
+    private Optional<String> recordedIdentity() {
+        try {
+            return Optional.of(Files.readString(peerIdFile(), StandardCharsets.ISO_8859_1).strip());
+        } catch (IOException missing) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the failure for a profile whose key is missing or empty. */
+    public PeerException lostIdentity() {
+        return new PeerException(
+                PeerException.Code.STORAGE,
+                "the key " + identityFile() + " is lost, but other peers may know this machine"
+                        + recordedIdentity().map(id -> " as " + Excerpt.quote(id)).orElse("")
+                        + "; restore it from a backup, or run 'starling init --new-identity' and then pair or join again");
     }
 
     /** Runs a short change while no other process changes the named part of the profile. */
