@@ -18,8 +18,11 @@ import dev.starling.cli.transfer.WalkOptions;
 import dev.starling.compute.Limits;
 import dev.starling.compute.ProgramRefused;
 import dev.starling.compute.Worker;
+import dev.starling.core.Bytes;
 import dev.starling.display.SizeText;
+import dev.starling.encoding.Multibase;
 import dev.starling.identity.Hashes;
+import dev.starling.identity.Identity;
 import dev.starling.net.FileProblems;
 import dev.starling.node.jobs.DistributedUnits;
 import dev.starling.node.jobs.FolderUnits;
@@ -31,6 +34,8 @@ import dev.starling.node.jobs.ResultStore;
 import dev.starling.node.jobs.SavedJobAddress;
 import dev.starling.node.jobs.WorkUnits;
 import dev.starling.node.profile.IdentityUse;
+import dev.starling.node.profile.NameFolder;
+import dev.starling.node.profile.UserFolders;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.programs.jobs.Job;
@@ -45,6 +50,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -77,6 +84,7 @@ public final class ComputeCommand extends CliCommand {
     private static final int CORES_MAX = 1_024;
     private static final int PROGRAM_FILE_BYTES_MAX = 256 << 20;
     private static final int COPIES_MAX = 9;
+    private static final int SECRET_BYTES = 16;
     private static final Set<String> WITH_OTHERS =
             Set.of("--copies", "--page", "--bootstrap", "--listen", "--mdns", "--private", "--open");
     /** The time after which a missing connection is reported. */
@@ -158,6 +166,8 @@ public final class ComputeCommand extends CliCommand {
 
     @Mixin
     private final WalkOptions walk = new WalkOptions();
+
+    private @Nullable Admission admission;
 
     public ComputeCommand(Shell shell) {
         super(shell);
@@ -278,10 +288,8 @@ public final class ComputeCommand extends CliCommand {
             Console console, byte[] program, JobOptions options, DistributedUnits units, JobReporter report)
             throws IOException {
         Path folder = given(out, "");
-        // The result folder names the job, so a resumed one has the same secret.
-        Admission admission = VolunteerCommand.admission(secrets, this, console, folder.toRealPath().toString());
         try (HostSession session = session(console, folder);
-                Jobs jobs = Jobs.on(session.peer(), VolunteerCommand.accessOf(admission));
+                Jobs jobs = Jobs.on(session.peer(), VolunteerCommand.accessOf(admit(session.peer(), console, folder)));
                 Job job = jobs.prepare(program, units, options)) {
             int port = session.peer().addresses().stream()
                     .flatMap(address -> address.endpoint().stream())
@@ -293,7 +301,7 @@ public final class ComputeCommand extends CliCommand {
                     .write(folder);
             units.recall(job);
             job.begin();
-            String invitation = invitation(session.peer(), admission);
+            String invitation = invitation(session.peer(), Objects.requireNonNull(admission));
             console.note("volunteers can join with  " + invitation);
             int needed = copies == null ? 2 : copies;
             if (options.cores() == 0 && needed > 1) {
@@ -322,6 +330,22 @@ public final class ComputeCommand extends CliCommand {
             SavedJobAddress.delete(folder);
             return report.finish(job.status(), units.unconfirmed());
         }
+    }
+
+    /**
+     * Decides who may volunteer. A resumed job has the same secret, because the profile stores it under the result folder. Without a
+     * profile, as in a container, it derives from the identity that the result folder stores.
+     */
+    private Admission admit(Peer peer, Console console, Path folder) throws IOException {
+        admission = UserFolders.of(shell().environment()).isPresent()
+                ? secrets.resolve(this, console, NameFolder.Kind.JOB, folder.toRealPath().toString())
+                : secrets.given(this).orElseGet(() -> derivedAdmission(peer.identity()));
+        return admission;
+    }
+
+    private static Admission derivedAdmission(Identity identity) {
+        byte[] bytes = Hashes.hkdfSha256(identity.seed().toArray(), Bytes.utf8("starling job secret").toArray(), SECRET_BYTES);
+        return new Admission(Optional.of(Multibase.BASE32.encodeDigits(Bytes.wrap(bytes))), Admission.Source.GENERATED);
     }
 
     private boolean hasIdentity() {

@@ -123,7 +123,9 @@ public final class VolunteerCommand extends CliCommand {
         VolunteerOptions options = new VolunteerOptions(parallelism, memory, VolunteerOptions.DEFAULT.time());
         JobPrinter printer = new JobPrinter(console);
         Optional<Admission> given = secrets.given(this);
-        Admission admission = given.orElseGet(() -> admission(secrets, this, console, "volunteer"));
+        Admission admission = given.orElseGet(() -> UserFolders.of(shell().environment()).isPresent()
+                ? secrets.resolve(this, console, NameFolder.Kind.JOB, "volunteer")
+                : new Admission(Optional.of(NameFolder.newSecret(new SecureRandom())), Admission.Source.NEW));
         try (HostSession session = HostSession.open(shell(), console, settings, company::apply);
                 Volunteer volunteer = Volunteer.on(session.peer(), accessOf(admission), options, printer::onJob)) {
             session.drainOnSigterm(new DrainOptions());
@@ -154,14 +156,6 @@ public final class VolunteerCommand extends CliCommand {
             }
         }
         return 0;
-    }
-
-    /** A job stores nothing under its secret, so without a profile, as in a container, one for this run is enough. */
-    static Admission admission(SecretOptions secrets, CliCommand command, Console console, String name) {
-        return UserFolders.of(command.shell().environment()).isPresent()
-                ? secrets.resolve(command, console, NameFolder.Kind.JOB, name)
-                : secrets.given(command)
-                        .orElseGet(() -> new Admission(Optional.of(NameFolder.newSecret(new SecureRandom())), Admission.Source.NEW));
     }
 
     static JobAccess accessOf(Admission admission) {
