@@ -38,8 +38,9 @@ final class CausalityChecker implements Checker {
 
     @Override
     public Verdict verdict(Ending ending) {
-        return broken.isEmpty()
-                ? Verdict.held(arrivals + " arrivals, " + open.size() + " in flight")
-                : Verdict.broken(broken);
+        if (!broken.isEmpty()) {
+            return Verdict.broken(broken);
+        }
+        return arrivals == 0 ? Verdict.broken("no message arrived") : Verdict.held(arrivals + " arrivals, " + open.size() + " in flight");
     }
 }

@@ -43,6 +43,7 @@ final class CoverageChecker implements Checker {
     @Override
     public Verdict verdict(Ending ending) {
         double least = 1;
+        boolean anyWanted = false;
         for (Map.Entry<String, Item> each : items.entrySet()) {
             Item item = each.getValue();
             long wanted = ending.peers().stream()
@@ -53,6 +54,7 @@ final class CoverageChecker implements Checker {
                             && since.getOrDefault(peer, Long.MAX_VALUE) <= item.timeNs
                             && item.receivers.contains(peer))
                     .count();
+            anyWanted |= wanted > 0;
             double reached = wanted == 0 ? 1 : (double) got / wanted;
             least = Math.min(least, reached);
             if (reached < share) {
@@ -60,8 +62,8 @@ final class CoverageChecker implements Checker {
                         Locale.ROOT, "item %s of peer %d reached %d of %d", each.getKey(), item.from, got, wanted));
             }
         }
-        return items.isEmpty()
-                ? Verdict.broken("nothing was published")
+        return !anyWanted
+                ? Verdict.broken(items.isEmpty() ? "nothing was published" : "no other peer ran until the end")
                 : Verdict.held(String.format(
                         Locale.ROOT, "%d items, each to at least %.1f %% of the peers", items.size(), least * 100));
     }

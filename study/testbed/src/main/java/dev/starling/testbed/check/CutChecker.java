@@ -14,6 +14,7 @@ final class CutChecker implements Checker {
     private final Set<Long> doomed = new HashSet<>();
     private String broken = "";
     private long stopped;
+    private boolean wasCut;
 
     CutChecker() {}
 
@@ -40,8 +41,10 @@ final class CutChecker implements Checker {
     private void cut(Control control) {
         if (control instanceof Control.Cut(int one, int other)) {
             cuts.cut(one, other);
+            wasCut = true;
         } else if (control instanceof Control.Partition(List<List<Integer>> parts)) {
             cuts.partition(parts);
+            wasCut = true;
         }
     }
 
@@ -58,6 +61,9 @@ final class CutChecker implements Checker {
 
     @Override
     public Verdict verdict(Ending ending) {
-        return broken.isEmpty() ? Verdict.held(stopped + " messages stopped") : Verdict.broken(broken);
+        if (!broken.isEmpty()) {
+            return Verdict.broken(broken);
+        }
+        return !wasCut ? Verdict.broken("nothing was cut") : Verdict.held(stopped + " messages stopped");
     }
 }

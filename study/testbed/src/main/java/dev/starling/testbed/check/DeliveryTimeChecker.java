@@ -11,6 +11,7 @@ final class DeliveryTimeChecker implements Checker {
     private final Map<String, Long> published = new HashMap<>();
     private String broken = "";
     private long slowestNs;
+    private boolean anyDelivered;
 
     DeliveryTimeChecker(Duration most) {
         this.most = most;
@@ -22,6 +23,7 @@ final class DeliveryTimeChecker implements Checker {
             published.putIfAbsent(item.item(), item.timeNs());
         } else if (observation instanceof Observation.Delivered delivered) {
             long tookNs = delivered.timeNs() - published.getOrDefault(delivered.item(), delivered.timeNs());
+            anyDelivered = true;
             slowestNs = Math.max(slowestNs, tookNs);
             if (tookNs > most.toNanos() && broken.isEmpty()) {
                 broken = "item " + delivered.item() + " took " + tookNs / 1_000_000 + " ms to peer " + delivered.peer()
@@ -32,6 +34,9 @@ final class DeliveryTimeChecker implements Checker {
 
     @Override
     public Verdict verdict(Ending ending) {
-        return broken.isEmpty() ? Verdict.held("at most " + slowestNs / 1_000_000 + " ms") : Verdict.broken(broken);
+        if (!broken.isEmpty()) {
+            return Verdict.broken(broken);
+        }
+        return !anyDelivered ? Verdict.broken("nothing was delivered") : Verdict.held("at most " + slowestNs / 1_000_000 + " ms");
     }
 }

@@ -24,6 +24,9 @@ final class DuplicateDeliveryChecker implements Checker {
 
     @Override
     public Verdict verdict(Ending ending) {
-        return broken.isEmpty() ? Verdict.held(seen.size() + " deliveries") : Verdict.broken(broken);
+        if (!broken.isEmpty()) {
+            return Verdict.broken(broken);
+        }
+        return seen.isEmpty() ? Verdict.broken("nothing was delivered") : Verdict.held(seen.size() + " deliveries");
     }
 }

@@ -44,7 +44,9 @@ public final class OverlayChecks {
                                             .mapToInt(OverlayRound::hopsMax)
                                             .max()
                                             .orElse(0);
-                                    return new Verdict(hops <= most, "at most " + hops + " hops");
+                                    return rounds.stream().allMatch(round -> round.reached() == 0)
+                                            ? new Verdict(false, "nothing was delivered")
+                                            : new Verdict(hops <= most, "at most " + hops + " hops");
                                 };
                             },
                     "peers",
@@ -102,6 +104,9 @@ public final class OverlayChecks {
     }
 
     private static Verdict atLeast(double share, List<OverlayRound> rounds) {
+        if (rounds.stream().allMatch(round -> round.possible() == 0)) {
+            return new Verdict(false, "no peer could be reached");
+        }
         OverlayRound worst = rounds.getFirst();
         for (OverlayRound round : rounds) {
             worst = share(round) < share(worst) ? round : worst;
@@ -123,8 +128,8 @@ public final class OverlayChecks {
         while (from > 0 && rounds.get(from).event().isEmpty()) {
             from--;
         }
-        if (!scenario.events().isEmpty() && rounds.get(from).event().isEmpty()) {
-            return new Verdict(false, "no event has happened yet");
+        if (rounds.get(from).event().isEmpty()) {
+            return new Verdict(false, scenario.events().isEmpty() ? "there is no event" : "no event has happened yet");
         }
         int healed = from;
         while (healed < rounds.size() && !rounds.get(healed).isWhole()) {

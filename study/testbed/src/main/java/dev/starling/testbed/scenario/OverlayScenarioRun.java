@@ -42,17 +42,31 @@ public final class OverlayScenarioRun {
         try (OverlayJob job = new OverlayJob(world, scenario.settings(simulated), progress, checking)) {
             boolean started = job.start();
             List<OverlayRound> rounds = new ArrayList<>();
+            Map<String, Verdict> refusals = new TreeMap<>();
             for (int number = 1; number <= scenario.rounds(); number++) {
                 for (OverlayScenario.Event event : scenario.events()) {
                     if (event.round() == number) {
-                        listener.happened(event, job.obey(event.control()));
+                        listener.happened(event, obey(job, event, refusals));
                     }
                 }
                 OverlayRound round = job.round();
                 rounds.add(round);
                 listener.round(round);
             }
-            return new Result(started, rounds, verdicts(scenario, rounds));
+            Map<String, Verdict> verdicts = verdicts(scenario, rounds);
+            verdicts.putAll(refusals);
+            return new Result(started, rounds, verdicts);
+        }
+    }
+
+    /** Returns the effect of an event. One that the overlay refuses fails the run, like a check. */
+    private static String obey(OverlayJob job, OverlayScenario.Event event, Map<String, Verdict> refusals) {
+        try {
+            return job.obey(event.control());
+        } catch (IllegalArgumentException refusal) {
+            String reason = "refused: " + refusal.getMessage();
+            refusals.put("round " + event.round() + ", " + event.line(), new Verdict(false, reason));
+            return reason;
         }
     }
 

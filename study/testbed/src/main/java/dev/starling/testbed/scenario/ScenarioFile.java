@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.dataformat.yaml.YAMLAnchorReplayingFactory;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /**
@@ -49,7 +50,7 @@ public final class ScenarioFile {
             "lesson");
     private static final Set<String> LINK_KEYS = Set.of("latency", "loss", "nat", "kbit-per-second");
 
-    private static final YAMLMapper YAML = YAMLMapper.builder()
+    private static final YAMLMapper YAML = YAMLMapper.builder(new YAMLAnchorReplayingFactory())
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
 
@@ -68,7 +69,7 @@ public final class ScenarioFile {
         return new Scenario(
                 text(root, "name", null),
                 text(root, "about", ""),
-                world(root),
+                world(root) || !root.path("links").isEmpty(),
                 MainJob.Transport.parse(text(root, "transport", "tcp")),
                 peers(root),
                 Topology.parse(text(root, "topology", "full")),
