@@ -38,7 +38,7 @@ public final class IdleTraffic {
     }
 
     private static String measure(String feature, int count, int members) {
-        try (SimulatedWorld world = SimulatedWorld.seeded(1).strict()) {
+        try (SimulatedWorld world = SimulatedWorld.seeded(1)) {
             Seed seed = Seed.start(world);
             List<Peer> peers = new ArrayList<>();
             while (peers.size() < members) {

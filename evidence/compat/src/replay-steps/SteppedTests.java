@@ -18,7 +18,7 @@ final class SteppedTests {
     private String position = "";
     private int syncedFiles;
 
-    @SimulationTest
+    @SimulationTest(simulateThreads = false)
     void steps(Simulation simulation) {
         Duration began = simulation.now();
         simulation.node("alice", node -> {
@@ -33,7 +33,7 @@ final class SteppedTests {
         simulation.runWithFaults(Duration.ofSeconds(SECONDS));
     }
 
-    @SimulationTest
+    @SimulationTest(simulateThreads = false)
     void packets(Simulation simulation) {
         new ReplayedTests().effects(simulation);
     }

@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 final class ReplayedTests {
     static final Set<String> EFFECTS = new ConcurrentSkipListSet<>();
 
-    @SimulationTest
+    @SimulationTest(simulateThreads = false)
     void all(Simulation simulation) {
         for (String name : List.of("alice", "bob", "zoë_2.b-c")) {
             simulation.node(name, node -> {});
@@ -21,6 +21,7 @@ final class ReplayedTests {
 
     /** The kinds are limited in all three ways, and the period is long enough to raise the number of faults. */
     @SimulationTest(
+            simulateThreads = false,
             faults = {FaultKind.KILL, FaultKind.PARTITION, FaultKind.NAT_REBOOT, FaultKind.PAUSE},
             excludedFaults = FaultKind.PAUSE)
     void limited(Simulation simulation) {
@@ -31,6 +32,7 @@ final class ReplayedTests {
 
     /** The campaign's own seed is not a replay code, so its faults are not reported. */
     @SimulationTest(
+            simulateThreads = false,
             seeds = 1,
             faults = FaultKind.KILL,
             regressions = {"1001", "1002", "1003,none", "1004,crash:alice@2000+3000"})
@@ -46,7 +48,7 @@ final class ReplayedTests {
         simulation.runWithFaults(Duration.ofSeconds(60));
     }
 
-    @SimulationTest
+    @SimulationTest(simulateThreads = false)
     void effects(Simulation simulation) {
         Sensors sensors = new Sensors(simulation);
         for (String name : Sensors.PUBLIC_NODES) {

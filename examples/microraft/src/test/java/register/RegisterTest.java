@@ -24,7 +24,6 @@ class RegisterTest {
     private final Set<String> finishedClients = new TreeSet<>();
 
     @SimulationTest(
-            simulateThreads = true,
             seeds = 3,
             excludedFaults = {DISK_FULL, DISK_ERROR})
     void the_register_recovers_when_all_servers_return(Simulation simulation) {
@@ -34,7 +33,6 @@ class RegisterTest {
     /** In MicroRaft 0.7, a restarted follower whose pre-vote was rejected never starts an election, so this test fails. */
     @EnabledIfSystemProperty(named = "failover", matches = "true")
     @SimulationTest(
-            simulateThreads = true,
             excludedFaults = {DISK_FULL, DISK_ERROR})
     void the_register_recovers_without_one_server(Simulation simulation) {
         run(simulation, 1);

@@ -33,7 +33,7 @@ class QuorumStoreTest {
         };
     }
 
-    @SimulationTest(simulateThreads = true, seeds = 3)
+    @SimulationTest(seeds = 3)
     void reads_and_writes_are_linearizable(Simulation simulation) {
         history = OperationHistory.linearizable(simulation, "the store", 0, QuorumStoreTest::register);
         for (String name : List.of("a", "b", "c")) {

@@ -27,7 +27,7 @@ class RaftTest {
     private boolean writerDone;
     private boolean readerDone;
 
-    @SimulationTest(simulateThreads = true, seeds = 3)
+    @SimulationTest(seeds = 3)
     void the_servers_agree_and_each_addition_counts_once(Simulation simulation) {
         for (String name : List.of("a", "b", "c")) {
             members.add(simulation.node(name, node -> serve(simulation, node)).peerId());

@@ -18,7 +18,6 @@ class GameTest {
 
     /** Both players are behind random NATs, and suffer loss, outages and new addresses. The game keeps its score in memory only. */
     @SimulationTest(
-            simulateThreads = true,
             seeds = 10,
             excludedFaults = {CRASH, CRASH_DURING_WRITE, KILL})
     void both_players_agree_on_the_winner(Simulation simulation) {

@@ -21,7 +21,7 @@ class TwoPhaseCommitTest {
     private final Map<Long, Outcome> outcomes = new TreeMap<>();
     private boolean finished;
 
-    @SimulationTest(simulateThreads = true, seeds = 3)
+    @SimulationTest(seeds = 3)
     void each_transfer_happens_at_both_banks_or_at_neither(Simulation simulation) {
         PeerId coordinator = simulation.node("coordinator", node -> coordinate(simulation, node)).peerId();
         for (String name : List.of("a", "b")) {

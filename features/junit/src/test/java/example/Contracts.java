@@ -42,7 +42,7 @@ class Contracts {
         return app;
     }
 
-    @SimulationTest(simulateThreads = true)
+    @SimulationTest
     void a_thread_keeps_an_interrupt_while_it_waits_for_a_monitor(Simulation simulation) {
         complete(simulation, node -> {
             Object monitor = new Object();
@@ -64,7 +64,7 @@ class Contracts {
         });
     }
 
-    @SimulationTest(simulateThreads = true)
+    @SimulationTest
     void a_join_with_a_timeout_is_not_part_of_a_deadlock(Simulation simulation) {
         complete(simulation, node -> {
             Object monitor = new Object();
@@ -83,7 +83,7 @@ class Contracts {
         });
     }
 
-    @SimulationTest(simulateThreads = true)
+    @SimulationTest
     void the_copy_of_a_static_pool_has_the_same_queue_capacity(Simulation simulation) {
         complete(simulation, node -> {
             Runnable job = () -> Idioms.work(1);
@@ -93,7 +93,7 @@ class Contracts {
         });
     }
 
-    @SimulationTest(simulateThreads = true)
+    @SimulationTest
     void synchronous_writes_of_a_random_access_file_survive_a_power_cut(Simulation simulation) throws Exception {
         Node app = complete(simulation, node -> {});
         for (String mode : new String[] {"rws", "rwd"}) {

@@ -74,7 +74,7 @@ class Correct {
         }
     }
 
-    @SimulationTest(simulateThreads = true)
+    @SimulationTest
     void locked_transfers_keep_the_total_also_for_an_invariant_that_locks(Simulation simulation) {
         List<Bank> banks = new ArrayList<>();
         AtomicInteger healedRounds = new AtomicInteger();
@@ -102,7 +102,7 @@ class Correct {
         simulation.eventually("a round ends", ofMinutes(1), () -> healedRounds.get() > 0);
     }
 
-    @SimulationTest(simulateThreads = true, faults = FaultKind.KILL)
+    @SimulationTest(faults = FaultKind.KILL)
     void a_crashed_worker_neither_runs_again_nor_blocks_a_queue_of_the_test(Simulation simulation)
             throws InterruptedException {
         BlockingQueue<Integer> jobs = new LinkedBlockingQueue<>();
@@ -125,7 +125,7 @@ class Correct {
         assertThat(afterCrash).hasValue(0);
     }
 
-    @SimulationTest(simulateThreads = true, faults = FaultKind.KILL)
+    @SimulationTest(faults = FaultKind.KILL)
     void a_crashed_pool_drops_its_queued_tasks(Simulation simulation) {
         AtomicInteger late = new AtomicInteger();
         Node app = simulation.node("app", node -> {
@@ -139,7 +139,7 @@ class Correct {
         assertThat(late).hasValue(0);
     }
 
-    @SimulationTest(simulateThreads = true, faults = FaultKind.DISK_ERROR)
+    @SimulationTest(faults = FaultKind.DISK_ERROR)
     @SuppressWarnings("SystemExitOutsideMain")
     void an_exit_runs_the_shutdown_hooks_and_restarts_only_its_node(Simulation simulation) {
         AtomicInteger hooks = new AtomicInteger();
@@ -160,7 +160,7 @@ class Correct {
         assertThat(hooks.get()).isPositive().isEqualTo(app.starts() - 1);
     }
 
-    @SimulationTest(simulateThreads = true, faults = FaultKind.KILL)
+    @SimulationTest(faults = FaultKind.KILL)
     void each_start_has_its_own_static_fields_with_fresh_classes(Simulation simulation) {
         List<Integer> seen = new ArrayList<>();
         for (String name : List.of("a", "b")) {
@@ -171,7 +171,7 @@ class Correct {
         assertThat(Singleton.starts).isZero();
     }
 
-    @SimulationTest(simulateThreads = true, faults = FaultKind.TASK_SWITCH)
+    @SimulationTest(faults = FaultKind.TASK_SWITCH)
     void a_callback_gets_a_lock_from_a_task_that_is_switched_out(Simulation simulation) {
         ReadWriteLock lock = new ReentrantReadWriteLock();
         AtomicInteger counter = new AtomicInteger();
@@ -214,7 +214,7 @@ class Correct {
         }
     }
 
-    @SimulationTest(simulateThreads = true, faults = FaultKind.KILL)
+    @SimulationTest(faults = FaultKind.KILL)
     void a_pool_that_one_node_has_put_in_a_static_field_serves_all(Simulation simulation) {
         AtomicInteger done = new AtomicInteger();
         for (String name : List.of("a", "b")) {
@@ -239,7 +239,6 @@ class Correct {
     }
 
     @SimulationTest(
-            simulateThreads = true,
             faults = {FaultKind.CRASH, FaultKind.CRASH_DURING_WRITE, FaultKind.KILL, FaultKind.TASK_SWITCH})
     void a_store_of_h2_keeps_what_it_has_synced(Simulation simulation) {
         AtomicInteger synced = new AtomicInteger();

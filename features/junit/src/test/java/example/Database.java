@@ -18,7 +18,7 @@ import java.util.List;
 
 /** H2 keeps its open databases in a static field, so it needs fresh classes. {@code ThreadsTest} runs this in a JVM of its own. */
 class Database {
-    @SimulationTest(simulateThreads = true, faults = FaultKind.OUTAGE)
+    @SimulationTest(faults = FaultKind.OUTAGE)
     void a_database_of_h2_keeps_what_it_has_synced(Simulation simulation) {
         List<Integer> rows = new ArrayList<>();
         Node database = simulation.nodeWithFreshClasses("database", node -> rows.add(addRow(node)), "org.h2");

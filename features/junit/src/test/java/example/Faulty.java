@@ -61,7 +61,7 @@ class Faulty {
         }
     }
 
-    @SimulationTest(simulateThreads = true)
+    @SimulationTest
     void check_then_act(Simulation simulation) {
         repeat(simulation, () -> {
             Account account = new Account();
@@ -75,7 +75,7 @@ class Faulty {
         });
     }
 
-    @SimulationTest(simulateThreads = true)
+    @SimulationTest
     void lost_update_of_a_map(Simulation simulation) {
         repeat(simulation, () -> {
             Map<String, Integer> counts = new ConcurrentHashMap<>();
@@ -85,7 +85,7 @@ class Faulty {
         });
     }
 
-    @SimulationTest(simulateThreads = true)
+    @SimulationTest
     void lost_update_around_a_write(Simulation simulation) {
         repeat(simulation, () -> {
             int[] counter = {0};
@@ -103,7 +103,7 @@ class Faulty {
         });
     }
 
-    @SimulationTest(simulateThreads = true)
+    @SimulationTest
     void inverted_lock_order(Simulation simulation) {
         repeat(simulation, () -> {
             Lock lock = new ReentrantLock();
@@ -126,7 +126,7 @@ class Faulty {
         }
     }
 
-    @SimulationTest(simulateThreads = true, faults = FaultKind.OUTAGE)
+    @SimulationTest(faults = FaultKind.OUTAGE)
     void bug_in_a_scheduled_task(Simulation simulation) {
         simulation.node("app", node -> {
             var unused = Executors.newSingleThreadScheduledExecutor().schedule(() -> assertEquals(1, 2), 5, SECONDS);
@@ -134,13 +134,13 @@ class Faulty {
         simulation.runWithFaults(PERIOD);
     }
 
-    @SimulationTest(simulateThreads = true, faults = FaultKind.OUTAGE)
+    @SimulationTest(faults = FaultKind.OUTAGE)
     void exception_in_a_thread(Simulation simulation) {
         simulation.node("app", node -> new Thread(() -> Integer.parseInt("none"), "parser").start());
         simulation.runWithFaults(PERIOD);
     }
 
-    @SimulationTest(simulateThreads = true, faults = FaultKind.OUTAGE)
+    @SimulationTest(faults = FaultKind.OUTAGE)
     void assertion_in_an_unread_future(Simulation simulation) {
         simulation.node("app", node -> {
             var unused = runAsync(() -> assertEquals(1, 2), Executors.newWorkStealingPool());
@@ -148,7 +148,7 @@ class Faulty {
         simulation.runWithFaults(PERIOD);
     }
 
-    @SimulationTest(simulateThreads = true, faults = FaultKind.TASK_SWITCH)
+    @SimulationTest(faults = FaultKind.TASK_SWITCH)
     void monitor_that_is_never_released(Simulation simulation) {
         Account account = new Account();
         simulation.node("app", node -> {
@@ -161,7 +161,7 @@ class Faulty {
     }
 
     /** The order is neither stored nor sent anywhere. */
-    @SimulationTest(simulateThreads = true, faults = FaultKind.OUTAGE)
+    @SimulationTest(faults = FaultKind.OUTAGE)
     void state_in_a_singleton(Simulation simulation) {
         AtomicBoolean copied = new AtomicBoolean();
         simulation.node("shop", node -> ORDERS.add("order"));
@@ -173,13 +173,13 @@ class Faulty {
         simulation.eventually("the backup has the order", ofMinutes(1), copied::get);
     }
 
-    @SimulationTest(simulateThreads = true)
+    @SimulationTest
     void misspelled_library(Simulation simulation) {
         simulation.nodeWithFreshClasses("database", node -> {}, "org.h3");
         simulation.runWithFaults(PERIOD);
     }
 
-    @SimulationTest(simulateThreads = true)
+    @SimulationTest
     void needs_all_replicas(Simulation simulation) {
         var replicas = List.of("a", "b", "c").stream()
                 .map(name -> simulation.node(name, node -> {}))

@@ -128,7 +128,7 @@ public class Idioms {
         };
     }
 
-    @SimulationTest(simulateThreads = true)
+    @SimulationTest
     void threads_start_sleep_and_end(Simulation simulation) {
         takes(2, simulation, folder -> {
             Thread subclass = new Thread() {
@@ -150,7 +150,7 @@ public class Idioms {
         });
     }
 
-    @SimulationTest(simulateThreads = true)
+    @SimulationTest
     void a_handler_of_its_own_gets_the_exception_of_a_thread(Simulation simulation) {
         takes(0, simulation, folder -> {
             CompletableFuture<Throwable> thrown = new CompletableFuture<>();
@@ -161,7 +161,7 @@ public class Idioms {
         });
     }
 
-    @SimulationTest(simulateThreads = true)
+    @SimulationTest
     void pools_have_their_size_and_close_after_their_tasks(Simulation simulation) {
         takes(2 + 1 + 2, simulation, folder -> {
             List<Callable<Object>> four = Collections.nCopies(4, Executors.callable(() -> work(1)));
@@ -176,7 +176,7 @@ public class Idioms {
         });
     }
 
-    @SimulationTest(simulateThreads = true)
+    @SimulationTest
     void a_shutdown_interrupts_the_workers_in_the_same_order(Simulation simulation) {
         takes(2, simulation, folder -> {
             for (ExecutorService pool :
@@ -195,7 +195,7 @@ public class Idioms {
         });
     }
 
-    @SimulationTest(simulateThreads = true)
+    @SimulationTest
     void timers_fire_in_virtual_time(Simulation simulation) {
         takes(3, simulation, folder -> {
             AtomicInteger beats = new AtomicInteger();
@@ -210,7 +210,7 @@ public class Idioms {
         });
     }
 
-    @SimulationTest(simulateThreads = true)
+    @SimulationTest
     void static_pools_serve_each_node_of_each_run(Simulation simulation) {
         takes(3, simulation, folder -> {
             SHARED_POOL.submit(() -> work(1)).get();
@@ -228,7 +228,7 @@ public class Idioms {
                 .isOne();
     }
 
-    @SimulationTest(simulateThreads = true)
+    @SimulationTest
     @SuppressWarnings("LockNotBeforeTry") // Nothing happens inside the lock.
     void parallel_runs_share_a_static_lock_without_affecting_each_other(Simulation simulation) {
         takes(
@@ -243,7 +243,7 @@ public class Idioms {
                 }));
     }
 
-    @SimulationTest(simulateThreads = true)
+    @SimulationTest
     void parallel_streams_and_futures_use_the_nodes_common_pool(Simulation simulation) {
         takes(2, simulation, folder -> {
             assertThat(IntStream.range(0, 100).parallel().sum()).isEqualTo(4950);
@@ -259,7 +259,7 @@ public class Idioms {
         });
     }
 
-    @SimulationTest(simulateThreads = true)
+    @SimulationTest
     void queues_and_synchronizers_block(Simulation simulation) {
         takes(6, simulation, folder -> {
             for (BlockingQueue<String> queue :
@@ -282,7 +282,7 @@ public class Idioms {
         });
     }
 
-    @SimulationTest(simulateThreads = true)
+    @SimulationTest
     void locks_and_monitors_exclude_each_other(Simulation simulation) {
         takes(2 * 5, simulation, folder -> {
             for (Lock lock : List.of(
@@ -301,7 +301,7 @@ public class Idioms {
         });
     }
 
-    @SimulationTest(simulateThreads = true)
+    @SimulationTest
     void many_virtual_threads_sleep_inside_monitors(Simulation simulation) {
         takes(1, simulation, folder -> {
             try (ExecutorService pool = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -317,7 +317,7 @@ public class Idioms {
         });
     }
 
-    @SimulationTest(simulateThreads = true)
+    @SimulationTest
     void a_notified_thread_waits_for_the_monitor(Simulation simulation) {
         takes(2, simulation, folder -> {
             List<String> box = new ArrayList<>();
@@ -337,7 +337,7 @@ public class Idioms {
         });
     }
 
-    @SimulationTest(simulateThreads = true)
+    @SimulationTest
     void a_busy_wait_lets_time_pass(Simulation simulation) {
         takes(1, simulation, folder -> {
             AtomicBoolean ready = new AtomicBoolean();
@@ -351,7 +351,7 @@ public class Idioms {
         });
     }
 
-    @SimulationTest(simulateThreads = true)
+    @SimulationTest
     void two_callers_of_a_cache_share_one_load(Simulation simulation) {
         takes(1, simulation, folder -> {
             var cache = Caffeine.newBuilder().build(key -> {
@@ -362,7 +362,7 @@ public class Idioms {
         });
     }
 
-    @SimulationTest(simulateThreads = true)
+    @SimulationTest
     void coroutines_use_the_nodes_time(Simulation simulation) {
         takes(3, simulation, folder -> {
             for (var dispatcher : List.of(Dispatchers.getDefault(), Dispatchers.getIO())) {
@@ -376,7 +376,7 @@ public class Idioms {
         });
     }
 
-    @SimulationTest(simulateThreads = true)
+    @SimulationTest
     void file_streams_reach_the_simulated_disk(Simulation simulation) {
         takes(0, simulation, folder -> {
             File log = folder.resolve("log").toFile();
@@ -407,7 +407,7 @@ public class Idioms {
         });
     }
 
-    @SimulationTest(simulateThreads = true)
+    @SimulationTest
     void the_methods_of_file_reach_the_simulated_disk(Simulation simulation) {
         takes(0, simulation, folder -> {
             File inner = new File(folder.toString(), "a/b");
@@ -427,7 +427,7 @@ public class Idioms {
         });
     }
 
-    @SimulationTest(simulateThreads = true)
+    @SimulationTest
     void a_pipe_blocks_its_reader(Simulation simulation) {
         takes(1, simulation, folder -> {
             try (PipedOutputStream out = new PipedOutputStream();
@@ -456,7 +456,7 @@ public class Idioms {
         return ObjectStreamClass.lookup(Counter.class).getSerialVersionUID();
     }
 
-    @SimulationTest(simulateThreads = true)
+    @SimulationTest
     @SuppressWarnings("DirectInvocationOnMock") // The mock itself is under test.
     void a_mocked_class_keeps_its_monitor(Simulation simulation) {
         takes(2, simulation, folder -> {

@@ -16,7 +16,7 @@ class InheritedState {
 
     private static final class Orders extends Repository {}
 
-    @SimulationTest(simulateThreads = true, faults = FaultKind.OUTAGE)
+    @SimulationTest(faults = FaultKind.OUTAGE)
     void state_in_the_superclass_of_a_singleton(Simulation simulation) {
         simulation.node("shop", node -> ORDERS.size++);
         simulation.node("backup", node -> ORDERS.size++);

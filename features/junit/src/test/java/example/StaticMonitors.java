@@ -11,7 +11,7 @@ class StaticMonitors {
     private static final Object FIRST = new Object();
     private static final Object SECOND = new Object();
 
-    @SimulationTest(simulateThreads = true, faults = FaultKind.OUTAGE)
+    @SimulationTest(faults = FaultKind.OUTAGE)
     void two_tasks_sleep_in_one_static_monitor_each(Simulation simulation) {
         simulation.node("first", node -> sleepIn(FIRST, 3));
         simulation.node("second", node -> sleepIn(SECOND, 5));

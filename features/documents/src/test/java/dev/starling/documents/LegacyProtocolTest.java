@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class LegacyProtocolTest {
     private static final int FRAME_BYTES_MAX = 1 << 20;
 
-    private final SimulatedWorld world = SimulatedWorld.seeded(1).strict();
+    private final SimulatedWorld world = SimulatedWorld.seeded(1);
     private final Peer current = world.peer(options -> options.srp(false).listen("/ip4/0.0.0.0/tcp/4001"));
     private final Peer earlier = world.peer(options -> options.srp(false));
     private final OpenDocument document = Documents.on(current).open("plan", "secret");

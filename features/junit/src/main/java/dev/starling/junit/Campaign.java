@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutionException;
@@ -48,11 +49,12 @@ final class Campaign {
     private long jobs;
     private long reportedSeconds;
 
-    Campaign(Settings settings, Runner runner, Consumer<String> output) {
+    /** @param sites the calls of {@code sometimes} that some run must execute */
+    Campaign(Settings settings, Runner runner, Set<String> sites, Consumer<String> output) {
         this.settings = settings;
         this.runner = runner;
         this.output = output;
-        coverage = new Coverage(settings.kinds);
+        coverage = new Coverage(settings.kinds, sites);
         steps = new StepRuns(settings);
         parallel = settings.threads > 1;
         next = -settings.regressions.size();
@@ -93,13 +95,11 @@ final class Campaign {
         if (!failures.isEmpty()) {
             return Optional.empty();
         }
-        boolean noCall = settings.expectsConditions && !coverage.hasConditions();
-        List<String> unreached = settings.requireSometimes ? coverage.unreachedConditions() : List.of();
         List<FaultKind> unmet = coverage.withoutEffect(settings.requiredKinds);
-        if (noCall || !unreached.isEmpty()) {
-            return missed(
-                    noCall ? "reached a call of Simulation.sometimes" : "reached the conditions " + unreached,
-                    "sometimes");
+        if (settings.requireSometimes && !coverage.unreachedConditions().isEmpty()) {
+            return missed("reached the conditions " + coverage.unreachedConditions(), "sometimes");
+        } else if (settings.requireSometimes && !coverage.unexecutedSites.isEmpty()) {
+            return missed("reached a call of Simulation.sometimes at " + coverage.unexecutedSites, "sometimes");
         } else if (!unmet.isEmpty()) {
             return missed("had an effect of the faults " + unmet + ", which the test names", "faults");
         }

@@ -4,7 +4,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Counts the runs that reached each fault and each condition. It is not thread-safe. */
@@ -12,11 +14,13 @@ final class Coverage {
     private final SortedMap<String, Long> effects = new TreeMap<>();
     private final SortedMap<String, Long> conditions = new TreeMap<>();
     private final SortedMap<String, Long> combinations = new TreeMap<>();
+    final SortedSet<String> unexecutedSites;
     long runs;
     long failed;
     long skipped;
 
-    Coverage(Set<FaultKind> kinds) {
+    Coverage(Set<FaultKind> kinds, Set<String> sites) {
+        unexecutedSites = new TreeSet<>(sites);
         kinds.forEach(kind -> effects.put(kind.code(), 0L));
     }
 
@@ -27,14 +31,11 @@ final class Coverage {
         result.reached().effects().forEach(effect -> effects.merge(effect, 1L, Long::sum));
         count(result.reached().combinations(), combinations);
         count(result.reached().conditions(), conditions);
+        unexecutedSites.removeAll(result.reached().sites());
     }
 
     private static void count(Map<String, Boolean> run, Map<String, Long> totals) {
         run.forEach((name, reached) -> totals.merge(name, reached ? 1L : 0L, Long::sum));
-    }
-
-    boolean hasConditions() {
-        return !conditions.isEmpty();
     }
 
     List<FaultKind> withoutEffect(Set<FaultKind> kinds) {

@@ -149,14 +149,14 @@ public final class PublicIpfsNetwork {
     }
 
     /**
-     * Creates a network, without blocking. It makes the world {@linkplain SimulatedWorld#strict strict}, and sets the latency of all its
+     * Creates a network, without blocking. It sets the latency of all its
      * paths to a log-normal distribution with a median of 80 ms. Create at most one network in a world.
      *
      * @throws IllegalArgumentException if the fractions leave no healthy node
      */
     public static PublicIpfsNetwork on(SimulatedWorld world, Options options) {
         List<Behaviour> behaviours = options.behaviours();
-        world.strict().links(world.simulator().links().latency(LATENCY));
+        world.links(world.simulator().links().latency(LATENCY));
         Population population = new Population(world, behaviours, options.fullRelays);
         register(population.bootstrapNodes(), world.dns());
         return new PublicIpfsNetwork(population, options.outdatedRecords);

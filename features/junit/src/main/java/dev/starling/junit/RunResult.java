@@ -29,8 +29,9 @@ record RunResult(
      * @param effects the codes of the faults that had an effect
      * @param combinations whether each of the {@link Combinations} was reached
      * @param conditions whether each of the test's own conditions was reached
+     * @param sites the calls of {@code sometimes} that were executed
      */
-    record Reached(Set<String> effects, Map<String, Boolean> combinations, Map<String, Boolean> conditions) {}
+    record Reached(Set<String> effects, Map<String, Boolean> combinations, Map<String, Boolean> conditions, Set<String> sites) {}
 
     RunSpec spec() {
         return new RunSpec(seed, faults);

@@ -105,7 +105,7 @@ final class Runner {
             Optional<EventRecording> events,
             Optional<BiConsumer<RunResult, Inspector>> atEnd,
             Consumer<Simulation> atStart) {
-        SimulatedWorld world = SimulatedWorld.seeded(spec.seed()).strict().fixedHandshakeKeys();
+        SimulatedWorld world = SimulatedWorld.seeded(spec.seed()).fixedHandshakeKeys();
         if (world.simulator().random("event loops", 0).nextBoolean()) {
             world.loopLag(LOOP_LAG);
         }
@@ -139,7 +139,6 @@ final class Runner {
         simulation.checks.start(simulation.world().simulator(), this::checkCancelled);
         try {
             test.accept(simulation);
-
         } catch (TestAbortedException assumption) {
             skipped = true;
         } catch (Throwable thrown) {
@@ -159,7 +158,7 @@ final class Runner {
                 Objects.requireNonNullElse(simulation.spec.faults(), injector.schedule()),
                 injector.began().toMillis(),
                 nodes,
-                new RunResult.Reached(injector.reached(), injector.combinations(), simulation.checks.conditions()),
+                new RunResult.Reached(injector.reached(), injector.combinations(), simulation.checks.conditions(), Set.copyOf(simulation.conditionSites)),
                 failure.isEmpty() && simulation.log.sawAwaitedTrace()
                         ? simulation.spec.trace()
                         : simulation.log.trace(),

@@ -31,11 +31,9 @@ final class Settings {
     final boolean keepGoing;
     final boolean captureLogs;
     final boolean requireSometimes;
-    /** Only the annotation says that this test has conditions, because the property applies to all tests. */
-    final boolean expectsConditions;
-
     final boolean simulateThreads;
     final boolean failOnEscapes;
+    final boolean needsAgent;
     final boolean everyStep;
     final long stepRuns;
     final long extraSeeds;
@@ -84,9 +82,9 @@ final class Settings {
         keepGoing = flag("keep-going", false);
         captureLogs = flag("capture-logs", true);
         requireSometimes = flag("require-sometimes", annotation.requireSometimes());
-        expectsConditions = requireSometimes && annotation.requireSometimes();
-        simulateThreads = annotation.simulateThreads();
-        failOnEscapes = switch (get("escapes").orElse(simulateThreads ? "fail" : "warn")) {
+        simulateThreads = flag("simulate-threads", annotation.simulateThreads());
+        needsAgent = simulateThreads || get("escapes").equals(Optional.of("fail"));
+        failOnEscapes = switch (get("escapes").orElse("fail")) {
             case "fail" -> true;
             case "warn" -> false;
             default -> throw invalid("escapes", "warn or fail");
@@ -103,7 +101,7 @@ final class Settings {
     private void chooseKinds(SimulationTest annotation) {
         if (!simulateThreads && List.of(annotation.faults()).contains(FaultKind.TASK_SWITCH)) {
             throw new IllegalArgumentException(
-                    "the fault TASK_SWITCH needs simulateThreads; set that in the annotation");
+                    "the fault TASK_SWITCH needs simulateThreads; do not turn that off");
         }
         if (annotation.faults().length > 0) {
             kinds.retainAll(List.of(annotation.faults()));
@@ -125,7 +123,7 @@ final class Settings {
                         .map(code -> FaultKind.parse(
                                 code.strip().toLowerCase(Locale.ROOT).replace('_', '-'), "starling.faults=" + codes))
                         .toList()));
-        if (flag("require-faults", everyStep) && annotation.faults().length > 0) {
+        if (flag("require-faults", true) && annotation.faults().length > 0) {
             requiredKinds.addAll(kinds);
         }
     }

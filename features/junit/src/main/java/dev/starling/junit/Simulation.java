@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +54,9 @@ public final class Simulation {
 
     final RunLog log;
     final Checks checks = new Checks(this::isAnyTaskFrozen);
+    /** The calls of {@code sometimes} that this run has executed. */
+    final Set<String> conditionSites = new HashSet<>();
+
     final ScheduleInjector injector;
     final Optional<ThreadScope> threads;
     final List<LastingFaults.Tolerance> tolerances = new ArrayList<>();
@@ -76,9 +80,10 @@ public final class Simulation {
                 ? Optional.of(new ThreadScope(log.scope, new ThreadedNodes(world, nodes)))
                 : Optional.empty();
         injector = new ScheduleInjector(world, nodes, log, threads);
+        threads.ifPresent(scope -> scope.switches().yieldTo(checks::isOverdue, checks::repeatOverdue));
     }
 
-    /** Returns the world, which is {@linkplain SimulatedWorld#strict strict}. The extension closes it. */
+    /** Returns the world. The extension closes it. */
     public SimulatedWorld world() {
         return world;
     }
@@ -120,7 +125,7 @@ public final class Simulation {
      */
     public Node nodeWithFreshClasses(String name, Node.FreshProgram program, String... libraries) {
         if (threads.isEmpty()) {
-            throw new IllegalStateException("fresh classes need simulateThreads; set that in the test's annotation");
+            throw new IllegalStateException("fresh classes need simulateThreads; do not turn that off");
         }
         Node node = node(name, new FreshStart(program, List.of(libraries))::run);
         node.kind = program.getClass();
@@ -199,13 +204,15 @@ public final class Simulation {
         checks.invariant(name, passing(assertions));
     }
 
-    /** Marks a situation that some seeds should reach. The test's summary says in how many of them {@code reached} was true. */
+    /** Marks a situation that some seed must reach. The test fails if {@code reached} is true in no run. */
     public void sometimes(String name, boolean reached) {
+        conditionSites.add(ConditionSites.caller());
         checks.mark(name, reached);
     }
 
     /** Like {@link #sometimes(String, boolean)}, with a condition that is checked together with the invariants. */
     public void sometimes(String name, BooleanSupplier condition) {
+        conditionSites.add(ConditionSites.caller());
         checks.poll(name, condition);
     }
 
@@ -326,7 +333,7 @@ public final class Simulation {
         String message = "\"" + name + "\" did not become true within " + Fault.seconds(timeout.toMillis());
         Duration began = now();
         while (true) {
-            Violation violation = Checks.attempt(message, check);
+            Violation violation = Checks.attemptOnce(message, check);
             if (steps != null) {
                 steps.onEventually(violation != null);
             }
@@ -355,8 +362,7 @@ public final class Simulation {
     /** Throws any failure that the test method has caught, and ends the checks before the test's teardown. */
     void endChecks() {
         world.runUntil(() -> true, Duration.ZERO);
-        checks.evaluate();
-        checks.stop();
+        checks.finish();
     }
 
     /** Fails a test that would otherwise pass without any fault. */

@@ -101,7 +101,7 @@ final class SimulationExtension implements InvocationInterceptor, ParameterResol
                         .get()
                         .ifPresent(errors::add);
             } else {
-                Campaign campaign = new Campaign(settings, runner, output);
+                Campaign campaign = new Campaign(settings, runner, ConditionSites.of(test), output);
                 for (RunResult failed : campaign.run(workers)) {
                     errors.add(workers.submit(() -> reporter.report(failed)).get());
                 }
@@ -118,13 +118,11 @@ final class SimulationExtension implements InvocationInterceptor, ParameterResol
     }
 
     private static void checkAgent(Settings settings) {
-        if (settings.simulateThreads && !Escapes.areDetectable()) {
-            throw new ExtensionConfigurationException(
-                    "simulateThreads needs Starling's agent. " + Escapes.howToLoadAgent());
-        }
-        if (settings.failOnEscapes && !Escapes.areDetectable()) {
-            throw new ExtensionConfigurationException(
-                    "starling.escapes is \"fail\", which needs Starling's agent. " + Escapes.howToLoadAgent());
+        if (settings.needsAgent && !Escapes.areDetectable()) {
+            throw new ExtensionConfigurationException((settings.simulateThreads
+                            ? "a simulation test needs Starling's agent, unless it sets simulateThreads = false. "
+                            : "starling.escapes is \"fail\", which needs Starling's agent. ")
+                    + Escapes.howToLoadAgent());
         }
         Escapes.takeNotice().ifPresent(System.out::println);
     }

@@ -25,15 +25,15 @@ import org.junit.jupiter.api.extension.ExtendWith;
  *   <li>{@code starling.shard}, such as {@code 2/4}, selects this machine's share of the seeds.
  *   <li>{@code starling.threads} is the number of parallel runs. The default is the number of processors.
  *   <li>{@code starling.keep-going=true} continues after a failure, and reports each distinct one.
- *   <li>{@code starling.require-sometimes} overrides {@link #requireSometimes}.
+ *   <li>{@code starling.require-sometimes} and {@code starling.simulate-threads} override {@link #requireSometimes} and
+ *       {@link #simulateThreads}.
  *   <li>{@code starling.faults}, such as {@code crash,stream-reset}, leaves out all other kinds of faults.
- *   <li>{@code starling.require-faults=true} fails a test if a kind in its {@link #faults} has had no effect in any run. That is the
- *       default with {@link #everyStep}.
+ *   <li>{@code starling.require-faults=false} lets a test pass although a kind in its {@link #faults} has had no effect in any run.
  *   <li>{@code starling.extra-seeds} is the number of further random seeds that may run while a required condition or fault is missing.
  *   <li>{@code starling.step-seeds} replaces {@code starling.seeds} for {@link #everyStep}, and {@code starling.step-runs} limits the runs
  *       of each such seed to a sample.
  *   <li>{@code starling.escapes} is {@code warn} or {@code fail}, for a run in which the Java agent has noticed a real timer,
- *       thread or file. The default is {@code fail} with {@link #simulateThreads}.
+ *       thread or file. The default is {@code fail}.
  *   <li>{@code starling.capture-logs=false} leaves the lines of loggers on the console, and out of the report and the page.
  *   <li>{@code starling.shrink-seconds} limits the real time for shrinking a schedule. The default is 60.
  *   <li>{@code starling.replay} runs one seed, optionally with a given schedule, and writes its page even if it passes.
@@ -61,10 +61,10 @@ public @interface SimulationTest {
 
     /**
      * Whether the JDK's threads, pools, locks, monitors and {@code java.io} are simulated too, and the search switches tasks to find
-     * races. This needs the Java agent, and makes each call that remains outside the simulation fail the test. New tests should set it.
-     * It is not the default because it changes the runs of existing tests.
+     * races. This needs the Java agent, without which the test fails. A test that sets this to false can run without the agent, which then
+     * cannot notice a real thread, timer or file.
      */
-    boolean simulateThreads() default false;
+    boolean simulateThreads() default true;
 
     /**
      * Whether each step fails once, instead of random faults. A seed first runs without faults, which lists the packets, dials, stream
@@ -77,6 +77,9 @@ public @interface SimulationTest {
     /** The replay codes of earlier failures, which run before the seeds. */
     String[] regressions() default {};
 
-    /** Whether the test fails if no run has reached one of its {@linkplain Simulation#sometimes(String, boolean) conditions}. */
-    boolean requireSometimes() default false;
+    /**
+     * Whether the test fails if no run has reached one of its {@linkplain Simulation#sometimes(String, boolean) conditions}, or has
+     * executed one of the calls of {@code sometimes} in the test method.
+     */
+    boolean requireSometimes() default true;
 }

@@ -51,14 +51,14 @@ class AgentTest {
                 .filter(entry -> !entry.contains("logback-"))
                 .collect(Collectors.joining(File.pathSeparator));
 
-        withAgent = run(List.of(agent, "-cp", CLASS_PATH, "-Xverify:all"), "Redirected", "Reported");
+        withAgent = run(List.of(agent, "-cp", CLASS_PATH, "-Xverify:all", "-Dstarling.escapes=warn"), "Redirected", "Reported");
         withoutAgent =
                 run(List.of("-cp", CLASS_PATH), "Redirected#peers_connect", "Reported#logs", "Reported#diverges");
         uncaptured = run(
                 List.of(agent, "-cp", CLASS_PATH, "-Dstarling.replay=1,none", "-Dstarling.capture-logs=false"),
                 "Reported#logs");
         second = run(
-                List.of(agent, "-cp", withoutLogback, "-Dstarling.first-seed=2", "-Dstarling.escapes=fail"),
+                List.of(agent, "-cp", withoutLogback, "-Dstarling.first-seed=2"),
                 "Redirected",
                 "Reported");
     }
@@ -70,6 +70,7 @@ class AgentTest {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
+                "-Dstarling.simulate-threads=false",
                 "-Dstarling.seeds=2",
                 "-Dstarling.threads=2",
                 "-Dstarling.reports=" + reports));

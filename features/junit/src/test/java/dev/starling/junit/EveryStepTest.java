@@ -105,8 +105,8 @@ final class EveryStepTest {
     @Test
     void a_test_fails_if_it_meets_no_fault_or_not_the_one_that_it_names() {
         assertThat(run("works_in_stages", "faults", "crash")).contains("No step during runWithFaults");
-        assertThat(run("names_a_full_disk")).isEmpty();
-        assertThat(run("names_a_full_disk", "require-faults", "true"))
+        assertThat(run("names_a_full_disk", "require-faults", "false")).isEmpty();
+        assertThat(run("names_a_full_disk"))
                 .contains("None of 1 runs had an effect of the faults [DISK_FULL]");
     }
 
@@ -155,7 +155,7 @@ final class EveryStepTest {
             }
         }
 
-        @SimulationTest(everyStep = true, faults = FaultKind.DISK_ERROR)
+        @SimulationTest(simulateThreads = false, everyStep = true, faults = FaultKind.DISK_ERROR)
         void uses_its_disk(Simulation simulation) {
             runApp(simulation, node -> {
                 for (String name : List.of("a", "b", "list", "c")) {
@@ -174,7 +174,7 @@ final class EveryStepTest {
             });
         }
 
-        @SimulationTest(everyStep = true)
+        @SimulationTest(simulateThreads = false, everyStep = true)
         void sends_a_request(Simulation simulation) {
             simulation.world().latency(ofMillis(10), ofMillis(10));
             Node server = simulation.node(
@@ -212,7 +212,7 @@ final class EveryStepTest {
                     .peer(node.identity(), options -> options.srp(false).listen("/ip4/0.0.0.0/udp/4001/quic-v1"));
         }
 
-        @SimulationTest(everyStep = true, faults = FaultKind.CANCELLATION)
+        @SimulationTest(simulateThreads = false, everyStep = true, faults = FaultKind.CANCELLATION)
         void works_in_stages(Simulation simulation) {
             runApp(simulation, node -> {
                 for (String name : List.of("early", "late")) {
@@ -225,6 +225,7 @@ final class EveryStepTest {
         }
 
         @SimulationTest(
+                simulateThreads = false,
                 everyStep = true,
                 excludedFaults = {FaultKind.DISK_ERROR, FaultKind.DISK_FULL})
         void truncates_its_file(Simulation simulation) {
@@ -237,7 +238,7 @@ final class EveryStepTest {
             });
         }
 
-        @SimulationTest(everyStep = true, faults = FaultKind.KILL)
+        @SimulationTest(simulateThreads = false, everyStep = true, faults = FaultKind.KILL)
         void outlasts_its_period(Simulation simulation) {
             runApp(simulation, node -> {
                 simulation.world().sleep(ofSeconds(11));
@@ -246,7 +247,7 @@ final class EveryStepTest {
             simulation.eventually("the work ends", ofSeconds(10), () -> stage > 0);
         }
 
-        @SimulationTest(seeds = 1, faults = FaultKind.DISK_FULL)
+        @SimulationTest(simulateThreads = false, seeds = 1, faults = FaultKind.DISK_FULL)
         void names_a_full_disk(Simulation simulation) {
             runApp(simulation, node -> {
                 while (simulation.seed() > 3) {
@@ -260,7 +261,7 @@ final class EveryStepTest {
             });
         }
 
-        @SimulationTest(everyStep = true, faults = FaultKind.DISK_ERROR)
+        @SimulationTest(simulateThreads = false, everyStep = true, faults = FaultKind.DISK_ERROR)
         void writes_only_in_its_first_runs(Simulation simulation) {
             OUTCOMES.add("run");
             runApp(simulation, node -> {

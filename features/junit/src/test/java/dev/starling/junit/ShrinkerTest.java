@@ -27,7 +27,7 @@ class ShrinkerTest {
                 faults,
                 0,
                 "",
-                new RunResult.Reached(Set.of(), Map.of(), Map.of()),
+                new RunResult.Reached(Set.of(), Map.of(), Map.of(), Set.of()),
                 "",
                 List.of(),
                 false,

@@ -108,7 +108,12 @@ class SimulationExtensionTest {
     }
 
     @Test
-    void a_test_that_requires_conditions_fails_if_it_never_marks_one() {
+    void a_missing_agent_fails_a_test_with_default_settings() {
+        assertThat(run("has_default_settings")).contains("needs Starling's agent", "-javaagent");
+    }
+
+    @Test
+    void a_call_that_marks_a_condition_fails_the_test_if_it_never_executes() {
         assertThat(run("marks_no_condition")).contains("None of 1 runs reached a call of Simulation.sometimes");
         assertThat(run("marks_no_condition", "require-sometimes", "false")).isEmpty();
         assertThat(run("records_its_seed", "require-sometimes", "true")).isEmpty();
@@ -127,7 +132,7 @@ class SimulationExtensionTest {
 
     @Test
     void a_correct_application_passes_and_the_summary_says_what_was_reached() {
-        assertThat(run("writes_with_sync")).isEmpty();
+        assertThat(run("writes_with_sync", "require-sometimes", "false")).isEmpty();
         String summary = printed.toString(UTF_8);
         assertThat(summary).contains("30 of 30 runs passed", "a restart (", "NEVER reached: a miracle");
         assertThat(after("had an effect:", summary)).contains("crash (", "disk-error (", "suspension (");
@@ -135,8 +140,8 @@ class SimulationExtensionTest {
     }
 
     @Test
-    void a_condition_that_no_run_has_reached_fails_the_test_on_request() {
-        assertThat(run("writes_with_sync", "seeds", "2", "require-sometimes", "true"))
+    void a_condition_that_no_run_has_reached_fails_the_test() {
+        assertThat(run("writes_with_sync", "seeds", "2"))
                 .contains("None of 2 runs", "a miracle");
     }
 
@@ -201,7 +206,7 @@ class SimulationExtensionTest {
         assertThat(run("writes_with_sync", "replay", "1,crash:nobody@1+1")).contains("nobody", "[seed, writer]");
     }
 
-    @SimulationTest(seeds = 10)
+    @SimulationTest(simulateThreads = false, seeds = 10)
     void every_schedule_has_a_replay_code_and_respects_exclusions(Simulation simulation) {
         simulation.node("one", node -> {});
         simulation.node("spared", node -> {}).excludeFaults(FaultKind.values());
@@ -221,7 +226,7 @@ class SimulationExtensionTest {
             seeds.add(simulation.seed());
         }
 
-        @SimulationTest(seeds = 4)
+        @SimulationTest(simulateThreads = false, seeds = 4)
         void each_run_has_its_own_instance_and_setup(Simulation simulation) {
             assertThat(seeds).containsExactly(simulation.seed());
         }
@@ -255,17 +260,17 @@ class SimulationExtensionTest {
             simulation.eventually("writing continues", SECOND, () -> acknowledged > before);
         }
 
-        @SimulationTest
+        @SimulationTest(simulateThreads = false)
         void writes_without_sync(Simulation simulation) {
             write(simulation, StandardOpenOption.WRITE);
         }
 
-        @SimulationTest(seeds = 30)
+        @SimulationTest(simulateThreads = false, seeds = 30)
         void writes_with_sync(Simulation simulation) {
             write(simulation, StandardOpenOption.SYNC);
         }
 
-        @SimulationTest
+        @SimulationTest(simulateThreads = false)
         void never_recovers(Simulation simulation) {
             simulation.node("one", node -> {});
             simulation.runWithFaults(PERIOD);
@@ -273,12 +278,21 @@ class SimulationExtensionTest {
                     "it recovers", SECOND, () -> assertThat("still broken").isEmpty());
         }
 
-        @SimulationTest(seeds = 1, requireSometimes = true)
+        @SimulationTest(simulateThreads = false, seeds = 1)
         void marks_no_condition(Simulation simulation) {
+            simulation.world().run(SECOND);
+            simulation.sometimes("time passes", true);
+            if (simulation.now().isZero()) {
+                simulation.sometimes("a miracle", true);
+            }
+        }
+
+        @SimulationTest(seeds = 1)
+        void has_default_settings(Simulation simulation) {
             simulation.world().run(SECOND);
         }
 
-        @SimulationTest
+        @SimulationTest(simulateThreads = false)
         void fails_long_after_its_cause(Simulation simulation) {
             Node writer = simulation.node("writer", node -> {
                 if (node.starts() == 1) {
@@ -302,18 +316,18 @@ class SimulationExtensionTest {
             assertThat(writer.folder().resolve("state")).exists();
         }
 
-        @SimulationTest(seeds = 1, regressions = "99")
+        @SimulationTest(simulateThreads = false, seeds = 1, regressions = "99")
         void records_its_seed(Simulation simulation) {
             SEEDS.add(simulation.seed());
         }
 
-        @SimulationTest(seeds = 10)
+        @SimulationTest(simulateThreads = false, seeds = 10)
         void fails_in_two_places(Simulation simulation) {
             assertThat(simulation.seed() % 3).isPositive();
             assertThat(simulation.seed() % 5).isPositive();
         }
 
-        @SimulationTest(seeds = 1)
+        @SimulationTest(simulateThreads = false, seeds = 1)
         void fails_in_an_executor(Simulation simulation) {
             var unused = simulation
                     .world()
@@ -322,7 +336,7 @@ class SimulationExtensionTest {
             simulation.world().run(SECOND);
         }
 
-        @SimulationTest(seeds = 1)
+        @SimulationTest(simulateThreads = false, seeds = 1)
         void catches_everything(Simulation simulation) {
             simulation.world().spawn("task", () -> assertThat("caught").isEmpty());
             try {
@@ -332,20 +346,20 @@ class SimulationExtensionTest {
             }
         }
 
-        @SimulationTest(seeds = 1)
+        @SimulationTest(simulateThreads = false, seeds = 1)
         void forgets_the_faults(Simulation simulation) {
             simulation.node("one", node -> {});
             simulation.world().run(SECOND);
         }
 
-        @SimulationTest(seeds = 1)
+        @SimulationTest(simulateThreads = false, seeds = 1)
         void uses_static_state(Simulation simulation) {
             SEEDS.add(simulation.seed());
             simulation.node("leaky", node -> node.log("run " + SEEDS.size()));
             simulation.runWithFaults(SECOND);
         }
 
-        @SimulationTest(seeds = 1)
+        @SimulationTest(simulateThreads = false, seeds = 1)
         void depends_on_an_order(Simulation simulation) {
             TASKS.forEach(name -> simulation.world().spawn(name, () -> simulation.log(name)));
             simulation.world().spawn("sleeper", () -> SLEEPS.forEach(simulation.world()::sleep));
@@ -353,7 +367,7 @@ class SimulationExtensionTest {
             throw new AssertionError("on purpose");
         }
 
-        @SimulationTest(seeds = 1)
+        @SimulationTest(simulateThreads = false, seeds = 1)
         void uses_a_thread(Simulation simulation) throws InterruptedException {
             Thread.ofPlatform()
                     .name("my pool")

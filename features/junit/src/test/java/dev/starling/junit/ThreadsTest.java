@@ -133,6 +133,20 @@ class ThreadsTest {
     }
 
     @Test
+    void with_default_settings_a_test_that_tested_nothing_fails() throws IOException, InterruptedException {
+        Map<String, String> failures =
+                failures(run(List.of(agent, "-Dstarling.seeds=2", "-Dstarling.shrink-seconds=0"), "FalsePasses"));
+        assertThat(failures.get("assertion_on_a_thread")).contains("the balance is negative");
+        assertThat(failures.get("real_file")).contains("NOT SIMULATED", "real file");
+        assertThat(failures.get("condition_never_reached")).contains("None of 2 runs", "a backup takes over");
+        assertThat(failures.get("fault_without_effect")).contains("None of 2 runs", "DISK_FULL");
+        assertThat(failures.get("violation_behind_a_busy_monitor")).contains("\"the books balance\" was violated");
+        assertThat(failures.get("violation_behind_a_busy_lock")).contains("\"the books balance\" was violated");
+        assertThat(failures.get("lock_that_is_held_throughout")).contains("was never checked");
+        assertThat(failures).doesNotContainKey("correct_behind_a_busy_lock");
+    }
+
+    @Test
     void a_race_is_shrunk_to_one_switch_with_its_source_line() {
         for (String test : List.of("check_then_act", "lost_update_of_a_map", "lost_update_around_a_write")) {
             assertThat(reports.get(test)).containsPattern("shrunk from \\d+:\\n +\\S+ s  " + SWITCH + "\\nReplay");
@@ -188,6 +202,6 @@ class ThreadsTest {
 
     @Test
     void the_attribute_needs_the_agent() throws IOException, InterruptedException {
-        assertThat(run(List.of(), "Faulty#check_then_act")).contains("simulateThreads needs Starling's agent");
+        assertThat(run(List.of(), "Faulty#check_then_act")).contains("a simulation test needs Starling's agent");
     }
 }

@@ -50,7 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class SeedTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    private final SimulatedWorld world = SimulatedWorld.seeded(1).strict();
+    private final SimulatedWorld world = SimulatedWorld.seeded(1);
 
     @AfterEach
     void close() {

@@ -80,7 +80,7 @@ class TurnCapacityTest {
 
     @Test
     void a_relay_socket_that_the_system_refuses_is_not_blamed_on_the_limit_of_allocations() {
-        try (SimulatedWorld world = SimulatedWorld.seeded(1).strict()) {
+        try (SimulatedWorld world = SimulatedWorld.seeded(1)) {
             TurnUsers users = new TurnUsers("starling", Map.of("ann", "secret"), Optional.empty());
             List<Limit> reached = new ArrayList<>();
             StunServer server = new StunServer(

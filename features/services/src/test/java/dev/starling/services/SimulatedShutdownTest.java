@@ -41,7 +41,7 @@ class SimulatedShutdownTest {
     @Nested
     class OverQuic extends ShutdownAndCancellation {
         OverQuic() {
-            super(SimulatedWorld.seeded(1).quic(), "/ip4/0.0.0.0/udp/4001/quic-v1", options -> {});
+            super(SimulatedWorld.seeded(1), "/ip4/0.0.0.0/udp/4001/quic-v1", options -> {});
         }
     }
 

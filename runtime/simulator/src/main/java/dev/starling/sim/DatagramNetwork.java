@@ -295,7 +295,7 @@ final class DatagramNetwork {
             lose(sender, to, data, Drop.PORT_CLOSED);
             return;
         }
-        if (host.strict && socket.quic == null && data.length > socket.node.datagramBytesMax) {
+        if (socket.quic == null && data.length > socket.node.datagramBytesMax) {
             lose(sender, to, data, Drop.MTU);
             return;
         }

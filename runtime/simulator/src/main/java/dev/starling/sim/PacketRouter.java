@@ -70,7 +70,7 @@ final class PacketRouter {
 
     /** Routes a packet outwards through the sender's nested networks until one contains the destination. */
     Route out(long nowNs, PacketType type, SimHost host, Endpoint local, Endpoint to) {
-        if (to.ip().equals(host.ip) || ((type.tcp() || host.strict) && to.ip().isLoopback())) {
+        if (to.ip().equals(host.ip) || to.ip().isLoopback()) {
             return new Route.SameHost(host, local);
         }
         if (host.offline()) {

@@ -51,11 +51,6 @@ final class SegmentNetwork implements TcpNetwork {
         return parameters;
     }
 
-    @Override
-    public boolean isStrict() {
-        return simulator.strict;
-    }
-
     TcpModel hosts() {
         return model;
     }

@@ -21,9 +21,6 @@ final class SimHost implements AddressOwner, TcpNode {
     final NetworkSite site;
     final IpAddress ip;
     private @Nullable SimSocket[] sockets = new SimSocket[1];
-    /** Whether datagram sockets follow the kernel's rules for addresses. See {@link SimulatedWorld#strict}. */
-    boolean strict;
-
     private int count;
     private int next;
     /** The number of running nodes on this host. */

@@ -50,7 +50,7 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
     private @Nullable DatagramCounters traffic;
     /** The address of the sockets that the machine opens itself. */
     private IpAddress baseIp;
-    /** The size above which a strict world drops a received datagram. */
+    /** The size above which a received datagram is dropped. */
     int datagramBytesMax = Integer.MAX_VALUE;
 
     private boolean handling;
@@ -72,7 +72,6 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
         this.machine = machine;
         this.events = events;
         this.random = random;
-        host.strict |= simulator.strict;
         host.nodeStarted();
     }
 
@@ -163,17 +162,14 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
         feed(new DatagramInput.SocketOpened<>(socket, bind(socket, at)));
     }
 
-    /**
-     * Binds a socket without notifying the machine. Unless the world is strict, a wildcard, loopback or foreign address is
-     * replaced with the host's first address.
-     */
+    /** Binds a socket without notifying the machine. */
     Endpoint bind(int socket, Endpoint wanted) {
-        IpAddress ip = host.strict || host.has(wanted.ip()) ? wanted.ip() : host.ip;
+        IpAddress ip = wanted.ip();
         if (!host.has(ip) && !ip.isWildcard() && !ip.isLoopback()) {
             throw new IllegalArgumentException("cannot listen on " + wanted + ": the host's address is " + host.ip
                     + "; listen on that address or on 0.0.0.0");
         }
-        if (host.strict && socket == 0) {
+        if (socket == 0) {
             baseIp = ip;
         }
         int port = wanted.port();

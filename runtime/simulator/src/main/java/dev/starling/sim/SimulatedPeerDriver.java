@@ -44,8 +44,8 @@ final class SimulatedPeerDriver implements WorldDriver {
     }
 
     /** Gives the peer QUIC, and with {@code byDefault} also the real world's default listeners. */
-    void enableQuic(Identity identity, PeerOptions options, boolean byDefault) {
-        setup = links -> links.enableQuic(identity, options.yamux().streams().inboundMax(), byDefault);
+    void enableQuic(Identity identity, PeerOptions options) {
+        setup = links -> links.enableQuic(identity, options.yamux().streams().inboundMax());
     }
 
     void attach(PeerHost peer) {

@@ -127,15 +127,6 @@ public final class SimulatedWorld implements World {
     }
 
     /**
-     * Enables {@code /udp/…/quic-v1} addresses for peers that are opened from now on. They run the same QUIC as on real sockets,
-     * but listen only on the addresses that they are given. {@link #strict} also adds QUIC to the default listeners.
-     */
-    public SimulatedWorld quic() {
-        simulator.quic(true);
-        return this;
-    }
-
-    /**
      * Takes the keys of Noise and TLS handshakes from a sequence that is the same for every seed, which makes a test over many
      * seeds faster. Each handshake still has its own keys. The ciphertext changes, and with it the {@link #traceHash}.
      */
@@ -144,14 +135,9 @@ public final class SimulatedWorld implements World {
         return this;
     }
 
-    /**
-     * Makes peers that are opened from now on behave as on the real network where the default simulation is more lenient.
-     * In particular, their default listeners include QUIC. New tests should call this first. It is not the default because
-     * it changes the runs of existing programs. See docs/reference/simulator-differences.md.
-     */
+    /** Returns this world unchanged, because every simulation is strict. docs/reference/simulator-differences.md says what that covers. */
     public SimulatedWorld strict() {
-        simulator.strict = true;
-        return quic();
+        return this;
     }
 
     /**
@@ -471,9 +457,7 @@ public final class SimulatedWorld implements World {
      * @throws IllegalStateException if the simulation is already running, or a handler fails
      */
     public boolean runUntil(BooleanSupplier done, Duration timeout) {
-        if (simulator.strict) {
-            handlers.rethrowFailure();
-        }
+        handlers.rethrowFailure();
         return handlers.drive(() -> simulator.runUntil(done, timeout));
     }
 
@@ -556,7 +540,7 @@ public final class SimulatedWorld implements World {
 
     @Override
     public ScheduledExecutorService newScheduledExecutor(int threads) {
-        return new VirtualExecutor(handlers, threads, simulator.strict);
+        return new VirtualExecutor(handlers, threads);
     }
 
     @Override

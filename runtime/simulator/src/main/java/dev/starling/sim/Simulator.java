@@ -55,9 +55,6 @@ public final class Simulator {
     private final DatagramNetwork network;
     private final SegmentNetwork wire;
     private long loopLagNs;
-    private boolean quic;
-    /** See {@link SimulatedWorld#strict}. */
-    boolean strict;
 
     private final OutputStack outbox = new OutputStack();
     private final ArrayDeque<SimEvent> afterwards = new ArrayDeque<>();
@@ -191,15 +188,6 @@ public final class Simulator {
 
     DatagramNetwork network() {
         return network;
-    }
-
-    /** Returns whether new peers support QUIC. */
-    boolean hasQuic() {
-        return quic;
-    }
-
-    void quic(boolean value) {
-        quic = value;
     }
 
     long loopLagNs() {

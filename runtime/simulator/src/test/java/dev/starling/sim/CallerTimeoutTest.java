@@ -27,7 +27,7 @@ class CallerTimeoutTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String ECHO = "/echo/1.0.0";
 
-    private final SimulatedWorld world = SimulatedWorld.seeded(1).quic();
+    private final SimulatedWorld world = SimulatedWorld.seeded(1);
     private final Peer seed = world.peer(options -> options.srp(false)
             .listen("/ip4/0.0.0.0/tcp/9001")
             .listen("/ip4/0.0.0.0/udp/9001/quic-v1")

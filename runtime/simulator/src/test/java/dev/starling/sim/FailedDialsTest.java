@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class FailedDialsTest {
     private static final Duration SOON = Duration.ofSeconds(8);
 
-    private final SimulatedWorld world = SimulatedWorld.seeded(5).quic();
+    private final SimulatedWorld world = SimulatedWorld.seeded(5);
 
     @AfterEach
     void close() {

@@ -68,7 +68,8 @@ class GroupHandlersTest {
                 .isThrownBy(() -> world.run(Duration.ofSeconds(2)))
                 .withCauseInstanceOf(NumberFormatException.class);
         flock.getFirst().publish("3");
-        world.run(Duration.ofSeconds(2));
+        // Another run would throw the same failure.
+        world.sleep(Duration.ofSeconds(2));
         assertThat(heard).containsExactly("number 1", "number 3");
     }
 

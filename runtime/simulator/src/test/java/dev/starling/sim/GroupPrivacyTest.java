@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 class GroupPrivacyTest {
     private static final Duration MOMENT = Duration.ofSeconds(10);
 
-    private final SimulatedWorld world = SimulatedWorld.seeded(1).strict();
+    private final SimulatedWorld world = SimulatedWorld.seeded(1);
     private final Peer seed = world.peer(options -> options.indexed(true).listen("0.0.0.0:9000"));
     private final StringBuilder wire = new StringBuilder();
     private final List<String> read = new ArrayList<>();

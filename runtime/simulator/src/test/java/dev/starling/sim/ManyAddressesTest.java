@@ -30,7 +30,7 @@ final class ManyAddressesTest {
     /** A HopMessage of the type RESERVE, with its length. */
     private static final byte[] RESERVE = {2, 0x08, 0};
 
-    private final SimulatedWorld world = SimulatedWorld.seeded(3).quic();
+    private final SimulatedWorld world = SimulatedWorld.seeded(3);
 
     @AfterEach
     void close() {

@@ -21,7 +21,7 @@ final class OutboundOnlyTest {
     private static final Duration RELEASE = Duration.ofSeconds(10);
     private static final String ECHO = "/echo/1.0.0";
 
-    private final SimulatedWorld world = SimulatedWorld.seeded(1).strict();
+    private final SimulatedWorld world = SimulatedWorld.seeded(1);
     private final Peer bootstrap = world.peer(options -> options.srp(false).listen("/ip4/0.0.0.0/tcp/4001"));
     private final Peer relay = world.peer(options -> options.srp(false)
             .listen("/ip4/0.0.0.0/tcp/4001")

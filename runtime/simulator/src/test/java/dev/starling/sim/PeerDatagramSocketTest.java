@@ -40,7 +40,7 @@ class PeerDatagramSocketTest {
     private static final long LATENCY_MS = 20;
 
     private final SimulatedWorld world =
-            SimulatedWorld.seeded(5).strict().latency(ofMillis(LATENCY_MS), ofMillis(LATENCY_MS));
+            SimulatedWorld.seeded(5).latency(ofMillis(LATENCY_MS), ofMillis(LATENCY_MS));
 
     /** The time from sending to receiving of each datagram, in milliseconds. */
     private final List<Long> delays = new ArrayList<>();
@@ -362,7 +362,7 @@ class PeerDatagramSocketTest {
     @Test
     @StillUses(accounts = "datagramprotocol.DatagramQueue", reason = "only one datagram is read")
     void datagrams_resume_soon_after_an_outage_that_outlasts_the_connection() {
-        try (SimulatedWorld network = SimulatedWorld.seeded(7).strict()) {
+        try (SimulatedWorld network = SimulatedWorld.seeded(7)) {
             Peer server = network.peer(options -> options.srp(false).listen(QUIC));
             Peer client = network.peer(options -> options.srp(false).listen(QUIC));
             client.connect(server.addresses(), SOON);

@@ -27,7 +27,7 @@ final class QuicClosingTest {
     private static final String PROTOCOL = "/test/1";
 
     private final SimulatedWorld world =
-            SimulatedWorld.seeded(1).strict().latency(Duration.ofMillis(20), Duration.ofMillis(20));
+            SimulatedWorld.seeded(1).latency(Duration.ofMillis(20), Duration.ofMillis(20));
     private final List<String> closeCodes = new ArrayList<>();
     private final Peer server = peer();
     private final Peer client = peer();

@@ -34,7 +34,7 @@ final class QuicTransportTest {
         final Connection connection;
 
         Pair(long seed) {
-            world = SimulatedWorld.seeded(seed).strict().latency(Duration.ofMillis(20), Duration.ofMillis(20));
+            world = SimulatedWorld.seeded(seed).latency(Duration.ofMillis(20), Duration.ofMillis(20));
             server = world.peer(options -> options.srp(false));
             client = world.nextNat(NatKind.SYM).peer(options -> options.srp(false));
             server.handle(PROTOCOL, stream -> stream.write(stream.readAll(1 << 24)));

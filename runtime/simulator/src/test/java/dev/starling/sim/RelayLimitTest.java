@@ -47,6 +47,8 @@ final class RelayLimitTest {
         Peer peer = world.peer(options -> options.srp(false)
                 .listen("/ip4/0.0.0.0/tcp/4001")
                 .bootstrap(relay.addresses().getFirst().toString()));
+        // The messages of a UDP traversal would use up a varying part of the circuit's limit.
+        world.host(peer).impairUdp(Rule.dropLargerThan(0), Duration.ofHours(1));
         peer.handle(SINK, stream -> arrived.complete(stream.readAll(1 << 20).length));
         return peer;
     }

@@ -26,7 +26,7 @@ final class WaysOfHostsTest {
     private static final RelayLimits LIMITS = RelayLimits.DEFAULT.circuit(CircuitLimit.NONE);
 
     private final SimulatedWorld world =
-            SimulatedWorld.seeded(5).quic().latency(Duration.ofMillis(25), Duration.ofMillis(25));
+            SimulatedWorld.seeded(5).latency(Duration.ofMillis(25), Duration.ofMillis(25));
 
     /** Until they were connected directly. */
     private Duration took = Duration.ZERO;

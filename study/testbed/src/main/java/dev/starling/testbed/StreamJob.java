@@ -10,7 +10,6 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.Traced;
 import dev.starling.peer.World;
-import dev.starling.sim.SimulatedWorld;
 import dev.starling.testbed.observe.Watch;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -169,9 +168,6 @@ public final class StreamJob extends AbstractJob<StreamJob.Member> implements Ma
 
     StreamJob(World world, Settings settings, Progress progress, JobTraces traces, Watch watch) {
         super(world, settings, progress, traces, watch, CHANNELS_MAX);
-        if (settings.transport() == Transport.QUIC && world instanceof SimulatedWorld simulated) {
-            simulated.quic();
-        }
         dialer = new LinkDialer(world, clock, progress, this::link);
     }
 

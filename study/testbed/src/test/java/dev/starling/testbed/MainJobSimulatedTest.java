@@ -13,6 +13,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class MainJobSimulatedTest {
+    private static final MainJob.Settings SETTINGS =
+            new MainJob.Settings(MainJob.Transport.UDP, 20, Topology.EVERYBODY, "0.0.0.0", 1, Duration.ofSeconds(15));
+
     @Test
     void the_main_job_runs_in_virtual_time_and_the_same_seed_gives_the_same_trace() {
         String first = trace(7);
@@ -28,9 +31,8 @@ class MainJobSimulatedTest {
                 reasons.add(lost.reason());
             }
         };
-        MainJob.Settings settings = MainJob.Settings.of(MainJob.Transport.UDP, 20);
         try (SimulatedWorld world = SimulatedWorld.seeded(7);
-                MainJob job = MainJob.of(world, settings, Progress.NONE, watch)) {
+                MainJob job = MainJob.of(world, SETTINGS, Progress.NONE, watch)) {
             assertThat(job.start()).isTrue();
             for (int split = 5; split < 15; split++) {
                 world.run(Duration.ofMillis(700));
@@ -46,7 +48,7 @@ class MainJobSimulatedTest {
     private static String trace(long seed) {
         try (SimulatedWorld world =
                 SimulatedWorld.seeded(seed).latency(Duration.ofMillis(20), Duration.ofMillis(120))) {
-            try (MainJob job = MainJob.of(world, MainJob.Settings.of(MainJob.Transport.UDP, 20), Progress.NONE)) {
+            try (MainJob job = MainJob.of(world, SETTINGS, Progress.NONE)) {
                 assertThat(job.start()).isTrue();
                 job.pingAround();
                 job.publish(0, "hello everybody");

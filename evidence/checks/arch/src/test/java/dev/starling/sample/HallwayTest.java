@@ -53,12 +53,9 @@ final class HallwayTest {
         assertThatThrownBy(() -> world.peer(options -> options.srp(false).listen("/memory/7")))
                 .isInstanceOf(PeerException.class)
                 .hasMessageContaining("/memory/7");
-        assertThatThrownBy(() -> world.peer(options -> options.listen("/ip4/0.0.0.0/udp/4001/quic-v1")))
-                .isInstanceOf(PeerException.class)
-                .hasMessageContaining("the simulated world has no QUIC");
         Peer peer = world.peer(options -> options.srp(false));
-        assertThatThrownBy(() -> peer.connect(Multiaddr.parse("/ip4/192.0.2.1/udp/4001/quic-v1")))
+        assertThatThrownBy(() -> peer.connect(Multiaddr.parse("/memory/7")))
                 .isInstanceOf(PeerException.class)
-                .hasMessageContaining("quic-v1: no configured transport supports this address");
+                .hasMessageContaining("/memory/7: no configured transport supports this address");
     }
 }

@@ -19,7 +19,7 @@ final class SimulatedNetwork implements Network {
     }
 
     SimulatedNetwork(long seed, Duration latency) {
-        world = SimulatedWorld.seeded(seed).strict().fixedHandshakeKeys().latency(latency, latency.plusMillis(2));
+        world = SimulatedWorld.seeded(seed).fixedHandshakeKeys().latency(latency, latency.plusMillis(2));
     }
 
     @Override

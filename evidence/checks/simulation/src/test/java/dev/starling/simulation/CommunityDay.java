@@ -26,7 +26,7 @@ class CommunityDay {
     private record Level(long heapBytes, long stateBytes, long idleBytesPerMinute) {}
 
     private final SimulatedWorld world =
-            SimulatedWorld.seeded(Long.getLong("community.seed", 1)).strict();
+            SimulatedWorld.seeded(Long.getLong("community.seed", 1));
 
     @AfterEach
     void close() {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class CommunityTest {
     @Test
     void a_community_stays_converged_through_a_partition_and_a_restart_of_its_seeds() {
-        try (SimulatedWorld world = SimulatedWorld.seeded(1).strict()) {
+        try (SimulatedWorld world = SimulatedWorld.seeded(1)) {
             CommunityRounds rounds = new CommunityRounds(world, 15, 3);
             rounds.run(0, ofMinutes(2));
             rounds.run(1, ofSeconds(30));

@@ -19,7 +19,7 @@ class CrossedTraversalTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void peers_without_a_direct_path_back_off_instead_of_refusing_each_other_for_ever(long seed) {
-        try (SimulatedWorld world = SimulatedWorld.seeded(seed).strict()) {
+        try (SimulatedWorld world = SimulatedWorld.seeded(seed)) {
             List<Seed> relays = List.of(Seed.start(world), Seed.start(world));
             Peer ann = open(world, relays);
             Peer ben = open(world, relays);

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.TestInfo;
 class DocumentCostTest {
     private static final int MIB = 1 << 20;
 
-    private final SimulatedWorld world = SimulatedWorld.seeded(1).strict();
+    private final SimulatedWorld world = SimulatedWorld.seeded(1);
     private Seed seed = Seed.start(world);
 
     @AfterEach

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** The log names an identity that two live processes use, and no other. */
 @Tag("large")
 class DuplicateIdentityTest {
-    private final SimulatedWorld world = SimulatedWorld.seeded(1).strict();
+    private final SimulatedWorld world = SimulatedWorld.seeded(1);
     private final List<String> lines = new ArrayList<>();
     private final Seed seed = Seed.start(world, options -> options.peer(logAs("seed")));
     private final Identity key = world.newIdentity();

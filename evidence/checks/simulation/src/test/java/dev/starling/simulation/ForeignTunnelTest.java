@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** A tunnel to a peer that, like Kubo, serves a service's protocol without access requests. The client dials it over QUIC. */
 class ForeignTunnelTest {
-    private final SimulatedWorld world = SimulatedWorld.seeded(1).strict();
+    private final SimulatedWorld world = SimulatedWorld.seeded(1);
     private boolean acceptsTcp;
 
     @AfterEach

@@ -36,7 +36,7 @@ final class GroupNetwork implements AutoCloseable {
     private int mixed;
 
     GroupNetwork(long number) {
-        world = SimulatedWorld.seeded(number).strict();
+        world = SimulatedWorld.seeded(number);
         seed = world.peer(options -> options.srpBootstrapNode(true).listen("0.0.0.0:9001"));
         address = seed.localEndpoint().toString();
     }

@@ -33,7 +33,7 @@ class HalfWorkingPathsTest {
     private static final String PROTOCOL = "/bulk/1";
     private static final int LINK_BYTES_PER_SECOND = 500_000;
 
-    private final SimulatedWorld world = SimulatedWorld.seeded(1).strict().latency(ofMillis(40), ofMillis(40));
+    private final SimulatedWorld world = SimulatedWorld.seeded(1).latency(ofMillis(40), ofMillis(40));
     private Peer server;
     private Peer client;
     private Stream stream;

@@ -58,7 +58,7 @@ class HandoverTest {
     @EnumSource(names = {"PRC", "SYM"})
     void topic_messages_arrive_in_order_while_a_relayed_path_becomes_direct(NatKind nat) {
         for (int number = 1; number <= 6; number++) {
-            try (SimulatedWorld world = SimulatedWorld.seeded(number).strict()) {
+            try (SimulatedWorld world = SimulatedWorld.seeded(number)) {
                 Seed seed = Seed.start(world);
                 Peer reader =
                         world.nextNat(nat).peer(options -> options.srp(false).bootstrap(seed.address()));
@@ -75,7 +75,7 @@ class HandoverTest {
 
     @Test
     void topic_messages_that_were_written_to_a_dead_path_move_to_the_new_connection() {
-        try (SimulatedWorld world = SimulatedWorld.seeded(1).strict()) {
+        try (SimulatedWorld world = SimulatedWorld.seeded(1)) {
             Peer reader = world.peer(options -> options.srp(false).listen(TCP));
             Peer writer = world.nextNat(NatKind.PRC)
                     .peer(options -> options.srp(false)
@@ -93,7 +93,7 @@ class HandoverTest {
 
     @Test
     void a_topic_returns_from_the_relay_when_its_direct_connection_recovers() {
-        try (SimulatedWorld world = SimulatedWorld.seeded(1).strict()) {
+        try (SimulatedWorld world = SimulatedWorld.seeded(1)) {
             Seed seed = Seed.start(world);
             List<Peer> homes = IntStream.range(0, 2)
                     .mapToObj(i -> world.nextNat(NatKind.PRC)
@@ -154,7 +154,7 @@ class HandoverTest {
     void a_connection_from_a_mutual_dial_opens_streams_before_while_and_after_it_is_replaced(String address) {
         int replaced = 0;
         for (int pauseMs = 4800; pauseMs <= 6400; pauseMs += 100) {
-            try (SimulatedWorld world = SimulatedWorld.seeded(pauseMs).strict()) {
+            try (SimulatedWorld world = SimulatedWorld.seeded(pauseMs)) {
                 List<Connection> kept = dialEachOther(world, address);
                 world.run(ofMillis(pauseMs));
                 kept.forEach(HandoverTest::assertOpensStreams);
@@ -170,7 +170,7 @@ class HandoverTest {
 
     @Test
     void the_accepting_end_of_a_replaced_connection_keeps_working_too() {
-        try (SimulatedWorld world = SimulatedWorld.seeded(1).strict()) {
+        try (SimulatedWorld world = SimulatedWorld.seeded(1)) {
             List<Peer> peers = world.peers(2, options -> options.srp(false).listen(TCP));
             peers.forEach(peer -> peer.handle("/hi", stream -> stream.write(new byte[1])));
             peers.getFirst().connectAsync(peers.getLast().addresses().getFirst(), ofSeconds(30));
@@ -193,7 +193,7 @@ class HandoverTest {
 
     @Test
     void a_connection_that_the_application_has_closed_opens_no_stream_on_another() {
-        try (SimulatedWorld world = SimulatedWorld.seeded(1).strict()) {
+        try (SimulatedWorld world = SimulatedWorld.seeded(1)) {
             Connection closed = dialEachOther(world, TCP).getFirst();
             world.run(ofSeconds(1));
 
@@ -209,7 +209,7 @@ class HandoverTest {
 
     @Test
     void short_calls_that_wait_for_a_stream_move_to_the_new_connection() {
-        try (SimulatedWorld world = SimulatedWorld.seeded(1).strict()) {
+        try (SimulatedWorld world = SimulatedWorld.seeded(1)) {
             RpcMethod<String, String> echo = RpcMethod.of("/echo/1.0.0", RpcCodec.text(), RpcCodec.text());
             Peer server = world.peer(options -> options.srp(false).listen(TCP));
             Peer client = world.nextNat(NatKind.PRC)

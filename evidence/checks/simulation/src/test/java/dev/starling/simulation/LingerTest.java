@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** A close delivers the data that no other peer holds, or logs it. */
 @Tag("large")
 class LingerTest {
-    private final SimulatedWorld world = SimulatedWorld.seeded(1).strict();
+    private final SimulatedWorld world = SimulatedWorld.seeded(1);
     private final Seed seed = Seed.start(world);
     private final List<String> losses = new ArrayList<>();
 

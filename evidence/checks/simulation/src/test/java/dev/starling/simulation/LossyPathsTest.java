@@ -52,9 +52,6 @@ class LossyPathsTest {
     }
 
     private static void echoBetweenHomes(SimulatedWorld world, boolean onlyTcp) {
-        if (!onlyTcp) {
-            world.strict();
-        }
         Peer relay = world.peer(options -> options.srp(false)
                 .listen(TCP)
                 .protocol(new RelayService(RelayLimits.DEFAULT.circuit(CircuitLimit.NONE))));

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /** Two machines meet by a code, as in {@code fleet join}, at whichever seed they can reach. */
 class MailboxSearchTest {
-    private final SimulatedWorld world = SimulatedWorld.seeded(1).strict();
+    private final SimulatedWorld world = SimulatedWorld.seeded(1);
     private final Seed first = Seed.start(world);
     private final Seed second = Seed.start(world);
 

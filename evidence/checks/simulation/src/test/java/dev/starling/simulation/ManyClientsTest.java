@@ -33,7 +33,7 @@ class ManyClientsTest {
     private static final String TCP = "/ip4/0.0.0.0/tcp/4001";
     private static final String QUIC = "/ip4/0.0.0.0/udp/4001/quic-v1";
 
-    private final SimulatedWorld world = SimulatedWorld.seeded(1).strict();
+    private final SimulatedWorld world = SimulatedWorld.seeded(1);
     private final List<String> warnings = new ArrayList<>();
     private final List<Peer> clients = new ArrayList<>();
 

@@ -36,7 +36,7 @@ class OverlayMergeTest {
     private static final Duration MERGE = ofMinutes(2);
     private static final String TCP = "/ip4/0.0.0.0/tcp/4001";
 
-    private final SimulatedWorld world = SimulatedWorld.seeded(1).strict();
+    private final SimulatedWorld world = SimulatedWorld.seeded(1);
     private final List<Peer> members = new ArrayList<>();
     private final List<Topic> topics = new ArrayList<>();
     private final Map<String, Integer> receivers = new HashMap<>();

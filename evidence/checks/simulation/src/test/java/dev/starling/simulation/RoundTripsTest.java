@@ -34,7 +34,7 @@ class RoundTripsTest {
     private static final String QUIC = "/ip4/0.0.0.0/udp/4001/quic-v1";
     private static final RpcMethod<String, String> ECHO = RpcMethod.of("/rpc/1.0.0", RpcCodec.text(), RpcCodec.text());
 
-    private final SimulatedWorld world = SimulatedWorld.seeded(1).strict().latency(ONE_WAY, ONE_WAY);
+    private final SimulatedWorld world = SimulatedWorld.seeded(1).latency(ONE_WAY, ONE_WAY);
 
     @AfterEach
     void close() {

@@ -29,7 +29,7 @@ class RouterRestartTest {
     @ParameterizedTest
     @CsvSource({"tcp, false", "quic-v1, false", "quic-v1, true", "tcp|quic-v1, true"})
     void new_and_resumable_streams_work_within_three_seconds(String transports, boolean resumable) {
-        try (SimulatedWorld world = SimulatedWorld.seeded(1).strict().latency(ofMillis(25), ofMillis(25))) {
+        try (SimulatedWorld world = SimulatedWorld.seeded(1).latency(ofMillis(25), ofMillis(25))) {
             Peer seed = Seed.start(world).peer();
             Consumer<PeerOptions> home = options -> seed.addresses().stream()
                     .map(Object::toString)

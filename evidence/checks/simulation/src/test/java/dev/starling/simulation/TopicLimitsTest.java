@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 /** The limits of topics lie above ordinary use, and the log and the application learn of each loss that they cause. */
 @Tag("large")
 class TopicLimitsTest {
-    private final SimulatedWorld world = SimulatedWorld.seeded(1).strict();
+    private final SimulatedWorld world = SimulatedWorld.seeded(1);
     private final Seed seed = Seed.start(world);
     private final List<String> log = new ArrayList<>();
     private final List<TopicMessage> received = new ArrayList<>();

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The exposing side is behind a symmetric NAT, so a circuit to it is ready long before a direct connection. */
 @Tag("large")
 class TunnelRestartTest {
-    private final SimulatedWorld world = SimulatedWorld.seeded(1).quic().latency(ofMillis(5), ofMillis(15));
+    private final SimulatedWorld world = SimulatedWorld.seeded(1).latency(ofMillis(5), ofMillis(15));
     private final Peer relay = world.peer(options -> options.srp(false)
             .listen("/ip4/0.0.0.0/tcp/4001")
             .listen("/ip4/0.0.0.0/udp/4001/quic-v1")

@@ -41,7 +41,7 @@ final class Waves {
     }
 
     final SimulatedWorld world =
-            SimulatedWorld.seeded(Long.getLong("starling.seed", 1)).strict();
+            SimulatedWorld.seeded(Long.getLong("starling.seed", 1));
 
     private final List<Peer> peers = new ArrayList<>();
 

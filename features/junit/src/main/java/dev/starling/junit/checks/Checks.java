@@ -11,12 +11,38 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.function.ThrowingSupplier;
 
-/** Evaluates the invariants and the coverage conditions of one run at a fixed interval of virtual time. */
+/**
+ * Evaluates the invariants and the coverage conditions of one run at a fixed interval of virtual time. A check that needs a lock which a
+ * waiting task holds is overdue, and runs before a task can take that lock again.
+ */
 public final class Checks {
     public static final Duration INTERVAL = Duration.ofMillis(100);
 
+    /** An invariant or a condition. */
+    private static final class Check {
+        final String description;
+        final Runnable evaluation;
+        boolean overdue;
+        boolean evaluated;
+
+        Check(String description, Runnable evaluation) {
+            this.description = description;
+            this.evaluation = evaluation;
+        }
+
+        void run() {
+            try {
+                evaluation.run();
+                overdue = false;
+                evaluated = true;
+            } catch (EventLoopWait locked) {
+                overdue = true;
+            }
+        }
+    }
+
     private final BooleanSupplier postponed;
-    private final List<Runnable> periodic = new ArrayList<>();
+    private final List<Check> periodic = new ArrayList<>();
     private final SortedMap<String, Boolean> conditions = new TreeMap<>();
     private @Nullable Violation violation;
 
@@ -40,21 +66,16 @@ public final class Checks {
     }
 
     public void invariant(String name, ThrowingSupplier<Boolean> check) {
-        String message = "the invariant \"" + name + "\" was violated";
-        periodic.add(() -> violation = violation == null ? attempt(message, check) : violation);
+        String description = "the invariant \"" + name + "\"";
+        String message = description + " was violated";
+        periodic.add(new Check(description, () -> violation = violation == null ? attempt(message, check) : violation));
     }
 
     public void poll(String name, BooleanSupplier condition) {
         mark(name, false);
-        periodic.add(() -> conditions.computeIfPresent(name, (key, reached) -> reached || holds(condition)));
-    }
-
-    private static boolean holds(BooleanSupplier condition) {
-        try {
-            return condition.getAsBoolean();
-        } catch (EventLoopWait locked) {
-            return false;
-        }
+        periodic.add(new Check(
+                "the condition \"" + name + "\"",
+                () -> conditions.computeIfPresent(name, (key, reached) -> reached || condition.getAsBoolean())));
     }
 
     public void mark(String name, boolean reached) {
@@ -66,20 +87,64 @@ public final class Checks {
     }
 
     /** Throws the first violation, also if the test has caught it before. */
-    public void evaluate() {
-        periodic.forEach(Runnable::run);
+    private void evaluate() {
+        periodic.forEach(Check::run);
+        throwViolation();
+    }
+
+    private void throwViolation() {
         if (violation != null) {
             throw violation;
         }
     }
 
-    /** Returns the violation if a check is false or throws. */
-    public static @Nullable Violation attempt(String message, ThrowingSupplier<Boolean> check) {
+    public boolean isOverdue() {
+        for (Check check : periodic) {
+            if (check.overdue) {
+                return !postponed.getAsBoolean();
+            }
+        }
+        return false;
+    }
+
+    /** Runs the checks that could not get a lock, and throws a violation. */
+    public void repeatOverdue() {
+        if (isOverdue()) {
+            periodic.stream().filter(check -> check.overdue).forEach(Check::run);
+            throwViolation();
+        }
+    }
+
+    /** Evaluates all checks for the last time, and fails if one could never run while the test did. */
+    public void finish() {
+        List<String> starved = periodic.stream()
+                .filter(check -> check.overdue && !check.evaluated)
+                .map(check -> check.description)
+                .toList();
+        evaluate();
+        if (!starved.isEmpty()) {
+            throw new Violation(
+                    starved.getFirst() + " was never checked during the run, because a task always held a lock that it"
+                            + " needs; read the state without that lock, or assert inside the task",
+                    null);
+        }
+        stop();
+    }
+
+    /** Returns the violation if a check is false, throws or cannot get a lock. */
+    public static @Nullable Violation attemptOnce(String message, ThrowingSupplier<Boolean> check) {
+        try {
+            return attempt(message, check);
+        } catch (EventLoopWait locked) {
+            return new Violation(message, null);
+        }
+    }
+
+    private static @Nullable Violation attempt(String message, ThrowingSupplier<Boolean> check) {
         try {
             return check.get() ? null : new Violation(message, null);
         } catch (EventLoopWait locked) {
-            // A task holds a lock that the check needs. The next check, or the one at the end, gets it.
-            return null;
+            throw locked;
         } catch (Throwable thrown) {
             return new Violation(message, thrown);
         }

@@ -1,10 +1,12 @@
 package dev.starling.junit.threads;
 
 import dev.starling.junit.scope.RunScope;
+import dev.starling.sim.Simulator;
 import dev.starling.sim.handler.SimHandler;
 import dev.starling.sim.step.Step;
 import dev.starling.sim.time.SimProcess;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Takes the turn from a task that has not asked to wait, as an operating system may. The schedule decides when. */
@@ -14,6 +16,8 @@ public final class TaskSwitches {
 
     private static final int STEPS_MAX = 20_000;
     private static final Duration SPIN_PAUSE = Duration.ofMillis(1);
+    /** A task that spins must let time pass, or the holder of the lock would never continue. */
+    private static final Duration YIELD_PAUSE = Duration.ofNanos(10_000);
 
     final EventLoopMonitors eventLoopMonitors = new EventLoopMonitors();
 
@@ -27,9 +31,18 @@ public final class TaskSwitches {
     /** The thread of the event loop while it gives turns to tasks because it needs a lock. */
     private @Nullable Thread waitingEventLoop;
 
+    private BooleanSupplier hasOverdueWork = () -> false;
+    private Runnable overdueWork = () -> {};
+
     TaskSwitches(RunScope scope, Tasks tasks) {
         this.scope = scope;
         this.tasks = tasks;
+    }
+
+    /** Lets the event loop run some work, while it is due, at each point at which a task may take a lock. */
+    public void yieldTo(BooleanSupplier isDue, Runnable work) {
+        hasOverdueWork = isDue;
+        overdueWork = work;
     }
 
     /**
@@ -41,6 +54,11 @@ public final class TaskSwitches {
         SimHandler handler = SimHandler.current();
         if (handler == null || handler.abandoned() || waitingEventLoop != null) {
             return;
+        }
+        if (hasOverdueWork.getAsBoolean() && switchLocation() != null) {
+            Simulator simulator = scope.world().simulator();
+            simulator.at(simulator.nowNs(), overdueWork::run);
+            tasks.self().awaitUninterruptibly(() -> false, YIELD_PAUSE, Thread.State.RUNNABLE);
         }
         beginCounting();
         if (++steps >= STEPS_MAX) {

@@ -8,7 +8,7 @@ import java.lang.reflect.InvocationHandler;
 import java.util.Objects;
 
 final class HookTest {
-    @SimulationTest(seeds = 1)
+    @SimulationTest(simulateThreads = false, seeds = 1)
     void the_original_method_runs_if_the_thread_leaves_the_run_inside_a_hook() throws Throwable {
         InvocationHandler handler = Objects.requireNonNull(
                 Hook.inRuns("Owner", "method(", call -> Hook.DONE).handler().get());

@@ -109,7 +109,8 @@ public final class Accounts {
 
     private static void run(AutoCloseable world, Duration duration) {
         try {
-            world.getClass().getMethod("run", Duration.class).invoke(world, duration);
+            // Unlike run, sleep does not throw a failure again that the test has provoked and caught.
+            world.getClass().getMethod("sleep", Duration.class).invoke(world, duration);
         } catch (ReflectiveOperationException e) {
             switch (e.getCause()) {
                 case RuntimeException failure -> throw failure;

@@ -185,7 +185,7 @@ public final class Libp2pHost implements AutoCloseable {
      */
     public void listen() {
         options.peerOptions().libp2pListenAddresses().forEach(this::bind);
-        if (driver.links() instanceof ListenerEnvironment world && world.opensOptionalListeners()) {
+        if (driver.links() instanceof ListenerEnvironment world) {
             ListenerSetup.of(options.peerOptions(), world).forEach(optional -> listenIfPossible(optional, world));
         } else {
             options.peerOptions().defaultLibp2pListenAddresses().forEach(this::listenIfPossible);

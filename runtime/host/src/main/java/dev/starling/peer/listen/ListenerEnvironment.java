@@ -2,11 +2,6 @@ package dev.starling.peer.listen;
 
 /** Tells {@link OptionalListeners} about their world. A world's link driver implements it. */
 public interface ListenerEnvironment {
-    /** Returns whether this world opens optional listeners. A simulation does so only if it is strict. */
-    default boolean opensOptionalListeners() {
-        return true;
-    }
-
     /** Tests whether this machine has an IPv6 address. */
     boolean hasIpv6();
 

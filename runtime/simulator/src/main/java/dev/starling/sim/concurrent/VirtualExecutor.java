@@ -40,25 +40,18 @@ public final class VirtualExecutor implements ScheduledExecutorService {
     private final @Nullable SimProcess creator;
     private final HostClock clock;
     private final int threads;
-    private final boolean strict;
     private final VirtualMonitor changed;
     private final NavigableSet<Task<?>> queue = new TreeSet<>();
     private final Map<Task<?>, SimHandler> running = new LinkedHashMap<>();
     private long submitted;
     private boolean shutdown;
 
-    /**
-     * Creates an executor.
-     *
-     * @param strict whether a failure that the JDK would hide ends the run: a failed assertion, or an exception of a task that is periodic
-     *     or has no future
-     */
-    public VirtualExecutor(HandlerScheduler scheduler, int threads, boolean strict) {
+    /** Creates an executor. A failure that the JDK would hide ends the run: a failed assertion, or an exception of a task that is periodic or has no future. */
+    public VirtualExecutor(HandlerScheduler scheduler, int threads) {
         if (threads < 0) {
             throw new IllegalArgumentException("the number of threads must not be negative, but is " + threads);
         }
         this.scheduler = scheduler;
-        this.strict = strict;
         this.threads = Math.max(threads, 1);
         time = scheduler.time();
         creator = time.context().process();
@@ -262,8 +255,7 @@ public final class VirtualExecutor implements ScheduledExecutorService {
                 cancel(false);
             } else {
                 super.setException(failure);
-                if (strict
-                        && !isCancelled()
+                if (!isCancelled()
                         && (failure instanceof AssertionError || (!shutdown && (periodNs > 0 || !hasFuture)))) {
                     throw new IllegalStateException("a task of an executor failed", failure);
                 }

@@ -238,7 +238,12 @@ public final class Disk {
     }
 
     void sync(Path path, Inode inode) throws IOException {
-        beginChange(path);
+        try {
+            beginChange(path);
+        } catch (IOException failure) {
+            inode.data.failWriteback(time.nowNs());
+            throw failure;
+        }
         inode.data.syncUntil(Long.MAX_VALUE);
         journal.sync(inode);
     }

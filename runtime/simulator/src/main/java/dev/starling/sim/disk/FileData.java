@@ -18,6 +18,7 @@ final class FileData {
     private final Deque<Change> pending = new ArrayDeque<>(0);
     private final Content durable = new Content();
     private final Content cached = new Content();
+    private boolean forgotten;
 
     int size() {
         return cached.size;
@@ -56,8 +57,21 @@ final class FileData {
         }
     }
 
+    /**
+     * Forgets the pending writes, which stay readable until the next power cut. Linux marks their pages as clean when a sync fails, so a
+     * later sync succeeds without them.
+     */
+    void failWriteback(long nowNs) {
+        syncUntil(nowNs - Disk.WRITEBACK_NS);
+        forgotten |= pending.removeIf(change -> change.bytes().length > 0);
+    }
+
     /** Keeps the first few pending changes. Either all later ones are lost, or each is kept, torn or lost independently. */
     void losePower(RandomGenerator random, Consumer<String> effects) {
+        if (forgotten) {
+            forgotten = false;
+            effects.accept("lost-write");
+        }
         int intact = random.nextInt(pending.size() + 1);
         boolean reordered = random.nextBoolean();
         int index = 0;

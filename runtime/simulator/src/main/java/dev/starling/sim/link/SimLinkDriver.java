@@ -6,7 +6,6 @@ import dev.starling.discovery.DnsaddrOutput;
 import dev.starling.discovery.MdnsConfig;
 import dev.starling.discovery.MdnsEvent;
 import dev.starling.encoding.Multiaddr;
-import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.peer.PeerException;
@@ -64,7 +63,6 @@ public final class SimLinkDriver implements LinkDriver, TxtResolver, ListenerEnv
     private final Set<SimDial> dialing = new LinkedHashSet<>(2);
     private LinkEnvironment.@Nullable Datagrams discovery;
     private @Nullable SimQuic quic;
-    private boolean optionalListeners;
     private boolean closed;
 
     public SimLinkDriver(LinkEnvironment environment) {
@@ -101,9 +99,8 @@ public final class SimLinkDriver implements LinkDriver, TxtResolver, ListenerEnv
         return loops.isEmpty() ? loop : loops.get(links++ % LOOPS);
     }
 
-    /** Adds the QUIC transport. If {@code byDefault} is set, the peer's default listeners include it. */
-    public void enableQuic(Identity identity, int inboundStreams, boolean byDefault) {
-        optionalListeners = byDefault;
+    /** Adds the QUIC transport. */
+    public void enableQuic(Identity identity, int inboundStreams) {
         if (quic == null) {
             SimLinkLoop own = loops.isEmpty() ? loop : loops.get(environment.number() % LOOPS);
             quic = new SimQuic(environment, loop, own, identity, inboundStreams);
@@ -181,11 +178,6 @@ public final class SimLinkDriver implements LinkDriver, TxtResolver, ListenerEnv
     }
 
     @Override
-    public boolean opensOptionalListeners() {
-        return optionalListeners;
-    }
-
-    @Override
     public boolean hasIpv6() {
         return false;
     }
@@ -214,7 +206,7 @@ public final class SimLinkDriver implements LinkDriver, TxtResolver, ListenerEnv
         TransportAddress wanted = TransportAddress.of(address)
                 .orElseThrow(() -> new PeerException(
                         PeerException.Code.BAD_ADDRESS,
-                        "cannot listen on " + address + ": " + unsupportedReason(address)));
+                        "cannot listen on " + address + ": expected /ip4/…/tcp/PORT with or without /ws, or /ip4/…/udp/PORT/quic-v1"));
         IpAddress ip = wanted.endpoint().ip();
         boolean all = ip.isWildcard() || ip.equals(IpAddress.parse("::"));
         if (!all && !ip.isLoopback() && !ip.equals(environment.ip())) {
@@ -229,13 +221,6 @@ public final class SimLinkDriver implements LinkDriver, TxtResolver, ListenerEnv
         made.bound(new Endpoint(all ? environment.ip() : ip, port));
         listening.add(made);
         return made;
-    }
-
-    /** Returns the explanation for an unsupported address. */
-    static String unsupportedReason(Multiaddr address) {
-        boolean overQuic = address.components().stream().anyMatch(one -> one.protocol() == MultiaddrProtocol.QUIC_V1);
-        return (overQuic ? "the simulated world has no QUIC unless SimulatedWorld.quic() is called; " : "")
-                + "expected /ip4/…/tcp/PORT with or without /ws";
     }
 
     private static PeerException cannotBind(Multiaddr address, String reason) {

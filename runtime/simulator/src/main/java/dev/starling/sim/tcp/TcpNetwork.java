@@ -9,9 +9,6 @@ public interface TcpNetwork {
 
     TcpParameters model();
 
-    /** Returns whether the world is strict. Other worlds must repeat the runs of earlier releases. */
-    boolean isStrict();
-
     /** Returns the payload size of a host's segments. */
     int segmentBytes(TcpNode host);
 

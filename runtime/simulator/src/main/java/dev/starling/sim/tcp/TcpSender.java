@@ -27,7 +27,7 @@ public final class TcpSender implements SimEvent {
     private record Loss(TcpSegment segment, long sentNs, int attempt) {}
 
     private final TcpConnection connection;
-    /** The losses that wait for their timeouts. Only a strict world records them. */
+    /** The losses that wait for their timeouts. */
     private final Set<Loss> undetected = new LinkedHashSet<>();
 
     private @Nullable Deque<byte[]> written;
@@ -326,12 +326,9 @@ public final class TcpSender implements SimEvent {
     }
 
     private void awaitTimeout(TcpSegment segment) {
-        SimEvent timeout = segment.lossDetected();
-        if (connection.wire().isStrict()) {
-            Loss loss = new Loss(segment, segment.sentNs, segment.attempts);
-            undetected.add(loss);
-            timeout = () -> detect(loss);
-        }
+        Loss loss = new Loss(segment, segment.sentNs, segment.attempts);
+        undetected.add(loss);
+        SimEvent timeout = () -> detect(loss);
         connection.time().schedule(Math.max(nowNs(), timeoutNs(segment)), timeout);
     }
 

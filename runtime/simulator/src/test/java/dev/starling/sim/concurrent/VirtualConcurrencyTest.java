@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -17,6 +18,15 @@ import org.junit.jupiter.api.Test;
 class VirtualConcurrencyTest extends ConcurrencyContract {
     VirtualConcurrencyTest() {
         super(SimulatedWorld.seeded(1));
+    }
+
+    /** The JDK only stores this failure in the future, where a test would miss it. */
+    @Test
+    @Override
+    public void a_periodic_task_ends_with_its_first_failure() {
+        executor.scheduleWithFixedDelay(() -> Objects.checkIndex(3, 3), 0, 1, TimeUnit.MILLISECONDS);
+        assertThatThrownBy(() -> world.sleep(Duration.ofSeconds(1)))
+                .hasRootCauseInstanceOf(IndexOutOfBoundsException.class);
     }
 
     @Test

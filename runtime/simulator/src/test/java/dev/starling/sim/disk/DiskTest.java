@@ -1,6 +1,8 @@
 package dev.starling.sim.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import dev.starling.sim.SimulatedHost;
 import dev.starling.sim.SimulatedWorld;
@@ -218,6 +220,27 @@ class DiskTest {
         };
         assertThat(outcomes(append, SECOND, SimulatedHost::kill))
                 .containsOnly("old" + "x".repeat(4093), "/dev/null/<simulated>/data/file: No space left on device");
+    }
+
+    @Test
+    void a_repeated_sync_succeeds_without_the_data_of_the_one_that_failed() throws IOException {
+        try (SimulatedWorld world = SimulatedWorld.seeded(1)) {
+            SimulatedHost host = world.newHost("host");
+            Path file = force(Files.writeString(host.folder().resolve("file"), "old"));
+            host.spawn("program", () -> assertThatNoException().isThrownBy(() -> {
+                Files.writeString(file, "er", StandardOpenOption.APPEND);
+                try (FileChannel channel = FileChannel.open(file)) {
+                    host.failDisk(1, Duration.ofMillis(1));
+                    assertThatIOException().isThrownBy(() -> channel.force(true));
+                    world.sleep(Duration.ofMillis(2));
+                    channel.force(true);
+                }
+            }));
+            world.run(SECOND);
+            assertThat(Files.readString(file)).isEqualTo("older");
+            host.crash();
+            assertThat(Files.readString(file)).isEqualTo("old");
+        }
     }
 
     @Test

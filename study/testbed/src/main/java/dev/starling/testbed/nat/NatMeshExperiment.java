@@ -39,7 +39,7 @@ public record NatMeshExperiment(int pairs, int connected, int direct, Optional<D
      * @param hard the fraction of hosts behind symmetric NATs with random ports; the other NATs are port-restricted
      */
     public static NatMeshExperiment run(int homes, double hard, long seed, Progress progress) {
-        try (SimulatedWorld world = SimulatedWorld.seeded(seed).quic().latency(LATENCY, LATENCY)) {
+        try (SimulatedWorld world = SimulatedWorld.seeded(seed).latency(LATENCY, LATENCY)) {
             Peer relay = NatPairExperiment.relay(world, NatPairExperiment.TCP_AND_QUIC, new RelayService(AS_A_SEED));
             List<Peer> all = new ArrayList<>();
             for (int i = 0; i < homes; i++) {

@@ -88,10 +88,7 @@ public final class NatPairExperiment {
             NatPairExperiment pair = new NatPairExperiment(world, caller, called);
             return switch (transport) {
                 case TCP -> pair.streams(List.of("/ip4/0.0.0.0/tcp/"));
-                case QUIC -> {
-                    world.quic();
-                    yield pair.streams(TCP_AND_QUIC);
-                }
+                case QUIC -> pair.streams(TCP_AND_QUIC);
                 case SRP -> pair.packets();
             };
         }
