@@ -4,6 +4,7 @@ import dev.starling.core.Bytes;
 import dev.starling.srp.body.BodyType;
 import dev.starling.srp.body.SrpBodies;
 import dev.starling.srp.cache.PacketFields;
+import dev.starling.srp.sketch.SyncNote;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,14 @@ public final class SrpCodec {
     static boolean isMessage(byte[] datagram) {
         int type = datagram.length > Integer.BYTES ? datagram[Integer.BYTES] : 0;
         return type == SrpType.PUBLISH.code() || type == SrpType.STREAM.code();
+    }
+
+    /** Returns whether a datagram is a SYNC with a summary (§8), and not with a note. */
+    public static boolean isSummary(byte[] datagram) {
+        return datagram.length > Integer.BYTES
+                && datagram[Integer.BYTES] == SrpType.SYNC.code()
+                && decode(datagram) instanceof Decoded.Ok ok
+                && !ok.packet().usr3().equals(SyncNote.MARK);
     }
 
     /** The result of {@link #decode}. */

@@ -31,8 +31,8 @@ public interface Publication {
     }
 
     /**
-     * Blocks until at least {@code count} other peers hold the message. Holders need not be members of the group. They
-     * are tracked for the peer's latest 32,768 packets while these are in its cache, and for 64 messages at a time.
+     * Blocks until at least {@code count} other peers hold the message. Holders need not be members of the group,
+     * and one with a store confirms only what is durable. They are tracked for the peer's latest 32,768 packets while these are in its cache, and for 64 messages at a time.
      *
      * @return false if the timeout elapses first
      * @throws PeerException with {@code CLOSED} if the peer is closed, {@code TOO_LARGE} if the protocol rejected

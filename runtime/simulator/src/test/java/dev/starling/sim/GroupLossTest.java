@@ -12,11 +12,13 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerGroup;
 import dev.starling.peer.PeerOptions;
+import dev.starling.peer.PeerStore;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Publication;
 import dev.starling.peer.PublishOptions;
 import dev.starling.peer.Subscription;
 import dev.starling.srp.ClusterKeys;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -183,6 +185,32 @@ class GroupLossTest {
         readAll(peer());
         world.run(ofMinutes(2));
         assertThat(read).containsExactly("hello", "hello");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_seed_confirms_a_message_only_once_its_store_has_made_it_durable(boolean written) {
+        List<Consumer<Boolean>> commits = new ArrayList<>();
+        MemoryStore memory = new MemoryStore();
+        PeerStore slowDisk = (PeerStore) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {PeerStore.class}, (proxy, method, arguments) -> {
+                    if (!method.getName().equals("whenDurable")) {
+                        return method.invoke(memory, arguments);
+                    }
+                    @SuppressWarnings("unchecked")
+                    Consumer<Boolean> callback = (Consumer<Boolean>) arguments[0];
+                    commits.add(callback);
+                    return null;
+                });
+        Peer holder = world.peer(options -> options.indexed(true).listen("0.0.0.0:9000").store(slowDisk));
+        Publication order = world.peer(options -> options.bootstrap(holder.localEndpoint().toString()))
+                .joinGroup(KEYS)
+                .publish("tea");
+        assertThat(order.awaitHolders(1, MOMENT)).isFalse();
+        List.copyOf(commits).forEach(commit -> commit.accept(written));
+        assertThat(order.awaitHolders(1, MOMENT)).isEqualTo(written);
+        commits.forEach(commit -> commit.accept(true));
+        assertThat(order.awaitHolders(1, MOMENT)).isTrue();
     }
 
     @Test

@@ -246,8 +246,10 @@ public final class SrpHost {
     public Machine<DatagramInput<SrpCommand>, DatagramOutput<SrpEvent>> machine() {
         DatagramTap tap = options.tap();
         PathDelay delay = options.pathDelay();
+        Machine<DatagramInput<SrpCommand>, DatagramOutput<SrpEvent>> durable =
+                store == null ? srp() : new DurableSummaries(srp(), store);
         Machine<DatagramInput<SrpCommand>, DatagramOutput<SrpEvent>> seen =
-                tap == null ? srp() : new TappedMachine<>(srp(), tap);
+                tap == null ? durable : new TappedMachine<>(durable, tap);
         return new SrpProblems(
                 delay == null ? seen : new DelayedMachine<>(seen, delay),
                 srp(),
