@@ -189,7 +189,7 @@ final class ConfigurationLoader {
     private List<String> unsetRestrictions(Map<String, Setting> applied) {
         Predicate<String> isSet = option -> isFlag(option) || applied.containsKey(option);
         // One secret closes a room, and a private chat has no room.
-        boolean closed = Stream.of("--secret", "--secret-file", "--with").anyMatch(isSet);
+        boolean closed = Stream.of("--secret-file", "--with").anyMatch(isSet);
         return line.getCommandSpec().options().stream()
                 .filter(RESTRICTS_ACCESS::isDeclaredBy)
                 .map(OptionSpec::longestName)

@@ -153,7 +153,7 @@ final class Training {
     }
 
     /** Runs the commands that have no AOT cache of their own. */
-    private void others() throws InterruptedException {
+    private void others() throws InterruptedException, IOException {
         texts();
         relay();
         hosts(LITTLE);
@@ -202,15 +202,21 @@ final class Training {
     }
 
     /** Runs two seeds, a subscriber and a publisher. They stay untrained if loopback is unavailable. */
-    private void relay() throws InterruptedException {
+    private void relay() throws InterruptedException, IOException {
         List<Thread> threads = new ArrayList<>();
         List<String> ports =
                 new ArrayList<>(awaitOutput(background(threads, "seed", "--listen", "127.0.0.1:0", "--json"), PORT));
         ports.addAll(awaitOutput(background(threads, "seed", "--listen", "127.0.0.1:0", "--json"), PORT));
         if (!ports.isEmpty()) {
             String seeds = "127.0.0.1:" + String.join(",127.0.0.1:", ports);
-            background(threads, "subscribe", "--cluster", "c", "--bootstrap", seeds, "--count", "1", "--timeout", "5s");
-            command("", "publish", "--cluster", "c", "--bootstrap", seeds, "--timeout", "5s", "--json", "hello");
+            Path secret = Files.writeString(Files.createTempFile("starling", null), "secret");
+            String[] group = {"--cluster=c", "--secret-file=" + secret, "--bootstrap", seeds, "--timeout", "5s"};
+            background(threads, group, "subscribe", "--count", "1");
+            command(
+                    "",
+                    Stream.concat(Stream.of("publish", "--json", "hello"), Arrays.stream(group))
+                            .toArray(String[]::new));
+            Files.delete(secret);
         }
         end(threads);
     }

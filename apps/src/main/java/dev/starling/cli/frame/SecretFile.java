@@ -41,15 +41,6 @@ public final class SecretFile {
         return checked(secret, "the secret in " + file, command);
     }
 
-    /** Returns the secret in the variable {@code STARLING_SECRET}, or an empty string if it is not set and {@link OpenDefault} permits that. */
-    public static String fromEnvironment(CliCommand command) {
-        return variable(command).orElseGet(() -> {
-            OpenDefault.check(command, "admits every peer that knows the name, without a secret")
-                    .ifPresent(warning -> note(command, warning));
-            return "";
-        });
-    }
-
     /** Returns the secret in {@link #VARIABLE}, if that is set. */
     public static Optional<String> variable(CliCommand command) {
         String value = command.shell().environment().get(VARIABLE);
@@ -70,7 +61,7 @@ public final class SecretFile {
     }
 
     /** Warns of white space around a secret. It stays a part of the secret, because existing groups may depend on it. */
-    public static String checked(String secret, String source, CliCommand command) {
+    private static String checked(String secret, String source, CliCommand command) {
         if (!Texts.stripped(secret).equals(secret)) {
             note(
                     command,

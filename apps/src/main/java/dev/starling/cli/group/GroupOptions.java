@@ -1,18 +1,33 @@
 package dev.starling.cli.group;
 
 import dev.starling.cli.frame.CliCommand;
-import dev.starling.cli.frame.SecretFile;
-import dev.starling.cli.profile.OptionTrait;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.profile.OptionTraits;
+import dev.starling.cli.session.Admission;
+import dev.starling.cli.session.SecretOptions;
+import dev.starling.cli.session.SrpNetworkOptions;
+import dev.starling.node.profile.NameFolder;
 import dev.starling.srp.ClusterKeys;
-import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The options that name a group and its secret. */
+/** The options that name a group, its secret and its format. */
 final class GroupOptions {
+    /**
+     * The group that the options select.
+     *
+     * @param arguments the options that name the group and its format, quoted for a shell
+     */
+    record Group(ClusterKeys keys, Admission admission, String arguments) {
+        /** Returns the shell command with which another peer subscribes. It carries a generated secret. */
+        String invitation(SrpNetworkOptions network) {
+            return admission.invitation("subscribe " + arguments + " " + network.bootstrapArguments());
+        }
+    }
+
     @Option(
             names = {"--cluster", "--group"},
             paramLabel = "NAME",
@@ -22,72 +37,48 @@ final class GroupOptions {
     @Nullable
     String cluster;
 
-    @ArgGroup(exclusive = true, multiplicity = "0..1")
-    Secret secret = new Secret();
+    @Mixin
+    private final SecretOptions secret = new SecretOptions();
+
+    @OptionTraits({})
+    @Option(
+            names = "--reference",
+            order = 3,
+            description = "Use the weaker format of SRP's reference implementation, as --open does, so that its peers can"
+                    + " join. It proves no sender.")
+    private boolean reference;
 
     @Option(
             names = "--strict",
             order = 4,
-            description = "Use strict mode, in which each message is signed in full by its author."
-                    + " A strict group is separate from the ordinary group of the same"
-                    + " name, so all members need --strict, and only Starling peers can join.")
-    boolean strict;
-
-    /** The mutually exclusive sources of the secret. */
-    static final class Secret {
-        @OptionTraits(OptionTrait.RESTRICTS_ACCESS)
-        @Option(
-                names = "--secret",
-                paramLabel = "S",
-                order = 2,
-                description =
-                        "The group's secret, which grants full read and write access. Other users of this machine can see it in the"
-                                + " process list; --secret-file and the variable STARLING_SECRET (an error if empty) avoid that. Default: the group's name,"
-                                + " so anyone who knows or guesses the name can join.")
-        @Nullable
-        String text;
-
-        @OptionTraits(OptionTrait.RESTRICTS_ACCESS)
-        @Option(
-                names = "--secret-file",
-                paramLabel = "FILE",
-                order = 3,
-                description = "Read the group's secret from the text file FILE, ignoring trailing line breaks.")
-        @Nullable
-        Path file;
-
-        Secret() {}
-    }
+            description = "With --open or --reference, select a separate group that only Starling peers can join, and"
+                    + " that proves each sender as the default does.")
+    private boolean strict;
 
     GroupOptions() {}
 
-    /** Derives the group's ids and keys as the reference implementation does. */
-    ClusterKeys keys(CliCommand command) {
+    String name(CliCommand command) {
         String name = cluster;
         if (name == null || name.isEmpty()) {
             throw command.usage("missing option --cluster NAME: specify the group's name");
         }
-        ClusterKeys keys = ClusterKeys.reference(name, secretOr(name, command));
-        return strict ? keys.strict() : keys;
+        return name;
     }
 
-    private String secretOr(String name, CliCommand command) {
-        if (secret.text != null) {
-            check(command);
-            return SecretFile.checked(secret.text, "--secret", command);
-        }
-        if (secret.file != null) {
-            return SecretFile.read(secret.file, command);
-        }
-        String variable = SecretFile.fromEnvironment(command);
-        return variable.isEmpty() ? name : variable;
+    /** Derives the group's keys. The first use of a name generates its secret, unless the options give one. */
+    Group resolve(CliCommand command, Console console) {
+        String name = name(command);
+        Admission admission = secret.resolve(command, console, NameFolder.Kind.GROUP, name);
+        String text = admission.secret().orElse(name);
+        ClusterKeys keys =
+                reference || admission.isOpen() ? ClusterKeys.reference(name, text) : ClusterKeys.derive(name, text);
+        String arguments = "--cluster " + TerminalText.word(name) + (reference ? " --reference" : "")
+                + (strict ? " --strict" : "");
+        return new Group(strict ? keys.strict() : keys, admission, arguments);
     }
 
     void check(CliCommand command) {
-        if (secret.text != null && secret.text.isEmpty()) {
-            throw command.usage(
-                    "--secret is empty; give a secret, or leave the option out to use the group's name as the secret");
-        }
+        secret.check(command);
     }
 
     /** Other commands take the name of a room or topic as an argument, so users try that here too. */

@@ -42,7 +42,7 @@ final class MessageFormatter {
     static String line(Message message, TextStyle paint) {
         String sender = message.verified() && !message.signer().isEmpty()
                 ? paint.strong(message.signer().hex().substring(0, SENDER_DIGITS))
-                : paint.faint("unsigned");
+                : paint.faint("unproven");
         String text = utf8(message.payload());
         return sender + "  " + (text == null ? paint.faint(binary(message.payload())) : TerminalText.inline(text));
     }

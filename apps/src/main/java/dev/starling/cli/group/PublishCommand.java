@@ -7,6 +7,7 @@ import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
+import dev.starling.cli.session.Admission;
 import dev.starling.cli.session.PeerSession;
 import dev.starling.cli.session.SrpNetworkOptions;
 import dev.starling.core.Bytes;
@@ -36,7 +37,8 @@ import picocli.CommandLine.Parameters;
         header = "Publish a message to a group.",
         description = {
             "Exits with 0 once another peer (or as many as --wait requires) has confirmed that it holds the whole message,"
-                    + " and with 1 if that does not happen in time. A message may have at most 1 MiB.",
+                    + " and with 1 if that does not happen in time. A message may have at most 1 MiB. A group is private:"
+                    + " the first use of its name generates a secret, which the printed invitation carries.",
             "",
             "A confirmation does not mean that the message was read, because seeds forward messages that they cannot decrypt."
                     + " If the result reports no member, either none has joined yet, or the group's name or secret differs.",
@@ -127,7 +129,7 @@ public final class PublishCommand extends CliCommand {
 
     @Override
     public int run(Console console) {
-        ClusterKeys keys = group.keys(this);
+        group.name(this);
         if (text == null && file == null && !configuration().provides("--bootstrap")) {
             text = network.lastAddressMeantAsText();
         }
@@ -135,6 +137,11 @@ public final class PublishCommand extends CliCommand {
         checkValues();
         PublishOptions options = options();
         byte[] message = message();
+        GroupOptions.Group selected = group.resolve(this, console);
+        ClusterKeys keys = selected.keys();
+        if (selected.admission().source() == Admission.Source.NEW) {
+            console.note("this is a new private group; others can join with  " + selected.invitation(network));
+        }
         Endpoint listen = PeerSession.listen(network, shell().worlds());
         // A publisher reads nothing, so it does not fetch the group's history.
         UnaryOperator<SrpConfig> withoutHistory = srp -> srp.repair(srp.repair().none());

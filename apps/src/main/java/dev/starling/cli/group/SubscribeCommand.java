@@ -32,11 +32,12 @@ import picocli.CommandLine.Option;
         header = "Join a group and print its messages.",
         description = {
             "Prints one line per message until Ctrl-C: the first digits of the sender's key, and the text."
-                    + " Terminal control characters are escaped.",
+                    + " Terminal control characters are escaped. A group is private: the first use of its name generates a"
+                    + " secret, which the printed invitation carries. Exits with 1 if it loses a message.",
             "",
-            "With --json the first line is {\"event\":\"ready\",\"natType\",\"address\",\"port\"}, then each message is"
+            "With --json the first line is {\"event\":\"ready\",\"natType\",\"address\",\"port\",\"invitation\"}, then each message is"
                     + " {\"event\":\"message\",\"cluster\",\"from\",\"text\",\"base64\",\"packetId\",\"hops\"}: from is the"
-                    + " key of a sender whose signature is valid, otherwise null; text is present only if the message is"
+                    + " key of the proven sender, or null in the reference's format; text is present only if the message is"
                     + " UTF-8."
         },
         footer = {
@@ -101,9 +102,11 @@ public final class SubscribeCommand extends CliCommand {
 
     @Override
     public int run(Console console) {
-        ClusterKeys keys = group.keys(this);
+        group.name(this);
         network.requireBootstrap(this);
         checkValues();
+        GroupOptions.Group selected = group.resolve(this, console);
+        ClusterKeys keys = selected.keys();
         Endpoint listen = PeerSession.listen(network, shell().worlds());
         try (PeerSession session =
                 PeerSession.open(shell(), console, network, listen, o -> o.clusterId(keys.clusterId()))) {
@@ -112,14 +115,14 @@ public final class SubscribeCommand extends CliCommand {
             PeerGroup cluster = session.peer().joinGroup(keys);
             Consumer<Message> printer = printer(session, console, open);
             Subscription subscription = event == null ? cluster.subscribe(printer) : cluster.subscribe(event, printer);
+            subscription.onFailure(_ -> session.stop().because(lost(subscription)));
             Duration until = timeout == null ? LONG : session.world().elapsed().plus(timeout);
             Peer.Reachability reachability = awaitReady(session, console, until);
-            announce(reachability, console);
+            announce(reachability, selected.invitation(network), console);
             open.complete(subscription);
-            try {
-                session.sleepUntil(until);
-            } finally {
-                noteDropped(subscription, console);
+            session.sleepUntil(until);
+            if (subscription.dropped() > 0) {
+                throw lost(subscription);
             }
             return notEnough();
         }
@@ -137,7 +140,7 @@ public final class SubscribeCommand extends CliCommand {
         return value.orElseThrow(() -> new CommandFailed(network.noAnswer(timeout == null ? LONG : timeout)));
     }
 
-    private void announce(Peer.Reachability reachability, Console console) {
+    private void announce(Peer.Reachability reachability, String invitation, Console console) {
         String natType = reachability.natType().name().toLowerCase(Locale.ROOT).replace('_', '-');
         Endpoint endpoint = reachability.endpoint();
         if (console.json()) {
@@ -146,8 +149,10 @@ public final class SubscribeCommand extends CliCommand {
                             .with("natType", natType)
                             .with("address", endpoint.ip().toString())
                             .with("port", endpoint.port())
+                            .with("invitation", invitation)
                             .end());
         } else {
+            console.note("others can join with  " + invitation);
             console.note("ready at " + endpoint + " (" + natType + "); waiting for messages of " + group.cluster
                     + ", press Ctrl-C to stop");
         }
@@ -182,10 +187,9 @@ public final class SubscribeCommand extends CliCommand {
         };
     }
 
-    private static void noteDropped(Subscription subscription, Console console) {
-        if (subscription.dropped() > 0) {
-            console.note(subscription.dropped() + " messages were lost because the output was not read fast enough.");
-        }
+    private static CommandFailed lost(Subscription subscription) {
+        return new CommandFailed(subscription.dropped()
+                + " messages were lost, because the output fell further behind than the cache reaches; read it faster");
     }
 
     private int notEnough() {

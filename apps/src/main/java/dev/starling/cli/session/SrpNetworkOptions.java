@@ -4,12 +4,14 @@ import dev.starling.cli.address.UdpAddress;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.frame.Durations;
+import dev.starling.cli.frame.TerminalText;
 import dev.starling.text.Texts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Stack;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.IParameterConsumer;
 import picocli.CommandLine.Mixin;
@@ -67,6 +69,15 @@ public final class SrpNetworkOptions {
         if (key != null && state != null) {
             throw command.usage(CommandEnvironment.ONE_IDENTITY);
         }
+    }
+
+    /** Returns the option with which another peer reaches the same bootstrap peers. */
+    public String bootstrapArguments() {
+        return bootstrap.isEmpty()
+                ? "--bootstrap ADDR"
+                : bootstrap.stream()
+                        .map(address -> TerminalText.word(address.text()))
+                        .collect(Collectors.joining(" ", "--bootstrap ", ""));
     }
 
     /** Requires bootstrap peers, or a state folder with peers from an earlier run. */

@@ -9,6 +9,7 @@ import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.TerminalText;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -36,8 +37,8 @@ public class GroupOfProcessesTest {
         String[] group = {"--cluster", "team", "--bootstrap", at};
 
         Running people = new Cli().variable("STARLING_SECRET", SECRET).start(with(group, "subscribe", "--count", "1"));
-        Running programs = new Cli().start(with(group, "subscribe", "--secret", SECRET, "--json", "--count", "1"));
-        Running strangers = new Cli().start(with(group, "subscribe", "--secret", "another", "--json"));
+        Running programs = new Cli().variable("STARLING_SECRET", SECRET).start(with(group, "subscribe", "--json", "--count", "1"));
+        Running strangers = new Cli().start(with(group, "subscribe", "--open", "--json"));
         people.until("ready at");
         programs.until("\"ready\"");
         strangers.until("\"ready\"");
@@ -72,7 +73,7 @@ public class GroupOfProcessesTest {
     @Tag("system")
     void nobody_there_is_told_on_stderr_with_exit_code_1() {
         String[] group = {"--cluster", "team", "--bootstrap", "127.0.0.1:9", "--timeout", "200ms"};
-        Result publish = Cli.run(with(group, "publish", "--json", "--secret", SECRET, "hello"));
+        Result publish = new Cli().variable("STARLING_SECRET", SECRET).call(with(group, "publish", "--json", "hello"));
         assertThat(publish.exitCode()).isEqualTo(ExitCode.FAILED);
         assertThat(publish.lines())
                 .singleElement()
@@ -81,7 +82,7 @@ public class GroupOfProcessesTest {
         assertThat(publish.err())
                 .contains("127.0.0.1:9: no answer within 200 ms")
                 .doesNotContain(SECRET);
-        Result subscribe = Cli.run(with(group, "subscribe", "--json"));
+        Result subscribe = Cli.run(with(group, "subscribe", "--open", "--json"));
         assertThat(subscribe.exitCode()).isEqualTo(ExitCode.FAILED);
         assertThat(subscribe.lines()).singleElement().asString().startsWith("{\"event\":\"failed\"");
         assertThat(subscribe.err()).contains("127.0.0.1:9: no answer within 200 ms");
@@ -103,8 +104,8 @@ public class GroupOfProcessesTest {
     void unreadable_files_are_named() {
         String[] group = {"--cluster", "team", "--bootstrap", "127.0.0.1:9"};
         String missing = folder.resolve("missing").toString();
-        for (String option : new String[] {"--file", "--secret-file"}) {
-            Result result = Cli.run(with(group, "publish", option, missing));
+        for (String[] source : new String[][] {{"--file", "--open"}, {"--secret-file", "text"}}) {
+            Result result = Cli.run(with(group, "publish", source[0], missing, source[1]));
             assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
             assertThat(result.err()).contains(missing).contains("there is no such file");
         }
@@ -139,10 +140,30 @@ public class GroupOfProcessesTest {
     }
 
     @Test
-    void the_help_warns_of_secrets_in_arguments_and_names_the_other_ways() {
-        assertThat(Cli.run("help", "publish").out().replaceAll("\\s+", " "))
-                .contains("can see it in the process list")
-                .contains("--secret-file and the variable STARLING_SECRET");
+    @Tag("system")
+    void a_name_alone_admits_nobody_and_the_invitation_does() throws Exception {
+        Running seed = new Cli().start("seed", "--listen", "127.0.0.1:0", "--json");
+        String[] group = {"--cluster", "orders", "--bootstrap", address(seed.until("\n"))};
+        Result first = home("shop").call(with(group, "publish", "tea"));
+        Matcher invitation = Pattern.compile("STARLING_SECRET=(\\S+) starling (subscribe .*)").matcher(first.err());
+        assertThat(invitation.find()).as(first.err()).isTrue();
+
+        Result stranger = home("stranger").call(with(group, "subscribe", "--count", "1", "--timeout", "4s"));
+        assertThat(stranger.exitCode()).isEqualTo(ExitCode.FAILED);
+        assertThat(stranger.out()).isEmpty();
+        assertThat(stranger.err()).contains("ready at");
+
+        Result guest = new Cli()
+                .variables(Map.of(
+                        "STARLING_HOME", folder.resolve("guest").toString(), "STARLING_SECRET", invitation.group(1)))
+                .call((invitation.group(2) + " --count 1").split(" "));
+        assertThat(guest.out()).endsWith("  tea\n");
+        assertThat(home("guest").call(with(group, "subscribe", "--count", "1")).out()).endsWith("  tea\n");
+        seed.stop();
+    }
+
+    private Cli home(String name) {
+        return new Cli().variable("STARLING_HOME", folder.resolve(name).toString());
     }
 
     private String emptyFile() {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.ColorMode;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.PathConverter;
@@ -20,6 +21,7 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -28,7 +30,7 @@ import picocli.CommandLine.Mixin;
 
 /** One secret is one group, however it was saved; two are two. */
 class SecretTest {
-    private static final ClusterKeys NEST = ClusterKeys.reference("birds", "nest-42é");
+    private static final ClusterKeys NEST = ClusterKeys.derive("birds", "nest-42é");
 
     @TempDir
     private Path folder;
@@ -63,7 +65,7 @@ class SecretTest {
         CommandLine line = new CommandLine(command);
         line.registerConverter(Path.class, new PathConverter(shell));
         line.parseArgs(arguments);
-        return command.group.keys(command);
+        return command.group.resolve(command, new Console(shell, "starling", false, ColorMode.NEVER, Set.of())).keys();
     }
 
     private ClusterKeys inFile(String text, Charset charset) throws IOException {
