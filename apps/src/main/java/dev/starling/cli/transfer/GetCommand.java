@@ -275,7 +275,15 @@ public final class GetCommand extends CliCommand {
         if (!asks) {
             console.note(what);
         }
-        FileAccess.DownloadTarget chosen = to;
+        save(session, getting, files, to, console);
+    }
+
+    private void save(
+            HostSession session,
+            IncomingTransfer getting,
+            Offered.Files files,
+            FileAccess.DownloadTarget chosen,
+            Console console) {
         String where;
         try (TransferProgressLine _ =
                 TransferProgressLine.begin(shell(), place.quiet() || console.json(), getting::progress)) {

@@ -59,6 +59,7 @@ final class CommandsTest {
                         "dev.starling.cli.ConfigurationEditor",
                         "dev.starling.cli.identity.ConfigCommand",
                         "dev.starling.cli.identity.ConfigCommand$Editor",
+                        "dev.starling.cli.identity.ContactsCommand$Remove",
                         "dev.starling.cli.identity.RenameContactCommand",
                         "dev.starling.cli.session.ProfileEdit",
                         "dev.starling.cli.tunnel.TunnelSaving");

@@ -6,7 +6,8 @@
  * computes for the submitters that its peer finds:
  *
  * <pre>{@code
- * try (Volunteer volunteer = Volunteer.on(peer, JobAccess.withSecret(secret), VolunteerOptions.DEFAULT, job -> System.out.println(job.name()))) {
+ * JobAccess access = JobAccess.withSecret(System.getenv("STARLING_SECRET"));
+ * try (Volunteer volunteer = Volunteer.on(peer, access, VolunteerOptions.DEFAULT, job -> System.out.println(job.name()))) {
  *     world.sleep(Duration.ofHours(1));
  * }
  * }</pre>
