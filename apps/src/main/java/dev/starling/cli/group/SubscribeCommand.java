@@ -121,10 +121,7 @@ public final class SubscribeCommand extends CliCommand {
             announce(reachability, selected.invitation(network), console);
             open.complete(subscription);
             session.sleepUntil(until);
-            if (subscription.dropped() > 0) {
-                throw lost(subscription);
-            }
-            return notEnough();
+            return count == null ? finish(subscription) : notEnough(count);
         }
     }
 
@@ -187,19 +184,29 @@ public final class SubscribeCommand extends CliCommand {
         };
     }
 
+    /** Prints the messages that have arrived in time. */
+    private static int finish(Subscription subscription) {
+        if (subscription.dropped() > 0) {
+            throw lost(subscription);
+        }
+        int unprinted = subscription.drain(SLOW).cutOff().size();
+        if (unprinted > 0) {
+            throw new CommandFailed(unprinted + " messages were not printed within " + Durations.text(SLOW)
+                    + " after the timeout; read the output faster, or raise --timeout");
+        }
+        return ExitCode.DONE;
+    }
+
     private static CommandFailed lost(Subscription subscription) {
         return new CommandFailed(subscription.dropped()
                 + " messages were lost, because the output fell further behind than the cache reaches; read it faster");
     }
 
-    private int notEnough() {
-        if (count == null) {
-            return ExitCode.DONE;
-        }
+    private int notEnough(long wanted) {
         throw new CommandFailed(String.format(
                 Locale.ROOT,
                 "%s came within %s; check --cluster and the secret, or wait longer with --timeout",
-                count == 1 ? "no message" : "fewer than " + count + " messages",
+                wanted == 1 ? "no message" : "fewer than " + wanted + " messages",
                 Durations.text(timeout == null ? LONG : timeout)));
     }
 }

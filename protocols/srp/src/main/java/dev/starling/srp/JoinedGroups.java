@@ -31,6 +31,12 @@ final class JoinedGroups {
     /** The groups in the order in which they are announced, if they take more than one round. */
     private final SequencedSet<GroupId> turns = new LinkedHashSet<>(0);
 
+    private final long cacheBytes;
+
+    JoinedGroups(long cacheBytes) {
+        this.cacheBytes = cacheBytes;
+    }
+
     /** Returns the id of the group that a packet names. */
     static GroupId idOf(SrpPacket packet) {
         return new GroupId(packet.clusterId(), packet.subclusterId());
@@ -44,8 +50,8 @@ final class JoinedGroups {
         return new GroupCipher(keys.sharedKey(), keys.subclusterId());
     }
 
-    private static Group create(ClusterKeys keys) {
-        return keys.isStrict() ? new StrictGroup(keys) : new Reference(cipher(keys));
+    private Group create(ClusterKeys keys) {
+        return keys.isStrict() ? new StrictGroup(keys, cacheBytes) : new Reference(cipher(keys));
     }
 
     /** Joins a group. Returns false if it was already joined. */

@@ -75,7 +75,7 @@ final class SrpContext {
     private final ReferencePeerQuota referenceQuota;
     final RecentEvictions evictions = new RecentEvictions();
     final ComposedMessageIds composed = new ComposedMessageIds();
-    final JoinedGroups groups = new JoinedGroups();
+    final JoinedGroups groups;
     final ExpiredMessages expired = new ExpiredMessages();
     final ClockEra clockEra = new ClockEra();
 
@@ -111,6 +111,7 @@ final class SrpContext {
         SrpConfig.Limits limits = this.config.limits();
         peers = new PeerTable(limits.peers());
         cache = cache(limits);
+        groups = new JoinedGroups(limits.cacheBytes());
         seenPackets = new SeenPackets(limits.gateEntries());
         congestion = new CongestionControllers(this::roundTripNs, limits.peers());
         queue = new SendQueue(queueLimits(limits), congestion);

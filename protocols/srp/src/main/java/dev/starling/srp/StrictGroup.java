@@ -3,6 +3,7 @@ package dev.starling.srp;
 import static dev.starling.util.Nanos.MS;
 
 import dev.starling.core.Bytes;
+import dev.starling.srp.cache.PacketCache;
 import dev.starling.srp.cache.PacketLifetime;
 import dev.starling.srp.group.ReplayWindow;
 import dev.starling.srp.group.StrictGroupCipher;
@@ -17,11 +18,14 @@ final class StrictGroup implements JoinedGroups.Group {
     private static final int TRANSIENT_LIFETIME_MS = 60_000;
 
     private final StrictGroupCipher cipher;
-    private final ReplayWindow published = new ReplayWindow();
+    private final ReplayWindow published;
     /** A separate window for unicasts, queries and responses, which would otherwise evict the publications. */
-    private final ReplayWindow direct = new ReplayWindow();
+    private final ReplayWindow direct = new ReplayWindow(ReplayWindow.MESSAGES_DEFAULT);
 
-    StrictGroup(ClusterKeys keys) {
+    StrictGroup(ClusterKeys keys, long cacheBytes) {
+        // A member that catches up gets a whole cache in any order, so no floor may rise until it has all of that.
+        long cachedMax = cacheBytes / PacketCache.CHARGE_MIN;
+        published = new ReplayWindow(Math.max(ReplayWindow.MESSAGES_DEFAULT, cachedMax + cachedMax / 4));
         cipher = new StrictGroupCipher(keys.sharedKey(), JoinedGroups.idOf(keys));
     }
 

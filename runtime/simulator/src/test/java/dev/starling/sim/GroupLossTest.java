@@ -119,6 +119,21 @@ class GroupLossTest {
     }
 
     @Test
+    @Tag("slow")
+    void a_newcomer_gets_a_cache_that_is_nearly_full_of_one_authors_short_messages() {
+        PeerGroup shop = peer().joinGroup(KEYS);
+        world.run(MOMENT);
+        for (int i = 0; i < 20_000; i++) {
+            publishWithRetries(shop, new byte[1]);
+            world.run(ofMillis(1));
+        }
+        world.run(MOMENT);
+        readAll(peer());
+        world.run(ofMinutes(5));
+        assertThat(read.size()).isEqualTo(20_000);
+    }
+
+    @Test
     void a_publisher_without_a_neighbour_is_refused_before_its_cache_evicts_an_accepted_message() {
         Absent stopped = world.leave(seed);
         PeerGroup shop = peer(options -> options.srp(srp -> srp.limits(srp.limits().cacheBytes(50_000))))

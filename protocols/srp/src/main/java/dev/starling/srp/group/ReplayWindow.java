@@ -15,7 +15,9 @@ import java.util.SequencedMap;
  * that earlier floors do not block it.
  */
 public final class ReplayWindow {
-    private static final int MESSAGES_MAX = 16_384;
+    /** The usual number of messages that are remembered individually. */
+    public static final int MESSAGES_DEFAULT = 16_384;
+
     private static final int FLOORS_MAX = 16_384;
     /** The tolerated clock skew. */
     public static final long CLOCK_SKEW_MS = 300_000;
@@ -36,6 +38,13 @@ public final class ReplayWindow {
     private final SequencedMap<Bytes, Expiry> postdated = new LinkedHashMap<>();
 
     private final SequencedMap<FloorKey, Long> floors = BoundedMap.fifo(FLOORS_MAX);
+
+    private final long messagesMax;
+
+    /** Creates a window in which a message may be overtaken by the given number of others. */
+    public ReplayWindow(long messagesMax) {
+        this.messagesMax = messagesMax;
+    }
 
     /** Returns whether the message has expired. */
     public static boolean isExpired(StrictGroupCipher.Content content, long nowMs) {
@@ -67,7 +76,7 @@ public final class ReplayWindow {
     }
 
     private void evictOldest() {
-        if (messages.size() > MESSAGES_MAX) {
+        if (messages.size() > messagesMax) {
             Map.Entry<Bytes, Expiry> oldest = messages.pollFirstEntry();
             if (oldest.getValue().postdated()) {
                 postdated.put(oldest.getKey(), oldest.getValue());
@@ -75,7 +84,7 @@ public final class ReplayWindow {
                 raiseFloor(oldest.getValue());
             }
         }
-        if (postdated.size() > MESSAGES_MAX) {
+        if (postdated.size() > messagesMax) {
             raiseFloor(postdated.pollFirstEntry().getValue());
         }
     }

@@ -14,7 +14,7 @@ class ClockEraTest {
     private static final long AHEAD_MS = 240_000;
 
     private final RandomGenerator random = new SplittableRandom(1);
-    private final ReplayWindow window = new ReplayWindow();
+    private final ReplayWindow window = new ReplayWindow(ReplayWindow.MESSAGES_DEFAULT);
     private int nonces;
 
     private StrictGroupCipher.SignedContent write(ClockEra era, long atMs) {

@@ -6,7 +6,7 @@ import dev.starling.core.Bytes;
 import org.junit.jupiter.api.Test;
 
 class ReplayWindowTest {
-    private final ReplayWindow window = new ReplayWindow();
+    private final ReplayWindow window = new ReplayWindow(ReplayWindow.MESSAGES_DEFAULT);
 
     private static StrictGroupCipher.SignedContent letter(String author, long writtenMs, int lifeMs) {
         return new StrictGroupCipher.SignedContent(
