@@ -69,6 +69,7 @@ module dev.starling.core {
             dev.starling.libp2p,
             dev.starling.nat,
             dev.starling.net,
+            dev.starling.node,
             dev.starling.overlays,
             dev.starling.programs,
             dev.starling.simulator,
