@@ -41,6 +41,9 @@ final class LinePublisher {
     private long lines;
     private long accepted;
     private long undelivered;
+    /** Whether publishing has continued without a neighbour that was still in the topic. */
+    private boolean outpaced;
+
     private boolean alone;
     private @Nullable Stuck stuck;
 
@@ -101,7 +104,7 @@ final class LinePublisher {
                         + "; further lines are lost until one does. Wait longer with --timeout");
             }
         } catch (PeerException e) {
-            if (e.code() != PeerException.Code.TOO_LARGE) {
+            if (e.code() != PeerException.Code.TOO_LARGE && e.code() != PeerException.Code.BUSY) {
                 throw e;
             }
             undelivered++;
@@ -116,6 +119,7 @@ final class LinePublisher {
         }
         for (PeerId peer : sentTo) {
             if (!sent.to().contains(peer) && topic.peers().contains(peer)) {
+                outpaced = true;
                 notes.accept(
                         peer
                                 + " does not keep up with the published lines; publishing continues, so that peer may miss lines");
@@ -178,14 +182,27 @@ final class LinePublisher {
             throw new CommandFailed(
                     "no peer has confirmed the messages, so they may not have arrived; publish again, or wait longer with --timeout");
         }
+        requireAllKeptUp();
     }
 
-    /** Reports the lines that may not have arrived, when the command is stopped before it has finished. */
-    void reportUnconfirmed() {
-        if (accepted < lines) {
-            notes.accept((lines - accepted) + " of " + lines + " messages were not delivered");
-        } else if (lines > 0 && !gossip.closeAndConfirm(STOP_WAIT)) {
-            notes.accept("no peer has confirmed the last messages, so they may not have arrived");
+    private void requireAllKeptUp() {
+        if (outpaced) {
+            throw new CommandFailed("a peer in the topic did not keep up, and may have missed messages");
         }
+    }
+
+    /**
+     * Like {@link #finish}, with a short wait, when the command is stopped before its input has ended.
+     *
+     * @throws CommandFailed if a line may not have arrived
+     */
+    void finishStopped() {
+        if (accepted < lines) {
+            throw new CommandFailed((lines - accepted) + " of " + lines + " messages were not delivered");
+        }
+        if (lines > 0 && !gossip.closeAndConfirm(STOP_WAIT)) {
+            throw new CommandFailed("no peer has confirmed the last messages, so they may not have arrived");
+        }
+        requireAllKeptUp();
     }
 }

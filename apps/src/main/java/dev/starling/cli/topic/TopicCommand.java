@@ -46,7 +46,7 @@ import picocli.CommandLine.Parameters;
         header = "Join a topic: print its messages, publish the lines of stdin.",
         description = {
             "Uses GossipSub, like other libp2p programs. Runs until Ctrl-C or, if it has published lines, until stdin ends"
-                    + " and a peer has received them. Exits with 1 if a line reached no peer.",
+                    + " and a peer has received them. Exits with 1 if a line or a message was lost.",
             "",
             "With --json {\"event\":\"joined\",\"topic\",\"peers\"}, again when the first peers come, and for each message"
                     + " {\"event\":\"message\",\"topic\",\"from\",\"text\",\"base64\",\"messageId\"}: from is null for an"
@@ -144,16 +144,20 @@ public final class TopicCommand extends CliCommand {
                     session.stop().await();
                 }
                 feed.finish();
+                requireAllPrinted(messages);
                 return ExitCode.DONE;
             } catch (StopSignal.Stopped stopped) {
-                feed.reportUnconfirmed();
+                feed.finishStopped();
+                requireAllPrinted(messages);
                 throw stopped;
-            } finally {
-                if (messages.dropped() > 0) {
-                    console.note(
-                            messages.dropped() + " messages were lost because the output was not read fast enough.");
-                }
             }
+        }
+    }
+
+    private static void requireAllPrinted(Subscription messages) {
+        if (messages.dropped() > 0) {
+            throw new CommandFailed(messages.dropped()
+                    + " received messages were lost, because they were too large or the output was not read fast enough");
         }
     }
 

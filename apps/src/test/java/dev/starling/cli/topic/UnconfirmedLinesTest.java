@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 @Tag("system")
 class UnconfirmedLinesTest {
-    private static String stopAfterNote(String command, String note) throws Exception {
+    private static Cli.Result stopAfterNote(String command, String note) throws Exception {
         try (PipedOutputStream typing = new PipedOutputStream()) {
             Running alone = new Cli()
                     .reads(new PipedInputStream(typing))
@@ -23,18 +23,20 @@ class UnconfirmedLinesTest {
             typing.write("anybody?\n".getBytes(UTF_8));
             typing.flush();
             alone.until(note);
-            return alone.stop().err();
+            return alone.stop();
         }
     }
 
     @Test
     void chat_warns_of_an_unconfirmed_line_while_it_runs_and_when_it_is_stopped() throws Exception {
-        assertThat(stopAfterNote("chat --open --ephemeral", "still trying"))
+        assertThat(stopAfterNote("chat --open --ephemeral", "still trying").err())
                 .contains("no peer has confirmed your last line, which may be lost");
     }
 
     @Test
     void topic_counts_the_undelivered_lines_when_it_is_stopped() throws Exception {
-        assertThat(stopAfterNote("topic", "messages are lost")).contains("1 of 1 messages were not delivered");
+        Cli.Result result = stopAfterNote("topic", "messages are lost");
+        assertThat(result.err()).contains("1 of 1 messages were not delivered");
+        assertThat(result.exitCode()).isEqualTo(1);
     }
 }

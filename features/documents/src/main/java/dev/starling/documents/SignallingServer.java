@@ -140,8 +140,11 @@ final class SignallingServer implements AutoCloseable {
                 RoomTopic shared = topics.get(room);
                 // A topic without peers would queue the message for the first peer, which is about to announce its own
                 // browsers.
-                if (shared != null && !shared.topic.peers().isEmpty()) {
-                    shared.topic.publish(text);
+                if (shared != null
+                        && !shared.topic.peers().isEmpty()
+                        && shared.topic.tryPublish(Bytes.utf8(text).backingArray()).isEmpty()) {
+                    // Browsers repeat their announcements.
+                    host.incrementCounter("rooms-" + RoomRefusal.TOO_SLOW.code());
                 }
             }
             case SignalOutput.Wanted(String room, boolean wanted) -> wanted(room, wanted);

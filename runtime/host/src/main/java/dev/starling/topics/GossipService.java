@@ -161,7 +161,7 @@ final class GossipService implements HostProtocol, NeighbourStreams.Listener, Re
             streams.onHeartbeat();
             feed(new GossipInput.Tick());
         });
-        sequences.restore(home, machine::continueAfter);
+        sequences.restore(home::execute, home.epochMs(), machine::continueAfter);
         peerFinder.begin();
     }
 
@@ -426,7 +426,10 @@ final class GossipService implements HostProtocol, NeighbourStreams.Listener, Re
             throw new PeerException(
                     PeerException.Code.TOO_LARGE,
                     "messages of " + messageBytesMax
-                            + " bytes exceed the limits of the GossipConfig; raise those limits");
+                            + " bytes exceed the limit of "
+                            + Math.max(bounds.rpcBytesMax() / 2, bounds.messageBytesMax())
+                            + ", which is half of the GossipConfig's rpcBytesMax; raise that to " + 2L * messageBytesMax
+                            + " on all peers");
         }
         return topics.computeIfAbsent(name, key -> {
             Topic topic =
@@ -491,6 +494,10 @@ final class GossipService implements HostProtocol, NeighbourStreams.Listener, Re
     Inbox<TopicMessage> inbox(
             String name, Consumer<? super TopicMessage> handler, Consumer<? super Inbox<TopicMessage>> ended) {
         return host.inbox(name, handler, message -> message.content().length(), ended);
+    }
+
+    boolean mayWait() {
+        return linger.mayWait();
     }
 
     <T> Pending<T> pending() {

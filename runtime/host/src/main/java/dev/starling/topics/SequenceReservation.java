@@ -6,8 +6,8 @@ import static dev.starling.util.Nanos.SECOND;
 import dev.starling.core.Bytes;
 import dev.starling.peer.ProtocolStore;
 import dev.starling.peer.journal.LateLoad;
-import dev.starling.peer.link.LinkLoop;
 import java.nio.ByteBuffer;
+import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
 
 /**
@@ -39,8 +39,11 @@ final class SequenceReservation {
     }
 
     /** Passes the bound of earlier runs to a callback now, and again on the event loop if the store could read it only later. */
-    void restore(LinkLoop loop, LongConsumer continueAfter) {
-        continueAfter.accept(bound);
+    void restore(Executor loop, long epochMs, LongConsumer continueAfter) {
+        // After a quick restart, the start follows the clock. A restored backup would otherwise repeat the numbers of
+        // the run after that backup.
+        long clockNs = epochMs * MS;
+        continueAfter.accept(bound > clockNs ? Math.max(bound, clockNs + AHEAD_NS) : bound);
         if (store instanceof LateLoad.OfProtocol late) {
             late.onLateBlob((stored, merged) -> loop.execute(() -> {
                 continueAfter.accept(decode(stored));

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -26,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * until this object is closed. This class is thread-safe, and its methods do not block unless stated.
  */
 public final class Topic implements AutoCloseable {
+    /** How long {@link #publish} waits for neighbours that accept nothing. */
+    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
+
     final TopicBacklog backlog;
 
     private final GossipService host;
@@ -33,6 +37,7 @@ public final class Topic implements AutoCloseable {
     private final String label;
     private final int messageBytesMax;
     private final TopicLimits limits;
+    private final PublishWindow window;
     /** The messages that a limit has kept from all subscriptions. */
     private final AtomicLong lost = new AtomicLong();
 
@@ -59,6 +64,7 @@ public final class Topic implements AutoCloseable {
             TopicBacklog backlog,
             TopicLimits limits) {
         this.limits = limits;
+        window = new PublishWindow(host::pending);
         label = options.labelOf(name);
         this.backlog = backlog;
         this.host = host;
@@ -76,16 +82,41 @@ public final class Topic implements AutoCloseable {
     }
 
     /**
-     * Publishes a message to all other peers in the topic. This peer's own subscriptions do not receive it.
+     * Publishes a message to all other peers in the topic. This peer's own subscriptions do not receive it. This call
+     * blocks while 1 MiB of earlier messages wait for the neighbours, so a publisher is never faster than they are.
      *
-     * @return a result that completes when the message has been sent to the neighbours. Wait for it when publishing at
-     *     a high rate, because messages are dropped for neighbours that fall behind. A stalled neighbour is awaited
-     *     only until another has accepted the message. The result fails with {@code CLOSED} if gossipsub is stopped
+     * @return a result that completes when the message has been sent to the neighbours. A stalled neighbour is
+     *     awaited only until another has accepted the message, and is then missing from {@link Sent#to}. The result fails with {@code CLOSED} if gossipsub is stopped
      *     first
-     * @throws PeerException with {@code TOO_LARGE} if the message exceeds {@link TopicOptions#messageBytesMax}, or
-     *     {@code CLOSED} if the topic is closed
+     * @throws PeerException with {@code TOO_LARGE} if the message exceeds {@link TopicOptions#messageBytesMax},
+     *     {@code CLOSED} if the topic is closed, or {@code BUSY} if no neighbour has accepted a message for 30 seconds or
+     *     the caller is an event loop, which must not wait
      */
     public Pending<Sent> publish(byte[] message) {
+        requirePublishable(message);
+        if (!window.tryAcquire(message.length) && !(host.mayWait() && window.acquire(message.length, STALL_TIMEOUT))) {
+            throw new PeerException(
+                    PeerException.Code.BUSY,
+                    "the message was not published, because " + (PublishWindow.BYTES_MAX >> 20)
+                            + " MiB of earlier ones still wait for the neighbours in " + label + "; publish it again later");
+        }
+        return admitted(message);
+    }
+
+    /** Like {@link #publish(byte[])}, but returns empty instead of blocking. */
+    public Optional<Pending<Sent>> tryPublish(byte[] message) {
+        requirePublishable(message);
+        return window.tryAcquire(message.length) ? Optional.of(admitted(message)) : Optional.empty();
+    }
+
+    private Pending<Sent> admitted(byte[] message) {
+        int length = message.length;
+        Pending<Sent> result = host.publish(this, Bytes.of(message));
+        var unused = result.toCompletionStage().whenComplete((sent, failure) -> window.release(length));
+        return result;
+    }
+
+    private void requirePublishable(byte[] message) {
         synchronized (lock) {
             if (closed) {
                 throw new PeerException(PeerException.Code.CLOSED, "the topic " + name + " is closed; join it again");
@@ -97,7 +128,6 @@ public final class Topic implements AutoCloseable {
                     "a message of " + message.length + " bytes exceeds the limit of " + messageBytesMax
                             + " in the topic " + name + "; publish it in parts, or raise the limit on all peers");
         }
-        return host.publish(this, Bytes.of(message));
     }
 
     /** Publishes text in UTF-8. See {@link #publish(byte[])}. */

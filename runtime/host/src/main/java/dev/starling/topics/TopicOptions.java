@@ -29,7 +29,7 @@ public final class TopicOptions {
 
     /**
      * Sets the maximum message size in bytes. The default is 64 KiB. Every peer that forwards a larger message needs
-     * the same setting.
+     * the same setting. Above 512 KiB, the {@code rpcBytesMax} of their {@code GossipConfig} must be twice as large.
      */
     public TopicOptions messageBytesMax(int value) {
         rules = rules.messageBytesMax(value);

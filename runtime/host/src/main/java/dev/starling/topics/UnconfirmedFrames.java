@@ -43,7 +43,7 @@ final class UnconfirmedFrames {
     /** @param taken the stream position up to which the connection has taken data */
     void add(Entry entry, long taken) {
         entries.add(entry);
-        while (entries.getFirst().end <= taken - TAKEN_BYTES_MAX) {
+        while (!entries.isEmpty() && entries.getFirst().end <= taken - TAKEN_BYTES_MAX) {
             entries.removeFirst();
         }
     }

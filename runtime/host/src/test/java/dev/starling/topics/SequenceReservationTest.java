@@ -16,13 +16,24 @@ class SequenceReservationTest {
         for (long epochMs = 1_800_000_000_000L; epochMs < 1_800_000_100_000L; epochMs += 1000) {
             long before = number[0];
             SequenceReservation run = new SequenceReservation(store);
-            // The loop is used only for a store that has failed to read.
-            run.restore(null, bound -> number[0] = bound);
+            run.restore(Runnable::run, epochMs, bound -> number[0] = bound);
             assertThat(number[0]).isGreaterThanOrEqualTo(before);
             number[0] = Math.max(number[0] + 1, epochMs * MS);
             run.onUsed(number[0], epochMs);
 
             assertThat(number[0] - epochMs * MS).isLessThan(61 * SECOND);
         }
+    }
+
+    @Test
+    void a_backup_that_is_restored_at_once_does_not_repeat_the_numbers_of_the_run_after_it() {
+        long epochMs = 1_800_000_000_000L;
+        ProtocolStore backup = ProtocolStore.inMemory();
+        new SequenceReservation(backup).onUsed(epochMs * MS, epochMs);
+        long[] first = new long[2];
+        new SequenceReservation(backup).restore(Runnable::run, epochMs + 1000, bound -> first[0] = bound);
+        new SequenceReservation(backup).restore(Runnable::run, epochMs + 2000, bound -> first[1] = bound);
+
+        assertThat(first[1]).isGreaterThan(first[0] + 1_000_000);
     }
 }

@@ -117,7 +117,7 @@ class LingerTest {
 
     @Test
     void a_close_waits_while_a_slow_link_delivers_topic_messages() {
-        world.bandwidth(2_000_000, 64_000);
+        world.bandwidth(1_000_000, 64_000);
         Predicate<String> has = SharedData.TOPIC.read(peer(NatKind.OPEN));
         Peer writer = peer(NatKind.OPEN);
         Runnable close = SharedData.TOPIC.write(writer, "first");

@@ -10,6 +10,7 @@ import dev.starling.peer.serving.InFlight;
 import dev.starling.peer.serving.Linger;
 import dev.starling.topics.Gossip;
 import dev.starling.topics.Topic;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -113,7 +114,7 @@ public final class Jobs implements AutoCloseable {
             while (!closed) {
                 running.removeIf(Job::isOver);
                 if (!running.isEmpty()) {
-                    topic.publish("work");
+                    topic.tryPublish("work".getBytes(StandardCharsets.UTF_8));
                 }
                 host.pending().await(ANNOUNCE_INTERVAL);
             }

@@ -333,7 +333,8 @@ final class MachineStream<R> implements StreamListener, CarrierHost.CarrierStrea
     }
 
     private void send() {
-        int before = waitingBytes;
+        // A write can call this method again, so each call reports only the bytes that it has written itself.
+        int reported = 0;
         for (ByteBuffer next = waiting.peek(); next != null && credit > 0 && !over; next = waiting.peek()) {
             int bytes = Math.min(credit, next.remaining());
             ByteBuffer part = next.slice(next.position(), bytes);
@@ -343,14 +344,14 @@ final class MachineStream<R> implements StreamListener, CarrierHost.CarrierStrea
             }
             credit -= bytes;
             waitingBytes -= bytes;
+            int own = Math.min(handshakeBytes, bytes);
+            handshakeBytes -= own;
+            reported += bytes - own;
             connection.feed(new ConnectionInput.Write(number, part));
         }
         updateBacklog();
-        int bytes = before - waitingBytes;
-        int own = Math.min(handshakeBytes, bytes);
-        handshakeBytes -= own;
-        if (bytes > own) {
-            result.sent(bytes - own);
+        if (reported > 0) {
+            result.sent(reported);
         }
     }
 

@@ -41,6 +41,16 @@ public final class Linger {
 
         /** Sends the items or requests their confirmation, and returns false if waiting cannot help. It is called repeatedly. */
         boolean flush();
+
+        /** Makes the items durable if they can be sent after a restart, and returns whether that is in progress. It is called repeatedly. */
+        default boolean store() {
+            return false;
+        }
+
+        /** Returns the number of items that a close would lose. */
+        default long unstoredSize() {
+            return size();
+        }
     }
 
     private record Entry(String item, String place, Backlog backlog) {}
@@ -87,6 +97,11 @@ public final class Linger {
         return peer;
     }
 
+    /** Returns whether the calling thread may wait for a backlog, which an event loop must not. */
+    public boolean mayWait() {
+        return mayBlock.getAsBoolean();
+    }
+
     /** Ends all current and future waits. */
     public void disable() {
         disabled = true;
@@ -112,7 +127,7 @@ public final class Linger {
         poll(List.of(this), linger -> owners, STALL, LONGEST);
     }
 
-    /** Forgets the backlogs of these owners, and logs and returns the items that they still have. */
+    /** Forgets the backlogs of these owners, and logs and returns the items that are lost with them. */
     public List<CutOff> abandon(Collection<?> owners) {
         List<Entry> removed;
         synchronized (this) {
@@ -121,7 +136,7 @@ public final class Linger {
         }
         List<CutOff> items = new ArrayList<>();
         for (Entry entry : removed) {
-            long size = entry.backlog.size();
+            long size = entry.backlog.unstoredSize();
             if (size > 0) {
                 items.addAll(Collections.nCopies(
                         (int) Math.min(size, REPORTED_MAX), new CutOff(entry.item, Optional.empty(), true)));
@@ -202,7 +217,10 @@ public final class Linger {
     private boolean flush(Collection<?> owners) {
         boolean busy = false;
         for (Entry entry : entriesOf(owners)) {
-            busy |= !disabled && entry.backlog.size() > 0 && !futile.getAsBoolean() && entry.backlog.flush();
+            if (!disabled && entry.backlog.size() > 0) {
+                busy |= entry.backlog.store();
+                busy |= !futile.getAsBoolean() && entry.backlog.flush();
+            }
         }
         return busy;
     }
