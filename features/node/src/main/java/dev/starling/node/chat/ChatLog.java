@@ -27,8 +27,8 @@ import java.util.function.Consumer;
  * encrypted. Processes lock {@code CONTACT.log.lock} while they read or change it.
  *
  * <p>The first line is {@code starling-chat 1} and 16 random hexadecimal digits, which change when the file is rewritten. Every other line
- * begins with the CRC-32C of its remainder, as 8 hexadecimal digits, and a space. A damaged line is skipped and reported. An incomplete
- * last line is overwritten.
+ * begins with the CRC-32C of its remainder, as 8 hexadecimal digits, and a space. A damaged line is skipped and reported, and the
+ * file is copied to {@code CONTACT.log.damaged} before it is rewritten. An incomplete last line is overwritten.
  *
  * <ul>
  *   <li>{@code out ID TIME TEXT}: An own message. A backslash or a control character is written as a backslash and three octal digits.

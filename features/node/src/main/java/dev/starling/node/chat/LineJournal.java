@@ -61,6 +61,8 @@ final class LineJournal {
     private long end;
 
     private String version = "";
+    /** Whether the file has damaged lines, which a copy must preserve before it is rewritten. */
+    private boolean damaged;
 
     LineJournal(World world, Path file, Reader reader) {
         this.world = world;
@@ -127,9 +129,35 @@ final class LineJournal {
                     restart(first);
                 }
                 applyLines(read(channel, end, size - end));
+                if (end < size && end > 0) {
+                    completeLastLine(read(channel, end, size - end));
+                }
             }
         }
         version = now;
+    }
+
+    /** Restores the line break of a last line that is otherwise intact. */
+    private void completeLastLine(byte[] rest) throws IOException {
+        if (isIntact(new String(rest, UTF_8))) {
+            Files.write(file, new byte[] {'\n'}, StandardOpenOption.APPEND);
+            byte[] line = Arrays.copyOf(rest, rest.length + 1);
+            line[rest.length] = '\n';
+            applyLines(line);
+        }
+    }
+
+    private static boolean isIntact(String line) {
+        return line.length() > CHECKSUM_CHARS && line.startsWith(checksum(line.substring(CHECKSUM_CHARS)));
+    }
+
+    /** Copies the file to a name that no earlier copy has. */
+    private void preserve() throws IOException {
+        Path aside = file.resolveSibling(file.getFileName() + ".damaged");
+        for (int number = 2; Files.exists(aside); number++) {
+            aside = file.resolveSibling(file.getFileName() + ".damaged-" + number);
+        }
+        StagedFile.create(aside, Files.readAllBytes(file), StagedFile.Access.OWNER_ONLY);
     }
 
     /** Reads a file without the lock. A line that is being written is incomplete or has a wrong checksum, and is skipped. */
@@ -160,6 +188,7 @@ final class LineJournal {
     private void restart(byte[] first) throws IOException {
         end = headLength(first);
         head = first;
+        damaged = end == 0 && first.length > 0;
         reader.reset();
     }
 
@@ -175,7 +204,12 @@ final class LineJournal {
 
     /** A last line without a line break is the remainder of an interrupted write, which the next append replaces. */
     private void applyLines(byte[] bytes) {
-        end += scan(bytes, reader::apply, reader::damaged);
+        end += scan(bytes, reader::apply, this::onDamage);
+    }
+
+    private void onDamage(int lines) {
+        damaged = true;
+        reader.damaged(lines);
     }
 
     /** Returns the length of the complete lines. */
@@ -185,8 +219,7 @@ final class LineJournal {
         for (int at = 0; at < bytes.length; at++) {
             if (bytes[at] == '\n') {
                 String line = new String(bytes, start, at - start, UTF_8);
-                String content = line.substring(Math.min(line.length(), CHECKSUM_CHARS));
-                if (!line.startsWith(checksum(content)) || !lines.test(content)) {
+                if (!isIntact(line) || !lines.test(line.substring(CHECKSUM_CHARS))) {
                     damaged++;
                 }
                 start = at + 1;
@@ -254,6 +287,10 @@ final class LineJournal {
 
     /** Replaces the file atomically, and reads it again. */
     void replace(List<String> lines) throws IOException {
+        if (damaged) {
+            preserve();
+            damaged = false;
+        }
         String first = VERSION + HexFormat.of().toHexDigits(world.random().nextLong()) + "\n";
         StagedFile.replace(file, encode(first, lines), StagedFile.Access.OWNER_ONLY);
         follow();

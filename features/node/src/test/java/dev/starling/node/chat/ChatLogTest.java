@@ -82,6 +82,26 @@ class ChatLogTest {
     }
 
     @Test
+    void a_file_without_its_last_byte_keeps_its_last_message() throws IOException {
+        List.of("first", "second").forEach(log::write);
+        Files.writeString(file, Files.readString(file).stripTrailing());
+        anotherProcess().write("third");
+        assertThat(anotherProcess().messages()).extracting(ChatMessage::text).containsExactly("first", "second", "third");
+    }
+
+    @Test
+    void a_damaged_file_is_copied_before_it_is_rewritten() throws IOException {
+        log.write("first");
+        Files.writeString(file, Files.readString(file).replace("first", "frist"));
+        ChatLog next = anotherProcess();
+        for (long first = 100; first < 2200; first += 100) {
+            next.settle(next.receive(incoming(first, first + 100, "read")), false);
+        }
+        assertThat(file).content().doesNotContain("frist");
+        assertThat(file.resolveSibling(file.getFileName() + ".damaged")).content().contains("frist");
+    }
+
+    @Test
     void a_file_of_a_newer_version_is_not_changed() throws IOException {
         Files.createDirectories(folder.resolve("chats"));
         Files.writeString(file, "starling-chat 2 something else");
