@@ -415,7 +415,7 @@ public final class RealEnvironment implements CommandEnvironment {
     private record Folder(StateFolder folder) implements State {
         @Override
         public Identity identity() {
-            return folder.storedIdentity();
+            return folder.identity();
         }
 
         @Override

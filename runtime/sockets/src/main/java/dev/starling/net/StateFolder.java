@@ -24,8 +24,8 @@ import java.util.regex.Pattern;
  * }
  * }</pre>
  *
- * <p>If the folder is full, read-only or owned by another user, the peer continues in memory with a warning. Only three
- * things are refused: a folder that is in use, a private key that other users can read, and a damaged key.
+ * <p>If the folder is full, read-only or owned by another user, the peer continues in memory with a warning. A folder that is
+ * in use is refused, and so is a private key that is lost, damaged, readable by other users or cannot be stored.
  *
  * <p>In a simulation, use a path in {@code SimulatedHost.folder()}. The folder then takes its thread and its clock from the simulation.
  */
@@ -91,23 +91,13 @@ public final class StateFolder implements AutoCloseable {
     }
 
     /**
-     * Returns the peer's identity, and creates and stores one if there is none. If it cannot be stored, the new
-     * identity is returned with a warning that it will be lost when the process ends.
+     * Returns the peer's identity, and creates and stores one if the folder has never had one.
      *
-     * @throws PeerException with {@code STORAGE} if the stored key is readable by other users, belongs to another user
-     *     or is damaged; the message names the command that fixes it
+     * @throws PeerException with {@code STORAGE} if a new key cannot be stored, or if the stored key is missing, readable by
+     *     other users, owned by another user or damaged; the message names the command that fixes it
      */
     public Identity identity() {
         return state.identity();
-    }
-
-    /**
-     * Like {@link #identity()}, but fails instead of returning an identity that would be lost.
-     *
-     * @throws PeerException with {@code STORAGE} also if there is no stored key and a new one cannot be written
-     */
-    public Identity storedIdentity() {
-        return state.storedIdentity();
     }
 
     /**

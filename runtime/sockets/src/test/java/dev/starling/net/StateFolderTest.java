@@ -68,7 +68,8 @@ class StateFolderTest {
         assertThat(mode(path().resolve("identity"))).isEqualTo("rw-------");
         assertThat(mode(path())).isEqualTo("rwx------");
         try (Stream<Path> files = Files.list(path())) {
-            assertThat(files.map(file -> file.getFileName().toString())).containsExactlyInAnyOrder("identity", "lock");
+            assertThat(files.map(file -> file.getFileName().toString())).containsExactlyInAnyOrder(
+                    "identity", "peer-id", "lock");
         }
         assertThat(warnings).isEmpty();
     }
@@ -199,38 +200,31 @@ class StateFolderTest {
     }
 
     @Test
-    void where_nothing_can_be_written_a_peer_gets_an_identity_and_a_store_in_memory_and_hears_of_it() throws Exception {
+    void where_nothing_can_be_written_a_peer_gets_a_store_in_memory_and_hears_of_it() throws Exception {
         Path file = Files.writeString(temp.resolve("file"), "not a folder");
         try (StateFolder folder = StateFolder.open(file.resolve("alice"), warnings::add)) {
-            Identity identity = folder.identity();
-            assertThat(folder.identity()).isEqualTo(identity);
-            assertThat(warnings)
-                    .singleElement()
-                    .asString()
-                    .contains(file.toString())
-                    .contains("peer id changes when the process ends");
             PeerStore store = folder.store();
             assertThat(store.load()).isEqualTo(SrpState.EMPTY);
             store.put(SrpPacket.of(SrpType.PUBLISH).build());
             java.util.concurrent.CompletableFuture<Boolean> durable = new java.util.concurrent.CompletableFuture<>();
             store.whenDurable(durable::complete);
             assertThat(durable.get()).isFalse();
-            assertThat(warnings).hasSize(2);
+            assertThat(warnings).hasSize(1);
         }
-        assertThat(warnings).hasSize(2);
+        assertThat(warnings).hasSize(1);
     }
 
     @Test
     void who_wants_to_stay_the_same_peer_is_refused_where_no_key_can_be_kept() throws Exception {
         Path file = Files.writeString(temp.resolve("file"), "not a folder");
         try (StateFolder folder = StateFolder.open(file.resolve("alice"), warnings::add)) {
-            assertThatThrownBy(folder::storedIdentity)
+            assertThatThrownBy(folder::identity)
                     .isInstanceOf(PeerException.class)
                     .hasMessageContaining("cannot store a secret key in " + file.resolve("alice"))
                     .hasMessageContaining("choose another folder");
         }
         try (StateFolder folder = open()) {
-            assertThat(folder.storedIdentity()).isEqualTo(folder.identity());
+            assertThat(folder.identity()).isEqualTo(folder.identity());
         }
         assertThat(warnings).isEmpty();
     }
@@ -254,5 +248,27 @@ class StateFolderTest {
                     .isThrownBy(() -> StateFolder.defaultPath(bad, Map.of()))
                     .withMessageContaining("letters, digits");
         }
+    }
+
+    @Test
+    void a_lost_key_is_refused_until_the_recorded_peer_id_is_removed() throws IOException {
+        Identity first = identity();
+        Files.delete(path().resolve("identity"));
+        assertThat(refused()).hasMessageContainingAll(first.peerId().toString(), "rm " + path().resolve("peer-id"));
+        Files.delete(path().resolve("peer-id"));
+        assertThat(identity()).isNotEqualTo(first);
+    }
+
+    @Test
+    void a_replaced_key_is_reported_once() throws IOException {
+        Identity first = identity();
+        Path other = temp.resolve("other");
+        try (StateFolder folder = StateFolder.open(other)) {
+            folder.identity();
+        }
+        Files.delete(path().resolve("identity"));
+        Files.move(other.resolve("identity"), path().resolve("identity"));
+        assertThat(identity()).isEqualTo(identity());
+        assertThat(warnings).singleElement().asString().contains("has changed from " + first.peerId());
     }
 }

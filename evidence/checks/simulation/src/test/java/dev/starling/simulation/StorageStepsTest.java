@@ -104,7 +104,7 @@ final class StorageStepsTest {
                 scenario,
                 node -> scenario.twiceAtMost("load", () -> {
                     try (StateFolder folder = StateFolder.open(node.folder().resolve("state/peer"), _ -> {})) {
-                        identities.add(folder.storedIdentity().peerId());
+                        identities.add(folder.identity().peerId());
                         Accounts.checkIdle(folder);
                     }
                 }));

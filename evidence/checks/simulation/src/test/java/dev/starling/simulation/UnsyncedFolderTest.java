@@ -50,7 +50,7 @@ class UnsyncedFolderTest {
     void an_identity_that_is_stored_in_it_is_durable() {
         assertSurvivesPowerCut("identity", folder -> {
             try (StateFolder state = StateFolder.open(folder)) {
-                state.storedIdentity();
+                state.identity();
             }
         });
     }

@@ -9,10 +9,12 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,14 +22,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Prevents two processes from using one state folder. It is an OS file lock, which is released when the process ends,
- * even by {@code kill -9}, so there are no stale locks. The file contains the holder's process id for the error
- * message.
+ * even by {@code kill -9}, so there are no stale locks.
+ *
+ * <p>POSIX also releases the lock when the holder closes any descriptor of the file, as a backup of the folder does. The file
+ * therefore names its holder: the process id, and a hash of the process's start time and the file's key. A second process is
+ * refused while that one lives. If it cannot see the holder, as from another container, the holder finds the other's name before
+ * its next write, and stops writing.
  */
 final class FolderLock implements AutoCloseable {
     static final String NAME = "lock";
 
     /** The locked byte lies after the process id, because on Windows other processes cannot read a locked region. */
     private static final int PID_BYTES = 32;
+
+    private static final int PID_DIGITS_MAX = 12;
 
     /**
      * The folders that this process has locked. The set is checked before the file is opened, because POSIX releases a
@@ -42,10 +50,61 @@ final class FolderLock implements AutoCloseable {
      */
     private @Nullable Object fileKey;
 
+    /** The content that this process has written to the file, or an empty string. */
+    private String claim;
+
     private FolderLock(Path folder, FileChannel channel) throws IOException {
         this.folder = folder;
         this.channel = channel;
         fileKey = keyOf(channel);
+        claim = claim();
+    }
+
+    /** Names this process in the locked file, unless the file names another one that is still running. */
+    private String claim() throws IOException {
+        if (folder.getFileSystem() instanceof VirtualDisk) {
+            return "";
+        }
+        String found = read(channel);
+        String pid = pidIn(found);
+        boolean held = !pid.isEmpty()
+                && ProcessHandle.of(Long.parseLong(pid))
+                        .filter(other -> !other.equals(ProcessHandle.current()))
+                        // A process that has ended has no command, even while it awaits its parent.
+                        .filter(other -> other.info().command().isPresent() && found.equals(claimOf(other)))
+                        .isPresent();
+        if (held) {
+            channel.close();
+            throw inUse(folder, "process " + pid);
+        }
+        String own = claimOf(ProcessHandle.current());
+        try {
+            channel.truncate(0);
+            channel.write(ByteBuffer.wrap(own.getBytes(StandardCharsets.US_ASCII)), 0);
+            return own;
+        } catch (IOException ignored) {
+            // The disk is full. The lock is held regardless.
+            return "";
+        }
+    }
+
+    /** The start time tells a process from a later one with its id, and the key tells the file from its copy in a backup. */
+    private String claimOf(ProcessHandle process) {
+        long startMs = process.info().startInstant().map(Instant::toEpochMilli).orElse(0L);
+        int file = (fileKey == null ? folder : fileKey).toString().hashCode();
+        return process.pid() + "\n" + Long.toHexString(startMs * 0x9e37_79b9_7f4a_7c15L + file) + "\n";
+    }
+
+    /**
+     * Checks that no other process has taken the folder, which only a released lock allows.
+     *
+     * @throws IOException if one has; its files may then differ from what this process knows of them
+     */
+    void requireClaim() throws IOException {
+        if (!claim.isEmpty() && !claim.equals(readFully(channel))) {
+            throw new FileSystemException(
+                    folder.toString(), null, "another process has opened it meanwhile, so this one must be restarted");
+        }
     }
 
     /** Releases a new lock if its file cannot be examined, because that lock would never count as intact. */
@@ -89,6 +148,11 @@ final class FolderLock implements AutoCloseable {
         fileKey = keyOf(next);
         channel.close();
         channel = next;
+        try {
+            claim = claim();
+        } catch (PeerException taken) {
+            throw new IOException(taken.getMessage(), taken);
+        }
     }
 
     /**
@@ -118,11 +182,8 @@ final class FolderLock implements AutoCloseable {
                 OwnerOnly.file(folder));
         try {
             if (channel.tryLock(PID_BYTES, 1, /* shared= */ false) == null) {
-                String holder = read(channel);
+                String holder = pidIn(read(channel));
                 throw inUse(folder, holder.isEmpty() ? "another process" : "process " + holder);
-            }
-            if (!(folder.getFileSystem() instanceof VirtualDisk)) {
-                write(channel);
             }
             return channel;
         } catch (OverlappingFileLockException own) {
@@ -142,33 +203,38 @@ final class FolderLock implements AutoCloseable {
     }
 
     private static String read(FileChannel channel) {
-        ByteBuffer bytes = ByteBuffer.allocate(PID_BYTES);
         try {
-            channel.read(bytes, 0);
+            return readFully(channel);
         } catch (IOException locked) {
             // Earlier releases lock the whole file.
             return "";
         }
-        String text = new String(bytes.array(), 0, bytes.position(), StandardCharsets.US_ASCII).trim();
-        return text.chars().allMatch(Character::isDigit) ? text : "";
     }
 
-    private static void write(FileChannel channel) {
-        try {
-            channel.truncate(0);
-            channel.write(
-                    ByteBuffer.wrap((ProcessHandle.current().pid() + "\n").getBytes(StandardCharsets.US_ASCII)), 0);
-        } catch (IOException ignored) {
-            // The disk is full. The lock is held regardless.
-        }
+    private static String readFully(FileChannel channel) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate(PID_BYTES);
+        channel.read(bytes, 0);
+        return new String(bytes.array(), 0, bytes.position(), StandardCharsets.US_ASCII);
+    }
+
+    private static String pidIn(String content) {
+        String line = content.lines().findFirst().orElse("").trim();
+        return line.length() <= PID_DIGITS_MAX && line.chars().allMatch(Character::isDigit) ? line : "";
     }
 
     @Override
     public void close() throws IOException {
-        try {
-            channel.close();
+        // An interrupt would close the channel with the claim in place, which would exclude others until this process ends.
+        boolean interrupted = Thread.interrupted();
+        try (FileChannel locked = channel) {
+            if (!claim.isEmpty() && claim.equals(read(locked))) {
+                locked.truncate(0);
+            }
         } finally {
             HELD.remove(folder);
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 }

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The implementation of {@code StateFolder}: the folder's lock, identity and store. Thread-safe. */
@@ -53,30 +52,10 @@ public final class FolderState implements AutoCloseable {
 
     /** See {@code StateFolder.identity()}. */
     public Identity identity() {
-        return identity(unwritable -> {
-            warnings.accept("cannot store a secret key in " + folder.root() + ": " + StorageProblem.reason(unwritable)
-                    + ". This peer uses a temporary key, so its peer id changes when the process ends. To fix this: "
-                    + advice(unwritable) + ".");
-            return StoreRuntime.of(folder.root()).newIdentity();
-        });
-    }
-
-    /** See {@code StateFolder.storedIdentity()}. */
-    public Identity storedIdentity() {
-        return identity(unwritable -> {
-            throw new PeerException(
-                    PeerException.Code.STORAGE,
-                    "cannot store a secret key in " + folder.root() + ": " + StorageProblem.reason(unwritable) + "; "
-                            + advice(unwritable),
-                    unwritable);
-        });
-    }
-
-    private Identity identity(Function<IOException, Identity> unwritable) {
         guard.lock();
         try {
             if (identity == null) {
-                identity = readOrCreate(unwritable);
+                identity = readOrCreate();
             }
             return identity;
         } finally {
@@ -93,11 +72,13 @@ public final class FolderState implements AutoCloseable {
                 : trouble.advice(path);
     }
 
-    private Identity readOrCreate(Function<IOException, Identity> unwritable) {
+    private Identity readOrCreate() {
         IdentityFile file = new IdentityFile(folder);
         Optional<Identity> stored;
+        Optional<String> recorded;
         try {
             stored = file.read();
+            recorded = file.recordedPeerId();
         } catch (IOException e) {
             // A key exists, so silently continuing under another identity would be wrong.
             throw new PeerException(
@@ -107,13 +88,31 @@ public final class FolderState implements AutoCloseable {
                             + advice(e),
                     e);
         }
-        if (stored.isPresent()) {
-            return stored.get();
+        if (stored.isEmpty() && recorded.isPresent()) {
+            throw new PeerException(
+                    PeerException.Code.STORAGE,
+                    "the secret key " + folder.root().resolve(IdentityFile.NAME) + " of the peer " + recorded.get()
+                            + " is missing; put a copy of it back, or, to become another peer, run: rm "
+                            + folder.root().resolve(IdentityFile.PEER_ID));
         }
+        Identity result = stored.orElseGet(() -> create(file));
+        if (!recorded.equals(Optional.of(result.peerId().toString()))) {
+            recorded.ifPresent(before -> warnings.accept("the secret key in " + folder.root()
+                    + " has been replaced, so the peer id has changed from " + before + " to " + result.peerId() + "."));
+            file.record(result);
+        }
+        return result;
+    }
+
+    private Identity create(IdentityFile file) {
         try {
             return file.create();
-        } catch (IOException e) {
-            return unwritable.apply(e);
+        } catch (IOException unwritable) {
+            throw new PeerException(
+                    PeerException.Code.STORAGE,
+                    "cannot store a secret key in " + folder.root() + ": " + StorageProblem.reason(unwritable) + "; "
+                            + advice(unwritable),
+                    unwritable);
         }
     }
 
@@ -164,8 +163,11 @@ public final class FolderState implements AutoCloseable {
         if (!held.isIntact()) {
             folder.create();
             held.renew();
-        } else if (!restoring && !watch.hasMissingFile(nowNs)) {
-            return false;
+        } else {
+            held.requireClaim();
+            if (!restoring && !watch.hasMissingFile(nowNs)) {
+                return false;
+            }
         }
         restoring = true;
         watch.start(nowNs);
@@ -182,6 +184,7 @@ public final class FolderState implements AutoCloseable {
             written = !file.exists();
             if (written) {
                 file.write(mine);
+                file.record(mine);
             }
             watch.add(folder.root().resolve(IdentityFile.NAME));
         }

@@ -8,6 +8,7 @@ import dev.starling.net.disk.StagedFile;
 import dev.starling.net.errno.Errno;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -16,10 +17,12 @@ import java.util.Optional;
 
 /**
  * The file with a peer's private key, readable only by its owner. It is written as {@link KeyFormat#IDENTITY} and read
- * in any format. A crash leaves a complete file or none.
+ * in any format. A crash leaves a complete file or none. A second file records the peer id, so that a lost key is told from a
+ * folder that has never had one.
  */
 final class IdentityFile {
     static final String NAME = "identity";
+    static final String PEER_ID = "peer-id";
     private static final int BYTES_MAX = 4096;
 
     private final Path file;
@@ -49,7 +52,8 @@ final class IdentityFile {
                 throw new PeerException(
                         PeerException.Code.STORAGE,
                         "the secret key " + file + " is a link to " + Files.readSymbolicLink(file)
-                                + ", which does not exist; restore that file, or remove the link to create a new identity");
+                                + ", which does not exist; restore that file, or remove the link and the file "
+                                + PEER_ID + " beside it to create a new identity");
             }
             return Optional.empty();
         } catch (FileSystemException e) {
@@ -70,8 +74,26 @@ final class IdentityFile {
                     PeerException.Code.STORAGE,
                     "the secret key " + file + " is damaged or is not a key: " + damaged.getMessage()
                             + "; put a copy of it back, or, to become another peer, run: mv " + file + " " + file
-                            + ".damaged",
+                            + ".damaged; rm -f " + folder.root().resolve(PEER_ID),
                     damaged);
+        }
+    }
+
+    /** Returns the peer id that the folder has last had, as text. */
+    Optional<String> recordedPeerId() throws IOException {
+        if (!Files.exists(folder.root().resolve(PEER_ID))) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new String(folder.read(PEER_ID, BYTES_MAX), StandardCharsets.US_ASCII).replaceAll("\\P{Alnum}", ""));
+    }
+
+    /** Records the peer id of the stored key. */
+    void record(Identity identity) {
+        try {
+            new AtomicFile(folder, PEER_ID).replace((identity.peerId() + "\n").getBytes(StandardCharsets.US_ASCII));
+        } catch (IOException unwritable) {
+            // The key is usable in a read-only or full folder too, and the next start tries again.
         }
     }
 

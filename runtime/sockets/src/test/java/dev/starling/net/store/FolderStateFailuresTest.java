@@ -123,7 +123,7 @@ class FolderStateFailuresTest {
         assumeFalse(Files.isWritable(top), "file permissions do not apply to this user");
         try (FolderState state = open()) {
             assertThatExceptionOfType(PeerException.class)
-                    .isThrownBy(state::storedIdentity)
+                    .isThrownBy(state::identity)
                     .withMessageContaining("sudo install -d")
                     .withMessageNotContaining("chown");
         }
@@ -132,7 +132,7 @@ class FolderStateFailuresTest {
     @Test
     void a_key_that_cannot_be_read_is_not_replaced_by_a_temporary_one() throws IOException {
         try (FolderState state = open()) {
-            state.storedIdentity();
+            state.identity();
         }
         chmod(folder.resolve("identity"), "---------");
         assumeFalse(Files.isReadable(folder.resolve("identity")), "file permissions do not apply to this user");
