@@ -127,6 +127,26 @@ final class ClientStructs {
         }
     }
 
+    /** Removes the record of the newest transaction, whose structs have been rolled back. */
+    void forgetNewestTransaction() {
+        Transaction.ClockAdvance previous = null;
+        for (Transaction.ClockAdvance each = oldest; each != null && each != newest; each = each.next) {
+            previous = each;
+        }
+        newest = previous;
+        if (previous == null) {
+            oldest = null;
+        } else {
+            previous.next = null;
+        }
+    }
+
+    Struct removeLast() {
+        Struct last = structs[--size];
+        Arrays.fill(structs, size, size + 1, null);
+        return last;
+    }
+
     void insert(int index, Struct struct) {
         if (size == structs.length) {
             structs = Arrays.copyOf(structs, size + (size >> 1) + 2);

@@ -103,7 +103,7 @@ final class CollectionEdits {
     /**
      * Deletes {@code count} elements from an index onwards.
      *
-     * @throws IndexOutOfBoundsException if the list has fewer; the existing ones are deleted nevertheless
+     * @throws IndexOutOfBoundsException if the list has fewer
      */
     static void delete(Transaction transaction, TypeNode list, long index, long count) {
         if (count == 0) {
@@ -111,6 +111,9 @@ final class CollectionEdits {
         }
         if (index < 0 || index >= list.length) {
             throw outOfBounds(index, list);
+        }
+        if (count > list.length - index) {
+            throw outOfBounds(index + count - 1, list);
         }
         SearchMarkers.Marker place = list.unit(index);
         Item item = place.item();
@@ -128,9 +131,6 @@ final class CollectionEdits {
             }
         }
         list.moved(index, rest - count);
-        if (rest > 0) {
-            throw outOfBounds(index + count - 1, list);
-        }
     }
 
     static void set(Transaction transaction, TypeNode map, String name, @Nullable Object unconverted) {

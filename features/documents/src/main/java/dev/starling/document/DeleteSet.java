@@ -1,5 +1,6 @@
 package dev.starling.document;
 
+import dev.starling.document.sync.IdRanges;
 import dev.starling.document.wire.StructReader;
 import dev.starling.document.wire.StructWriter;
 import java.util.ArrayList;
@@ -92,6 +93,47 @@ final class DeleteSet {
 
     boolean isEmpty() {
         return byClient.isEmpty();
+    }
+
+    void clear() {
+        byClient.clear();
+    }
+
+    IdRanges toIdRanges() {
+        IdRanges.Builder ranges = new IdRanges.Builder();
+        for (ClientStructs client : clients().reversed()) {
+            ClockRanges spans = of(client);
+            for (int i = 0; i < spans.size(); i++) {
+                ranges.add(client.id, spans.from(i), spans.until(i));
+            }
+        }
+        return ranges.build();
+    }
+
+    /** Visits the existing structs in one client's ranges, whose bounds must be those of structs. */
+    void forEachStruct(ClientStructs client, Consumer<Struct> visitor) {
+        ClockRanges spans = of(client);
+        for (int i = 0; i < spans.size() && spans.from(i) < client.nextClock(); i++) {
+            for (int at = client.find(spans.from(i));
+                    at < client.size() && client.at(at).clock < spans.until(i);
+                    at++) {
+                visitor.accept(client.at(at));
+            }
+        }
+    }
+
+    /** Removes the ranges whose structs have been removed or restored. */
+    void retainDeleted() {
+        DeleteSet rest = new DeleteSet();
+        for (ClientStructs client : byClient.keySet()) {
+            forEachStruct(client, struct -> {
+                if (struct.isDeleted()) {
+                    rest.add(client, struct.clock, struct.length);
+                }
+            });
+        }
+        clear();
+        addAll(rest);
     }
 
     long weight() {

@@ -1,7 +1,9 @@
 package dev.starling.document;
 
+import dev.starling.core.Bytes;
 import dev.starling.document.wire.ByteReader;
 import dev.starling.document.wire.ByteWriter;
+import dev.starling.document.wire.MalformedUpdate;
 import dev.starling.document.wire.MalformedUpdate.DocumentFull;
 import dev.starling.document.wire.StructReader;
 import dev.starling.document.wire.StructWriter;
@@ -15,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +35,24 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Document {
     private static final long CLIENT_MAX = (1L << 53) - 1;
+
+    /** A transaction that adds more memory than this is passed to a {@link Provider} in parts. */
+    private static final long UNDIVIDED_WEIGHT_MAX = 4 << 20;
+
+    private static final int PART_BYTES = 64 << 10;
+
+    /** The one component that stores and replicates a document, such as an {@code OpenDocument}. */
+    public interface Provider {
+        /**
+         * Called after a transaction has changed the document, before any {@link UpdateListener}.
+         *
+         * @param parts the change as updates in format 1; only a large one has several, so that it needs no single large array
+         */
+        void updated(List<byte[]> parts, @Nullable Object origin);
+
+        /** Returns the {@link #memoryBytes} beyond which a transaction with this origin is refused if it makes the document grow. */
+        long memoryBytesMax(@Nullable Object origin);
+    }
 
     /** A callback for the updates that other replicas need. */
     @FunctionalInterface
@@ -51,8 +72,9 @@ public final class Document {
     private final StructStore store;
     private final Map<String, TypeNode> roots = new LinkedHashMap<>();
     private final boolean collecting;
-    private final ClientStructs own;
+    private ClientStructs own;
     private final PendingUpdates pending = new PendingUpdates();
+    private final HeldUpdates held = new HeldUpdates();
     private final List<UpdateListener> listeners = new ArrayList<>();
     private final List<UpdateListener> listeners2 = new ArrayList<>();
     private final List<Consumer<? super SubDocuments>> subDocumentListeners = new ArrayList<>();
@@ -65,6 +87,8 @@ public final class Document {
     private long dropped;
     private @Nullable Transaction current;
     private @Nullable Consumer<Runnable> guard;
+    private @Nullable Provider provider;
+    private @Nullable LongSupplier spareClientIds;
     private boolean cleaning;
     /** Whether any type of this document has ever had an observer. */
     private boolean observed;
@@ -100,14 +124,19 @@ public final class Document {
         return own.id;
     }
 
+    /** Makes this replica take an unused id from the supplier whenever an update shows that another one has written under its id. */
+    public void redrawClientIdFrom(LongSupplier ids) {
+        spareClientIds = Objects.requireNonNull(ids, "ids");
+    }
+
     /** Returns the approximate memory use in bytes, including pending updates. */
     public long memoryBytes() {
-        return store.weight() + pending.weight();
+        return store.weight() + pending.weight() + held.weight();
     }
 
     /**
-     * Returns the limit in bytes to which remote updates may raise {@link #memoryBytes}. The default is 256 MiB. Local edits
-     * are never refused.
+     * Returns the limit in bytes to which remote updates may raise {@link #memoryBytes}. The default is 256 MiB. It does not
+     * apply to local edits.
      */
     public long memoryBytesMax() {
         return store.weightMax;
@@ -197,6 +226,18 @@ public final class Document {
         listeners.add(listener);
     }
 
+    /**
+     * Sets the provider.
+     *
+     * @throws IllegalStateException if the document already has one, as that of an {@code OpenDocument} does
+     */
+    public void provider(Provider only) {
+        if (provider != null) {
+            throw new IllegalStateException("this document already has a provider, which cannot be replaced");
+        }
+        provider = Objects.requireNonNull(only, "provider");
+    }
+
     /** Adds a listener for every local or remote change, in update format 2. */
     public void onUpdateV2(UpdateListener listener) {
         listeners2.add(listener);
@@ -213,8 +254,8 @@ public final class Document {
     }
 
     /**
-     * Runs several edits as one transaction, which produces one update. An exception does not roll back the edits
-     * before it.
+     * Runs several edits as one transaction, which produces one update. If they throw, the document is as it was
+     * before, and no observer or listener is called. A nested call that throws reverts only its own edits.
      */
     public void transact(Runnable edits) {
         transact(null, edits);
@@ -227,7 +268,7 @@ public final class Document {
      * @param edits the code that edits the document
      */
     public void transact(@Nullable Object origin, Runnable edits) {
-        edit(origin, transaction -> {
+        run(origin, /* local= */ true, /* atomic= */ true, transaction -> {
             edits.run();
             return true;
         });
@@ -240,7 +281,7 @@ public final class Document {
     }
 
     <T> T edit(@Nullable Object origin, Edit<T> edit) {
-        return run(origin, true, edit);
+        return run(origin, /* local= */ true, /* atomic= */ false, edit);
     }
 
     /**
@@ -257,27 +298,83 @@ public final class Document {
         this.guard = Objects.requireNonNull(guard, "guard");
     }
 
-    private <T> T run(@Nullable Object origin, boolean local, Edit<T> edit) {
+    /** @param atomic whether a failure reverts the edit even within an open transaction, which costs some time */
+    private <T> T run(@Nullable Object origin, boolean local, boolean atomic, Edit<T> edit) {
         Consumer<Runnable> present = guard;
         if (present == null) {
-            return runUnguarded(origin, local, edit);
+            return runUnguarded(origin, local, atomic, edit);
         }
         List<T> result = new ArrayList<>(1);
-        present.accept(() -> result.add(runUnguarded(origin, local, edit)));
+        present.accept(() -> result.add(runUnguarded(origin, local, atomic, edit)));
         return result.getFirst();
     }
 
-    private <T> T runUnguarded(@Nullable Object origin, boolean local, Edit<T> edit) {
+    private <T> T runUnguarded(@Nullable Object origin, boolean local, boolean atomic, Edit<T> edit) {
         Transaction joined = current;
         if (joined != null) {
-            return edit.in(joined);
+            return atomic ? runNested(joined, edit) : edit.in(joined);
         }
         Transaction transaction = new Transaction(this, transactions++, origin, local);
         current = transaction;
+        boolean succeeded = false;
         try {
-            return edit.in(transaction);
+            T result = edit.in(transaction);
+            requireRoom(Objects.requireNonNull(current));
+            succeeded = true;
+            return result;
         } finally {
+            if (!succeeded) {
+                rollBack();
+            }
             finish();
+        }
+    }
+
+    private <T> T runNested(Transaction joined, Edit<T> edit) {
+        Rollback outer = joined.beginNested();
+        boolean appliedBefore = joined.hasAppliedUpdate;
+        joined.hasAppliedUpdate = false;
+        boolean succeeded = false;
+        try {
+            T result = edit.in(joined);
+            succeeded = true;
+            return result;
+        } finally {
+            if (current == joined) {
+                joined.endNested(outer, succeeded);
+                if (!succeeded && joined.hasAppliedUpdate) {
+                    dropPending();
+                }
+                joined.hasAppliedUpdate |= appliedBefore;
+            } else if (!succeeded) {
+                // An undo has ended the joined transaction, so the open one began within this edit.
+                rollBack();
+            }
+        }
+    }
+
+    private void rollBack() {
+        Transaction failed = Objects.requireNonNull(current);
+        failed.rollBack();
+        if (failed.hasAppliedUpdate) {
+            // They may stem from the reverted updates. Other replicas send them again.
+            dropPending();
+        }
+    }
+
+    /** Refuses a transaction that makes a document larger which is beyond its limit. */
+    private void requireRoom(Transaction transaction) {
+        if (transaction.addedWeight() == 0) {
+            return;
+        }
+        long most = provider == null
+                ? transaction.weightMax
+                : Math.min(transaction.weightMax, provider.memoryBytesMax(transaction.origin()));
+        if (store.weight() > most) {
+            long freed = collecting ? transaction.deletedWeight() : 0;
+            if (store.weight() - freed > most && transaction.addedWeight() > freed) {
+                throw new DocumentFull(most);
+            }
         }
     }
 
@@ -345,9 +442,14 @@ public final class Document {
             uncleaned.clear();
         }
         if (completed.hasContent()) {
-            // Both formats are encoded first, because a listener may edit the document.
+            // All forms are encoded first, because a listener may edit the document.
             byte[] update = listeners.isEmpty() ? null : update(completed, StructWriter.format1());
             byte[] update2 = listeners2.isEmpty() ? null : update(completed, StructWriter.format2());
+            Provider present = provider;
+            if (present != null) {
+                List<byte[]> parts = parts(completed, update);
+                errors.tell(() -> present.updated(parts, completed.origin()));
+            }
             notifyListeners(listeners, update, completed, errors);
             notifyListeners(listeners2, update2, completed, errors);
         }
@@ -365,6 +467,33 @@ public final class Document {
         StructCodec.write(out, completed);
         completed.deleted().write(out);
         return out.toBytes();
+    }
+
+    private static List<byte[]> parts(Transaction completed, byte @Nullable [] undivided) {
+        if (completed.addedWeight() <= UNDIVIDED_WEIGHT_MAX) {
+            return List.of(undivided != null ? undivided : update(completed, StructWriter.format1()));
+        }
+        List<byte[]> parts = new UpdateParts(completed).rest(PART_BYTES);
+        if (!completed.deleted().isEmpty()) {
+            parts.add(completed.deleted().toIdRanges().toDeletions());
+        }
+        return parts;
+    }
+
+    /** Returns the document with its pending structs and deletions as updates that each depend only on earlier ones. */
+    List<byte[]> stateInParts() {
+        List<byte[]> parts = new UpdateParts(this, Updates.writtenIds(this)).rest(PART_BYTES);
+        if (!pending.isEmpty()) {
+            StructWriter out = StructWriter.format1();
+            StructCodec.write(out, UpdateMerger.of(List.of(pending.structs())));
+            pending.deletions().write(out);
+            parts.add(out.toBytes());
+        }
+        return parts;
+    }
+
+    HeldUpdates held() {
+        return held;
     }
 
     private static void notifyListeners(
@@ -403,8 +532,7 @@ public final class Document {
      * Applies an update in format 1 from another replica. Parts whose dependencies are missing stay pending until those
      * arrive. Applying an update twice has no effect.
      *
-     * @throws dev.starling.document.wire.MalformedUpdate if the update is invalid; the part before the error may have
-     *     been applied
+     * @throws dev.starling.document.wire.MalformedUpdate if the update is invalid; none of it is then applied
      * @throws DocumentFull if the document would exceed {@link #memoryBytesMax()}
      */
     public void apply(byte[] update) {
@@ -421,36 +549,108 @@ public final class Document {
         apply(() -> StructReader.format2(update), origin);
     }
 
+    /**
+     * Like {@link #apply(byte[], Object)}, but never shows a part of the update: if any dependency is missing, all of it is held
+     * back until that has arrived. A held update is not part of {@link #encodeState}.
+     */
+    public void applyWhole(byte[] update, @Nullable Object origin) {
+        runRemote(origin, transaction -> {
+            integrateOrHold(update, transaction);
+            release(transaction);
+        });
+    }
+
+    /** Applies a complete difference. Its deletions count against its insertions, so a full document can still be replaced. */
+    void apply(DecodedUpdate difference, @Nullable Object origin) {
+        runRemote(origin, transaction -> {
+            if (difference.missingDependency() != null) {
+                throw new MalformedUpdate("the difference depends on an update that it does not contain");
+            }
+            transaction.weightMax = store.weightMax;
+            transaction.hasAppliedUpdate = true;
+            // Splits are not limited here, because the whole transaction is.
+            long most = store.weightMax;
+            store.weightMax = difference.structs().isEmpty() ? most : Long.MAX_VALUE;
+            try {
+                integrate(difference, transaction);
+                release(transaction);
+            } finally {
+                store.weightMax = most;
+            }
+        });
+    }
+
     private void apply(Supplier<StructReader> opening, @Nullable Object origin) {
-        run(origin, false, transaction -> {
+        runRemote(origin, transaction -> {
+            StructReader in = opening.get();
+            in.in().allow(store.weightMax);
+            Map<ClientStructs, List<Struct>> structs = StructCodec.read(in, store);
+            makeRoom(StructCodec.weightOfNewStructs(structs));
+            transaction.hasAppliedUpdate = true;
+            pending.add(StructIntegrator.integrate(transaction, structs));
+            DeleteSet waiting = pending.takeDeletions();
+            DeleteSet.read(in, store, (client, from, length) -> delete(transaction, client, from, from + length));
+            delete(transaction, waiting);
+            release(transaction);
+        });
+    }
+
+    private void runRemote(@Nullable Object origin, Consumer<Transaction> integration) {
+        run(origin, /* local= */ false, /* atomic= */ true, transaction -> {
             boolean local = transaction.isLocal();
+            long ownClock = own.nextClock();
             // This also applies within a local transaction, because the indices of remote edits are not known.
             transaction.local(false);
             try {
-                integrateUpdate(opening.get(), transaction);
+                integration.accept(transaction);
             } finally {
                 transaction.local(local);
+            }
+            if (spareClientIds != null && own.nextClock() > ownClock) {
+                long id = spareClientIds.getAsLong();
+                while (store.known(id) != null) {
+                    id = spareClientIds.getAsLong();
+                }
+                own = store.of(id);
             }
             return true;
         });
     }
 
-    private void integrateUpdate(StructReader in, Transaction transaction) {
-        in.in().allow(store.weightMax);
-        Map<ClientStructs, List<Struct>> structs = StructCodec.read(in, store);
-        makeRoom(StructCodec.weightOfNewStructs(structs));
-        pending.add(StructIntegrator.integrate(transaction, structs));
-        DeleteSet waiting = pending.takeDeletions();
-        try {
-            DeleteSet.read(in, store, (client, from, length) -> delete(transaction, client, from, from + length));
-        } finally {
-            delete(transaction, waiting);
+    private void integrateOrHold(byte[] update, Transaction transaction) {
+        DecodedUpdate decoded = DecodedUpdate.read(update, store);
+        StructId missing = decoded.missingDependency();
+        makeRoom(StructCodec.weightOfNewStructs(decoded.structs()));
+        transaction.hasAppliedUpdate = true;
+        if (missing == null) {
+            integrate(decoded, transaction);
+        } else {
+            held.add(update, missing);
+        }
+    }
+
+    private void integrate(DecodedUpdate decoded, Transaction transaction) {
+        pending.add(StructIntegrator.integrate(transaction, decoded.structs()));
+        delete(transaction, decoded.deleted());
+        if (!pending.deletions().isEmpty()) {
+            delete(transaction, pending.takeDeletions());
+        }
+    }
+
+    /** Applies the pending and the held updates whose dependencies have arrived. */
+    private void release(Transaction transaction) {
+        List<Bytes> ready;
+        do {
             while (pending.isReady()) {
                 pending.add(StructIntegrator.integrate(transaction, pending.take()));
                 delete(transaction, pending.takeDeletions());
             }
-            dropIfBeyond(store.weightMax);
-        }
+            ready = held.takeReady();
+            for (Bytes update : ready) {
+                integrateOrHold(update.backingArray(), transaction);
+            }
+        } while (!ready.isEmpty());
+        dropIfBeyond(store.weightMax);
     }
 
     /** Makes room for an update. Pending structs are discarded first, because their dependencies may never arrive. */
@@ -462,9 +662,16 @@ public final class Document {
     }
 
     private void dropIfBeyond(long most) {
-        if (!pending.isEmpty() && memoryBytes() > most) {
+        if (memoryBytes() > most) {
+            dropPending();
+        }
+    }
+
+    private void dropPending() {
+        if (hasPendingUpdates()) {
             pending.take();
             pending.takeDeletions();
+            held.clear();
             dropped++;
         }
     }
@@ -576,7 +783,7 @@ public final class Document {
 
     /** Returns whether updates are pending because their dependencies have not arrived. */
     public boolean hasPendingUpdates() {
-        return !pending.isEmpty();
+        return !pending.isEmpty() || !held.isEmpty();
     }
 
     /** @deprecated Use {@link #clientId}. */

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -164,6 +165,20 @@ final class Item extends Struct {
             return rightClient;
         }
         return parent instanceof StructId(ClientStructs holder, long at) && lacks(holder, at) ? holder : null;
+    }
+
+    /** Returns an origin or a parent that lies beyond its client's end, or null. The item must not be integrated. */
+    @Nullable
+    StructId dependencyBeyond(ToLongFunction<ClientStructs> endOf) {
+        if (originClient != null && originClient != client && originClock >= endOf.applyAsLong(originClient)) {
+            return new StructId(originClient, originClock);
+        }
+        if (rightClient != null && rightClient != client && rightClock >= endOf.applyAsLong(rightClient)) {
+            return new StructId(rightClient, rightClock);
+        }
+        return parent instanceof StructId holder && holder.clock() >= endOf.applyAsLong(holder.client())
+                ? holder
+                : null;
     }
 
     /** Returns the ids of the origins and the parent that an update names for this item. The item must be integrated. */
@@ -362,6 +377,37 @@ final class Item extends Struct {
         transaction.deleted(this);
         transaction.changed(type, key);
         content.onDeleted(transaction);
+    }
+
+    /** Reverts {@link #delete} within its transaction. The items of a nested type are restored separately. */
+    void undelete() {
+        deleted = false;
+        if (key == null && content.isCountable()) {
+            parentType().length += length;
+        }
+        parentType().clearMarkers();
+    }
+
+    /** Reverts {@link #place} within its transaction. */
+    void unlink() {
+        TypeNode type = parentType();
+        type.clearMarkers();
+        if (left != null) {
+            left.right = right;
+        } else if (key == null) {
+            type.first = right;
+        }
+        if (right != null) {
+            right.left = left;
+        } else if (key != null && left != null) {
+            type.entries().put(key, left);
+        } else if (key != null) {
+            type.entries().remove(key);
+        }
+        if (key == null && isVisible()) {
+            type.length -= length;
+        }
+        type.forgetOldest();
     }
 
     /** Splits the item, and returns the part from {@code at} onwards. The caller must add that part to the store. */

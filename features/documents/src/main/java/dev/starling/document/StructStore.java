@@ -58,6 +58,21 @@ final class StructStore {
         units += struct.length;
     }
 
+    /** Reverts the accounts for a struct that has been rolled back. */
+    void remove(Struct struct) {
+        weight -= struct.weight();
+        writtenSum -= IdRanges.fingerprintOf(struct.client.id, struct.clock, struct.end());
+        units -= struct.length;
+        if (struct.isDeleted()) {
+            removeDeleted(struct);
+        }
+    }
+
+    void removeDeleted(Struct struct) {
+        deletedSum -= IdRanges.fingerprintOf(struct.client.id, struct.clock, struct.end());
+        units -= struct.length;
+    }
+
     Digest digest() {
         return new Digest(writtenSum, deletedSum, units);
     }

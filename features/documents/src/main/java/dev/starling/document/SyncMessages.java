@@ -52,7 +52,12 @@ public final class SyncMessages {
         if (type != DIFFERENCE && type != UPDATE) {
             throw new MalformedUpdate("received a Yjs sync message of the unknown kind " + type);
         }
-        document.apply(in.block(), origin);
+        if (type == UPDATE) {
+            document.applyWhole(in.block(), origin);
+        } else {
+            // A replica adds its own pending structs to a difference, and those must not hold back the rest.
+            document.apply(in.block(), origin);
+        }
         return Optional.empty();
     }
 

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +47,17 @@ final class Transaction {
     /** The last type whose list was recorded in {@code changed}. */
     private @Nullable TypeNode lastList;
 
+    /** The changes of the innermost nested edit that is running. Without one, the fields above describe all changes. */
+    private @Nullable Rollback nested;
+
+    private long addedWeight;
+
+    /** The memory use of the document beyond which this transaction may not add to it. */
+    long weightMax = Long.MAX_VALUE;
+
+    /** Whether an update was applied, which may have changed the document's pending updates. */
+    boolean hasAppliedUpdate;
+
     private final Set<SubDocument> added = new LinkedHashSet<>(0);
     private final Set<SubDocument> removed = new LinkedHashSet<>(0);
 
@@ -79,7 +91,12 @@ final class Transaction {
         if (first != null) {
             grown.add(first);
         }
-        document.store().addWeight(struct.weight());
+        if (nested != null) {
+            nested.firstClocks.putIfAbsent(struct.client, struct.clock);
+        }
+        long weight = struct.weight();
+        addedWeight += weight;
+        document.store().addWeight(weight);
         document.store().addWritten(struct);
         if (struct instanceof GcStruct) {
             document.store().addDeleted(struct);
@@ -88,8 +105,69 @@ final class Transaction {
 
     void deleted(Item item) {
         deleted.add(item.client, item.clock, item.length);
+        if (nested != null) {
+            nested.deleted.add(item.client, item.clock, item.length);
+        }
         document.store().addDeleted(item);
         deletedContent |= !(item.content instanceof ItemContent.Deleted);
+    }
+
+    /** Returns the approximate memory use of the new structs, in bytes. */
+    long addedWeight() {
+        return addedWeight;
+    }
+
+    /** Returns the memory in bytes that garbage collection frees of the deleted content. This visits the deleted items. */
+    long deletedWeight() {
+        long[] weight = {0};
+        for (ClientStructs client : deleted.clients()) {
+            deleted.forEachStruct(client, struct -> weight[0] += struct.weight() - struct.ownWeight());
+        }
+        return weight[0];
+    }
+
+    /** Starts a nested edit, and returns the argument for {@link #endNested}. */
+    @Nullable
+    Rollback beginNested() {
+        Rollback outer = nested;
+        nested = new Rollback(new DeleteSet());
+        return outer;
+    }
+
+    /** Ends the innermost nested edit, and reverts it unless it has succeeded. */
+    void endNested(@Nullable Rollback outer, boolean succeeded) {
+        Rollback inner = Objects.requireNonNull(nested);
+        nested = outer;
+        if (!succeeded) {
+            revert(inner);
+        } else if (outer != null) {
+            outer.addAll(inner);
+        }
+    }
+
+    /** Reverts all changes. The transaction must still be ended. */
+    void rollBack() {
+        Rollback all = new Rollback(deleted);
+        grown.forEach(growth -> all.firstClocks.put(growth.client, growth.before));
+        revert(all);
+        changed.clear();
+        added.clear();
+        removed.clear();
+    }
+
+    private void revert(Rollback changes) {
+        long weight = document.store().weight();
+        changes.revert(document.store());
+        addedWeight = Math.max(0, addedWeight - (weight - document.store().weight()));
+        deleted.retainDeleted();
+        split.removeIf(rest -> rest.clock >= rest.client.nextClock());
+        lastList = null;
+        for (ClockAdvance growth : List.copyOf(grown)) {
+            if (growth.client.nextClock() == growth.before) {
+                growth.client.forgetNewestTransaction();
+                grown.remove(growth);
+            }
+        }
     }
 
     /** Returns false if all deleted items arrived without content, as when a document is loaded. */
@@ -121,13 +199,24 @@ final class Transaction {
         }
         Item holder = type.holder();
         if (holder == null || (holder.clock < holder.client.before(this) && !holder.isDeleted())) {
-            changed.computeIfAbsent(type, any -> new LinkedHashSet<>()).add(key);
+            Set<@Nullable String> keys = changed.computeIfAbsent(type, any -> new LinkedHashSet<>());
+            if (keys.add(key) && nested != null) {
+                nested.records.add(() -> {
+                    keys.remove(key);
+                    if (keys.isEmpty()) {
+                        changed.remove(type);
+                    }
+                });
+            }
             lastList = key == null ? type : lastList;
         }
     }
 
     void forget(TypeNode type) {
-        changed.remove(type);
+        Set<@Nullable String> keys = changed.remove(type);
+        if (keys != null && nested != null) {
+            nested.records.add(() -> changed.put(type, keys));
+        }
     }
 
     Map<TypeNode, Set<@Nullable String>> changed() {
@@ -135,12 +224,15 @@ final class Transaction {
     }
 
     void added(SubDocument document) {
-        added.add(document);
+        if (added.add(document) && nested != null) {
+            nested.records.add(() -> added.remove(document));
+        }
     }
 
     void removed(SubDocument document) {
-        if (!added.remove(document)) {
-            removed.add(document);
+        boolean wasNew = added.remove(document);
+        if ((wasNew || removed.add(document)) && nested != null) {
+            nested.records.add(wasNew ? () -> added.add(document) : () -> removed.remove(document));
         }
     }
 

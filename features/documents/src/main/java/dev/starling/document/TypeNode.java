@@ -134,11 +134,20 @@ final class TypeNode implements ItemParent {
             owner.markObserved();
         }
         depth = item.parentType().depth + 1;
-        Runnable waiting = preliminaryEdits;
-        preliminaryEdits = null;
-        if (waiting != null) {
-            waiting.run();
+        if (preliminaryEdits != null) {
+            preliminaryEdits.run();
         }
+    }
+
+    /** Reverts {@link #onIntegrated} after the type's items have been removed, so that the type can be inserted again. */
+    void detach() {
+        document = null;
+        holder = null;
+        depth = 0;
+    }
+
+    void forgetOldest() {
+        oldest = null;
     }
 
     void deferEdits(Runnable edits) {

@@ -58,6 +58,13 @@ final class UpdateParts implements PartSource {
         }
     }
 
+    /** Encodes the structs that a transaction has added. */
+    UpdateParts(Transaction transaction) {
+        for (Transaction.ClockAdvance growth : transaction.grown()) {
+            add(new Cursor(growth.client, growth.before, growth.client.after(transaction)));
+        }
+    }
+
     private void add(Cursor cursor) {
         if (cursors.putIfAbsent(cursor.client, cursor) == null) {
             goals.push(new Goal(cursor, cursor.until));

@@ -1,5 +1,6 @@
 package dev.starling.document;
 
+import dev.starling.core.Bytes;
 import dev.starling.document.sync.Digest;
 import dev.starling.document.sync.IdRanges;
 import dev.starling.document.sync.PartSource;
@@ -121,15 +122,42 @@ public final class Updates {
 
     /** Returns the ids that are deleted in a document. This visits all its items. */
     public static IdRanges deletedIds(Document document) {
-        DeleteSet deleted = DeleteSet.deletedIn(document.store());
-        IdRanges.Builder ranges = new IdRanges.Builder();
-        for (ClientStructs client : deleted.clients().reversed()) {
-            DeleteSet.ClockRanges spans = deleted.of(client);
-            for (int i = 0; i < spans.size(); i++) {
-                ranges.add(client.id, spans.from(i), spans.until(i));
-            }
+        return DeleteSet.deletedIn(document.store()).toIdRanges();
+    }
+
+    /** Like {@link Document#encodeState}, as small updates that are to be applied in order. An empty document has none. */
+    public static List<byte[]> stateInParts(Document document) {
+        return document.stateInParts();
+    }
+
+    /** Returns the updates that {@link Document#applyWhole} holds back. */
+    public static List<Bytes> heldUpdates(Document document) {
+        return document.held().all();
+    }
+
+    /** Like {@link Document#encodeDiff}, but without pending updates, so that the receiver can apply all of it. */
+    public static byte[] integratedDifference(Document document, byte[] stateVector) {
+        Map<Long, Long> known = Document.readVector(new ByteReader(stateVector));
+        StructWriter out = StructWriter.format1();
+        StructCodec.write(out, document.store(), client -> known.getOrDefault(client.id, 0L));
+        DeleteSet.deletedIn(document.store()).write(out);
+        return out.toBytes();
+    }
+
+    /** Returns whether a deleted element lies before the element at an index, with at most {@code distance} elements in between. */
+    public static boolean followsDeletion(SharedArray list, long index, int distance) {
+        if (index >= list.node.length) {
+            return false;
         }
-        return ranges.build();
+        SearchMarkers.Marker place = list.node.unit(index);
+        long between = index - place.before();
+        for (Item item = place.item().left; item != null && between <= distance; item = item.left) {
+            if (item.isDeleted()) {
+                return true;
+            }
+            between += item.length;
+        }
+        return false;
     }
 
     /**

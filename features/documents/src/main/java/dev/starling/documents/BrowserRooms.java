@@ -36,6 +36,7 @@ public final class BrowserRooms implements AutoCloseable {
     private static final int NAME_CHARS_MAX = 256;
     private static final int FALLBACK_URLS_MAX = 32;
     private static final int SYNC = 0;
+    private static final int SYNC_STEP_1 = 0;
     private static final int FORBIDDEN = 4403;
     private static final int TRY_LATER = 1013;
     private static final long IDLE_CHECK_NS = 10_000_000_000L;
@@ -452,6 +453,7 @@ public final class BrowserRooms implements AutoCloseable {
         private final Presence presence;
         private final Browser browser;
         private final long visitor;
+        private final SyncRequests requests;
         private boolean gone;
 
         BrowserSession(OpenRoom room, Presence presence, Browser browser) {
@@ -459,6 +461,7 @@ public final class BrowserRooms implements AutoCloseable {
             this.presence = presence;
             this.browser = browser;
             visitor = presence.enter(browser);
+            requests = new SyncRequests(host, room.document, presence, visitor);
         }
 
         @Deprecated
@@ -468,6 +471,11 @@ public final class BrowserRooms implements AutoCloseable {
                 presence.handle(new RoomInput.Said(visitor, message));
                 return;
             }
+            if (message.length() > 1 && message.at(1) == SYNC_STEP_1) {
+                requests.onRequest(message);
+                return;
+            }
+            requests.onWrite();
             room.document.locked(document -> {
                 long before = document.memoryBytes();
                 long most = document.memoryBytesMax();
@@ -513,6 +521,7 @@ public final class BrowserRooms implements AutoCloseable {
                 room.browsers--;
                 room.idleFromNs = nowNs;
             }
+            requests.close();
             presence.left(visitor);
         }
     }

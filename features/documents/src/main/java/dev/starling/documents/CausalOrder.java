@@ -49,6 +49,11 @@ final class CausalOrder<T> {
         return List.copyOf(latest);
     }
 
+    /** Returns whether a message has arrived, as far as this buffer remembers. */
+    boolean isKnown(String id) {
+        return delivered.contains(id) || held.containsKey(id);
+    }
+
     /** Returns the number of messages that were delivered before one of their predecessors. */
     long early() {
         return early;
@@ -60,7 +65,7 @@ final class CausalOrder<T> {
      */
     List<T> arrived(String id, List<String> after, T message, long nowNs) {
         List<T> out = new ArrayList<>();
-        if (delivered.contains(id) || held.containsKey(id)) {
+        if (isKnown(id)) {
             out.add(message);
             return out;
         }

@@ -232,6 +232,16 @@ final class DocumentJournals {
         store.releaseProtocolStore(name);
     }
 
+    /** Deletes a document that is not open, and returns whether anything was stored. It may block on the disk. */
+    boolean delete(String name) {
+        Journal journal = open(name, OptionalLong.empty());
+        boolean stored = !journal.isEmpty();
+        journal.replace(Bytes.EMPTY);
+        close(name);
+        GroupOutbox.delete(store, name);
+        return stored;
+    }
+
     private void write() {
         ByteBuffer out = ByteBuffer.allocate(guests.size() * ENTRY_BYTES);
         guests.forEach((name, guest) ->

@@ -7,42 +7,58 @@ import dev.starling.document.wire.MalformedUpdate;
 import dev.starling.peer.journal.Journal;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Persists one document as a journal of updates. All methods but {@link #recover} are called under the document's lock.
+ * Persists one document as a journal of updates. Methods are called under the document's lock unless they state otherwise.
  *
- * <p>Each update is written once. Whenever the journal has doubled, the document is encoded, and that snapshot replaces the journal only if
- * it is much smaller. Both the bytes written and the CPU time are therefore linear in the edits.
+ * <p>Each update is written once. Whenever the journal has grown by half, and at the first edit of each run, the document is
+ * measured, and a snapshot replaces the journal if it is at most half as large. Both the bytes written and the CPU time are
+ * therefore linear in the edits, and the journal is at most three times as large as the document was at the last check.
  */
 final class DocumentStore {
     private static final long FIRST_CHECK_BYTES = 64 << 10;
     private static final Duration REREAD_INTERVAL = Duration.ofSeconds(2);
 
-    /** An open document's journal is compacted when a snapshot is this many times smaller. */
-    private static final int COMPACTION_GAIN = 4;
+    /** A journal is compacted when a snapshot is this many times smaller. */
+    private static final int COMPACTION_GAIN = 2;
 
-    private static final int COMPACTION_GAIN_AT_CLOSE = 2;
     /** A snapshot up to this size is always written at close, which also removes deleted content from the disk. */
     private static final int SMALL_SNAPSHOT_BYTES = 1 << 20;
 
     private static final long MEASURED_FROM_BYTES = 4 << 20;
     private static final byte[] EMPTY_VECTOR = {0};
 
+    /** The prefix of an update that is held back. No update starts with it, because it would be a count of more than 64 bits. */
+    private static final Bytes HELD = Bytes.fromHex("fe".repeat(10));
+
     private final DocumentJournals journals;
     private final String name;
     private final Journal journal;
     private final Document document;
     private final ProblemReporter problems;
+    private final long queueBytesMax;
 
     private long storedBytes;
-    private long nextCheckBytes;
+    private long nextCheckBytes = FIRST_CHECK_BYTES;
     private boolean changed;
+    private boolean damaged;
     /** Whether the journal lacks an update, so that only a snapshot can complete it. */
     private boolean incomplete;
+    /** Whether the journal is incomplete because the disk has fallen behind. The snapshot waits until it has caught up. */
+    private boolean behind;
+    /** The largest single write since the journal's queue was empty, which the limit of that queue does not count. */
+    private long largestQueuedBytes;
     /** The document's weight when a snapshot was last refused. Another attempt is useless until it is lighter. */
     private long refusedWeight = Long.MAX_VALUE;
+
+    /** Numbers the states of the document. The loaded one counts too, because a killed process may not have synced it. */
+    private final AtomicLong version = new AtomicLong(1);
+
+    private final AtomicLong durableVersion = new AtomicLong();
 
     private ProblemReporter.Kind refusal = ProblemReporter.Kind.TOO_LONG_TO_KEEP;
     private volatile boolean closed;
@@ -51,42 +67,75 @@ final class DocumentStore {
      * Loads the stored updates into the document, which has no listeners yet.
      *
      * @param guestBytesMax see {@link DocumentJournals#open}
+     * @param queueBytesMax the size of the updates that may wait in memory for the disk
      */
     DocumentStore(
             DocumentJournals journals,
             DocumentKeys keys,
             OptionalLong guestBytesMax,
             Document document,
-            ProblemReporter problems) {
+            ProblemReporter problems,
+            long queueBytesMax) {
         this.journals = journals;
         this.document = document;
         this.problems = problems;
+        this.queueBytesMax = queueBytesMax;
         name = DocumentJournals.nameOf(keys);
         journal = journals.open(name, guestBytesMax);
-        load(journal.entries());
-    }
-
-    private void load(List<Bytes> updates) {
-        long weightMax = document.memoryBytesMax();
-        // Local edits may have grown the document beyond the limit for remote updates.
-        document.memoryBytesMax(Long.MAX_VALUE);
-        updates.forEach(this::load);
-        document.memoryBytesMax(weightMax);
-        scheduleCheck();
-    }
-
-    private void load(Bytes update) {
-        storedBytes += storedSize(update.length());
-        try {
-            document.apply(update.backingArray());
-        } catch (MalformedUpdate damaged) {
-            problems.report(ProblemReporter.Kind.DAMAGED);
+        withoutMemoryLimit(() -> journal.read(new Loader()));
+        if (damaged) {
+            // The store copies the damaged file aside first, and the next start finds an intact one.
+            write(snapshot());
         }
     }
 
-    /** If the journal could not be read, starts a task that keeps trying. Its updates then reach observers and peers as one change. */
+    private final class Loader implements Journal.Reader {
+        /** Whether entries may be missing. The deletions of later ones must then not be applied without their insertions. */
+        private boolean hasGaps;
+
+        @Override
+        public void onDamage(boolean repaired) {
+            damaged = true;
+            hasGaps |= !repaired;
+            problems.report(repaired ? ProblemReporter.Kind.REPAIRED : ProblemReporter.Kind.DAMAGED);
+        }
+
+        @Override
+        public void onEntry(Bytes entry) {
+            storedBytes += storedSize(List.of(entry));
+            try {
+                if (entry.length() > HELD.length() && entry.slice(0, HELD.length()).equals(HELD)) {
+                    document.applyWhole(
+                            entry.slice(HELD.length(), entry.length()).backingArray(), null);
+                } else if (hasGaps) {
+                    document.applyWhole(entry.backingArray(), null);
+                } else {
+                    document.apply(entry.backingArray());
+                }
+            } catch (MalformedUpdate invalid) {
+                problems.report(ProblemReporter.Kind.DAMAGED);
+            }
+        }
+    }
+
+    /** A run with a larger heap or limit may have stored the document. */
+    private void withoutMemoryLimit(Runnable loading) {
+        long weightMax = document.memoryBytesMax();
+        document.memoryBytesMax(Long.MAX_VALUE);
+        try {
+            loading.run();
+        } finally {
+            document.memoryBytesMax(weightMax);
+        }
+    }
+
+    /**
+     * If the journal could not be read, starts a task that keeps trying. Its updates then reach observers and peers as one change.
+     * It needs no lock.
+     */
     void recover(ProtocolHost host) {
         if (journal.hasUnread()) {
+            problems.report(ProblemReporter.Kind.UNREADABLE);
             host.spawn("journal recovery", () -> rereadUntilLoaded(host));
         }
     }
@@ -101,7 +150,7 @@ final class DocumentStore {
             journal.reread()
                     .ifPresent(updates -> document.transact(this, () -> {
                         if (!closed) {
-                            load(updates);
+                            withoutMemoryLimit(() -> updates.forEach(new Loader()::onEntry));
                             journal.markRead();
                             problems.reportLoaded();
                         }
@@ -109,32 +158,49 @@ final class DocumentStore {
         }
     }
 
-    private static long storedSize(int length) {
-        return (long) length + Journal.ENTRY_OVERHEAD_BYTES;
+    private static long storedSize(List<Bytes> entries) {
+        long bytes = 0;
+        for (Bytes entry : entries) {
+            bytes += entry.length() + Journal.ENTRY_OVERHEAD_BYTES;
+        }
+        return bytes;
     }
 
     private void scheduleCheck() {
-        nextCheckBytes = Math.max(FIRST_CHECK_BYTES, 2 * storedBytes);
+        nextCheckBytes = Math.max(FIRST_CHECK_BYTES, storedBytes + storedBytes / 2);
     }
 
-    void append(byte[] update) {
+    /** Stores the parts of one transaction. */
+    void append(List<byte[]> parts) {
         changed = true;
-        long bytes = storedBytes + storedSize(update.length);
-        if (closed) {
+        version.incrementAndGet();
+        // Other listeners get the same array as an undivided update.
+        List<Bytes> entries = parts.size() == 1
+                ? List.of(Bytes.of(parts.getFirst()))
+                : parts.stream().map(Bytes::wrap).toList();
+        long size = storedSize(entries);
+        behind |= !incomplete && !hasRoomInQueue(size);
+        if (closed || behind) {
             incomplete = true;
-        } else if (!incomplete && journals.reserve(name, bytes) && journal.append(Bytes.of(update))) {
-            storedBytes = bytes;
+        } else if (!incomplete && journals.reserve(name, storedBytes + size) && journal.appendGroup(entries)) {
+            storedBytes += size;
             if (storedBytes >= nextCheckBytes) {
-                compact(COMPACTION_GAIN, 0);
+                compact(0);
             }
         } else {
             incomplete = true;
             if (document.memoryBytes() < refusedWeight) {
-                write(document.encodeState());
+                write(snapshot());
             } else {
                 problems.report(refusal);
             }
         }
+    }
+
+    private boolean hasRoomInQueue(long size) {
+        long queued = journal.queuedBytes();
+        largestQueuedBytes = Math.max(queued == 0 ? 0 : largestQueuedBytes, size);
+        return queued + size - largestQueuedBytes <= queueBytesMax;
     }
 
     /** Returns whether every update was passed to the store. */
@@ -142,16 +208,42 @@ final class DocumentStore {
         return !incomplete && !journal.isLost();
     }
 
+    /** Returns whether updates were left out until the disk has caught up. */
+    boolean isBehind() {
+        return behind;
+    }
+
+    /** Returns whether entries wait for the disk. It needs no lock. */
+    boolean isWriting() {
+        return journal.queuedBytes() > 0;
+    }
+
+    /** Makes the store's next commit cover all of the journal, and returns the argument for {@link #onDurable}. */
+    long beginFlush() {
+        journal.verify();
+        return version.get();
+    }
+
+    /** Records that a flush has succeeded. It needs no lock. */
+    void onDurable(long flushedVersion) {
+        durableVersion.accumulateAndGet(flushedVersion, Math::max);
+    }
+
+    /** Returns whether a flush has covered the present state. It needs no lock. */
+    boolean isDurable() {
+        return durableVersion.get() == version.get();
+    }
+
     /** Returns how often the document's files were removed while it was open. */
     long losses() {
         return journal.losses();
     }
 
-    /** Writes the document again if its files were removed while it was open. */
-    void restoreIfLost() {
-        if (!closed && !incomplete && journal.isLost()) {
+    /** Writes the document again if its files were removed while it was open, or if the disk has caught up. */
+    void restore() {
+        if (!closed && (behind ? !isWriting() : !incomplete && journal.isLost())) {
             incomplete = true;
-            write(document.encodeState());
+            write(snapshot());
         }
     }
 
@@ -159,26 +251,40 @@ final class DocumentStore {
     void adopt() {
         journals.adopt(name);
         if (incomplete && refusal == ProblemReporter.Kind.NO_ROOM_TO_KEEP) {
-            write(document.encodeState());
+            write(snapshot());
         }
     }
 
-    private void compact(int gain, int alwaysUpToBytes) {
-        long bytesMax = Math.max(alwaysUpToBytes, storedBytes / gain);
+    private List<Bytes> snapshot() {
+        if (!journal.takesGroups()) {
+            return List.of(Bytes.wrap(document.encodeState()));
+        }
+        List<Bytes> entries = new ArrayList<>();
+        Updates.stateInParts(document).forEach(part -> entries.add(Bytes.wrap(part)));
+        Updates.heldUpdates(document).forEach(update -> entries.add(Bytes.concat(HELD, update)));
+        // Without any entry, the journal would be deleted with its damaged copies.
+        return entries.isEmpty() ? List.of(Bytes.wrap(document.encodeState())) : entries;
+    }
+
+    private void compact(int alwaysUpToBytes) {
+        long bytesMax = Math.max(alwaysUpToBytes, storedBytes / COMPACTION_GAIN);
         // A large document is measured first, so that it is not copied only to find that a snapshot gains nothing.
         if (storedBytes < MEASURED_FROM_BYTES || !Updates.differenceExceeds(document, EMPTY_VECTOR, bytesMax)) {
-            byte[] snapshot = document.encodeState();
-            if (snapshot.length <= bytesMax) {
+            List<Bytes> snapshot = snapshot();
+            if (storedSize(snapshot) <= bytesMax) {
                 write(snapshot);
             }
         }
         scheduleCheck();
     }
 
-    private void write(byte[] snapshot) {
-        boolean withinQuota = journals.reserve(name, storedSize(snapshot.length));
-        if (withinQuota && journal.replace(Bytes.wrap(snapshot))) {
-            storedBytes = storedSize(snapshot.length);
+    private void write(List<Bytes> snapshot) {
+        long size = storedSize(snapshot);
+        boolean withinQuota = journals.reserve(name, size);
+        behind = false;
+        if (withinQuota && replace(snapshot)) {
+            storedBytes = size;
+            largestQueuedBytes = size;
             scheduleCheck();
             changed = false;
             incomplete = false;
@@ -191,15 +297,23 @@ final class DocumentStore {
         }
     }
 
+    private boolean replace(List<Bytes> snapshot) {
+        if (!journal.takesGroups()) {
+            return journal.replace(snapshot.getFirst());
+        }
+        journal.replaceByGroup(snapshot);
+        return true;
+    }
+
     void close() {
         if (closed) {
             return;
         }
         if (!isComplete()) {
             incomplete = true;
-            write(document.encodeState());
+            write(snapshot());
         } else if (changed) {
-            compact(COMPACTION_GAIN_AT_CLOSE, SMALL_SNAPSHOT_BYTES);
+            compact(SMALL_SNAPSHOT_BYTES);
         }
         closed = true;
         journals.close(name);

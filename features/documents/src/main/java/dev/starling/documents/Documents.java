@@ -5,6 +5,7 @@ import dev.starling.document.wire.MalformedUpdate;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerStore;
+import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -21,15 +22,17 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.BiConsumer;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Opens shared documents on a peer. This class is thread-safe. */
 public final class Documents {
-    /** The id of the first synchronization protocol. A peer uses it only with neighbours that lack the current one. */
-    public static final String PROTOCOL = "/starling/documents/1.0.0";
+    /** The id of the synchronization protocol. */
+    public static final String PROTOCOL = "/starling/documents/3.0.0";
+
+    private static final Duration DELETION_TIMEOUT = Duration.ofMinutes(1);
 
     /** The storage quota for browsers' rooms. It is set while such a room is being opened on this thread. */
     private static final ThreadLocal<@Nullable Long> GUEST_BYTES_MAX = new ThreadLocal<>();
@@ -107,8 +110,7 @@ public final class Documents {
         }
         PeerState made = new PeerState(SharedResources.of(peer, host, random), peerStore);
         Documents documents = new Documents(peer, host, made);
-        peer.handle(Exchange.PROTOCOL, stream -> documents.answer(stream, NeighbourSync::answer));
-        peer.handle(PROTOCOL, stream -> documents.answer(stream, NeighbourSync::answerLegacy));
+        peer.handle(PROTOCOL, documents::answer);
         InFlight.of(host).ignore(EphemeralStreams.PROTOCOL);
         peer.handle(EphemeralStreams.PROTOCOL, documents::answerEphemeral);
         host.add(made);
@@ -143,16 +145,54 @@ public final class Documents {
         return open(privateKeys(name, secret));
     }
 
-    /** Like {@link #open}, for a document without a secret: anybody who knows or guesses its name can read and edit it. */
+    /** Like {@link #open}, for a document without a secret: every peer that knows or guesses its name can read and edit it. */
     public OpenDocument openPublic(String name) {
         return open(publicKeys(name));
+    }
+
+    /**
+     * Deletes a document from this peer's store, and blocks until that is durable. Other peers keep their copies, so the content
+     * returns if the document is opened again while one of them is online.
+     *
+     * @return false if nothing was stored under this name and secret
+     * @throws IllegalStateException if the document is open
+     * @throws PeerException with {@code STORAGE} if the deletion cannot be written
+     */
+    public boolean delete(String name, String secret) {
+        return delete(privateKeys(name, secret));
+    }
+
+    /** Like {@link #delete}, for a document of {@link #openPublic}. */
+    public boolean deletePublic(String name) {
+        return delete(publicKeys(name));
+    }
+
+    private boolean delete(DocumentKeys keys) {
+        AtomicBoolean stored = new AtomicBoolean();
+        open.documents.compute(keys.id(), (id, present) -> {
+            if (present != null) {
+                throw new IllegalStateException("the document \"" + keys.name() + "\" is open; close it first");
+            }
+            open.shelves.ifPresent(shelves -> stored.set(shelves.delete(DocumentJournals.nameOf(keys))));
+            return null;
+        });
+        if (stored.get()) {
+            Pending<Boolean> durable = host.pending();
+            host.store().orElseThrow().whenDurable(durable::complete);
+            if (!durable.await(DELETION_TIMEOUT).orElse(false)) {
+                throw new PeerException(
+                        PeerException.Code.STORAGE,
+                        "the document \"" + keys.name() + "\" could not be deleted, because the store cannot be written");
+            }
+        }
+        return stored.get();
     }
 
     private DocumentKeys privateKeys(String name, String secret) {
         Objects.requireNonNull(name, "name");
         if (Objects.requireNonNull(secret, "secret").isEmpty()) {
             throw new IllegalArgumentException("the secret of the document \"" + name + "\" is empty. Pass a secret, or"
-                    + " call Documents.openPublic to admit everybody who knows the name");
+                    + " call Documents.openPublic to admit every peer that knows the name");
         }
         return DocumentKeys.of(host.eventLoop(), name, secret);
     }
@@ -198,14 +238,16 @@ public final class Documents {
                 keys,
                 problems,
                 document -> open.shelves
-                        .map(shelves -> new DocumentStore(shelves, keys, guest, document, problems))
+                        .map(shelves -> new DocumentStore(
+                                shelves, keys, guest, document, problems, open.shared.queueBytesMax()))
                         .orElse(null),
                 one -> release(keys.id(), one));
     }
 
     /**
-     * Adds a listener for human-readable reports that a document's changes cannot be stored or sent. Each reason is
-     * reported once per document. Without a listener, the reports are logged as warnings through
+     * Adds a listener for human-readable reports that a document's changes cannot be stored or sent, that its stored
+     * content is damaged, or that edits are missing. Each reason is reported once per document.
+     * Without a listener, the reports are logged as warnings through
      * {@link System#getLogger}.
      *
      * @param listener called on any thread while the document is locked; it must not block or use a document
@@ -223,13 +265,13 @@ public final class Documents {
     }
 
     /** Handles an incoming synchronization stream. */
-    private void answer(Stream stream, BiConsumer<NeighbourSync, Stream> protocol) {
+    private void answer(Stream stream) {
         OpenDocument document = requestedDocument(stream);
         if (document == null) {
             return;
         }
         try {
-            protocol.accept(document.sync(), stream);
+            document.sync().answer(stream);
         } catch (PeerException | MalformedUpdate gone) {
             // The initiator retries, or queries another peer.
             host.incrementCounter("documents-not-compared");

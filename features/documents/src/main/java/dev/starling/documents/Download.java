@@ -1,28 +1,28 @@
 package dev.starling.documents;
 
 import dev.starling.document.Document;
+import dev.starling.document.StagedUpdate;
 import dev.starling.document.Updates;
 import dev.starling.document.sync.Digest;
 import dev.starling.document.sync.IdRanges;
 import dev.starling.document.wire.ByteReader;
 import dev.starling.document.wire.MalformedUpdate;
+import dev.starling.document.wire.MalformedUpdate.DocumentFull;
 import dev.starling.documents.SyncChannel.Kind;
 import dev.starling.encoding.PeerId;
+import dev.starling.peer.PeerException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Fetches what a neighbour has and this replica lacks: first the insertions, in parts, and then the deletions. Each part is applied and
- * stored when it is complete, so a later download continues after it. The last part is applied together with the deletions, so a small
- * difference arrives as one transaction.
+ * Fetches what a neighbour has and this replica lacks: first the insertions, in parts, and then the rest of a <i>cut</i>, which is
+ * the neighbour's state at one moment. All of it is applied as one transaction, so no reader sees half of an edit. A later download
+ * from the same neighbour continues with what an interrupted one has received.
  */
 final class Download {
-    /** The number of deleted ranges that are collected before they are applied. They fit into one circuit of a limited relay. */
-    private static final int DELETIONS_MAX = 4096;
-
-    /** The number of collected ranges from which an interrupted download applies them, so that the next one gets further. */
-    private static final int DELETIONS_KEPT_MIN = 128;
+    /** An interrupted download that has received less than this starts again, from any neighbour. */
+    private static final int KEPT_BYTES_MIN = 4 << 10;
 
     private final OpenDocument document;
     private final SyncChannel channel;
@@ -30,12 +30,6 @@ final class Download {
     private final ProblemReporter problems;
     private final PeerId source;
 
-    /** The updates that have been received but not applied. */
-    private final List<byte[]> held = new ArrayList<>();
-
-    private int heldDeletions;
-    private boolean applied;
-    private boolean refused;
     private boolean progressed;
 
     Download(OpenDocument document, SyncChannel channel, Transfers transfers, ProblemReporter problems) {
@@ -58,30 +52,31 @@ final class Download {
         if (!transfers.beginDownload(source, remote.written() + remote.deleted())) {
             return SyncResult.BUSY;
         }
-        boolean finished = false;
+        StagedUpdate staged = transfers.staged(source, document.locked(StagedUpdate::new));
+        boolean resumable = false;
         try {
-            resume();
-            boolean claimed =
-                    refused || document.locked(Updates::digest).written() == remote.written() || fetchInsertions();
-            // A full document still takes deletions, because they let it shrink.
-            if (claimed) {
-                fetchDeletions(remote.deleted());
+            resume(staged);
+            if (document.locked(Updates::digest).written() != remote.written() && !fetchInsertions(staged)) {
+                transfers.releaseClaims(source);
+                resumable = staged.memoryBytes() >= KEPT_BYTES_MIN;
+                return SyncResult.BUSY;
             }
-            applyHeld();
-            finished = true;
-            return refused ? SyncResult.REFUSED : claimed ? SyncResult.COMPLETE : SyncResult.BUSY;
+            fetchCut(staged);
+            return document.applyDifference(staged) ? SyncResult.COMPLETE : SyncResult.REFUSED;
+        } catch (DocumentFull full) {
+            problems.report(ProblemReporter.Kind.FULL);
+            return SyncResult.REFUSED;
+        } catch (PeerException broken) {
+            resumable = staged.memoryBytes() >= KEPT_BYTES_MIN
+                    || transfers.partial(source).isPresent();
+            progressed &= resumable;
+            throw broken;
         } finally {
-            // A short remainder is fetched again, so that it arrives together with its deletions.
-            boolean keeps = holdsMoreThan(SyncChannel.DATA_BYTES) || heldDeletions >= DELETIONS_KEPT_MIN;
-            progressed = keeps || (progressed && (applied || held.isEmpty()));
-            transfers.endDownload(source, /* interrupted= */ !finished && progressed);
-            if (keeps) {
-                applyHeld();
-            }
+            transfers.endDownload(source, /* interrupted= */ resumable);
         }
     }
 
-    private void resume() {
+    private void resume(StagedUpdate staged) {
         PartialPart partial = transfers.partial(source).orElse(null);
         if (partial == null) {
             return;
@@ -92,15 +87,14 @@ final class Download {
         });
         ByteReader header = channel.receive(Kind.PART);
         if (SyncChannel.readLong(header) == partial.id() && header.varUint() > 0) {
-            held.add(receiveRest(partial));
-            applyHeld();
+            receiveRest(partial, staged);
         }
         transfers.forgetPartial(source);
     }
 
     /** Returns false if another download is fetching updates of the same clients. */
-    private boolean fetchInsertions() {
-        RangeQuery query = new RangeQuery(document.locked(Updates::writtenIds));
+    private boolean fetchInsertions(StagedUpdate staged) {
+        RangeQuery query = new RangeQuery(document.locked(any -> staged.writtenIds()));
         List<IdRanges> found = new ArrayList<>();
         while (!query.isDone()) {
             found.add(ask(Kind.QUERY_WRITTEN, query));
@@ -112,17 +106,17 @@ final class Download {
             return false;
         }
         // Another download or the topic may have delivered some of them in the meantime.
-        IdRanges wanted = missing.minus(document.locked(Updates::writtenIds));
+        IdRanges wanted = missing.minus(document.locked(any -> staged.writtenIds()));
         if (wanted.size() > 0) {
             channel.send(Kind.WANT, wanted::write);
-            receiveParts();
+            receiveParts(staged);
         }
         return true;
     }
 
-    private void receiveParts() {
+    private void receiveParts(StagedUpdate staged) {
         boolean more = true;
-        while (more && !refused) {
+        while (more) {
             ByteReader header = channel.receive(Kind.PART);
             PartialPart partial = new PartialPart(SyncChannel.readLong(header), header.varUint());
             more = header.u8() != 0;
@@ -136,43 +130,49 @@ final class Download {
                 problems.report(ProblemReporter.Kind.VALUE_TOO_LONG);
                 throw new MalformedUpdate("a single value exceeds the memory for downloads");
             }
-            held.add(receiveRest(partial));
-            transfers.forgetPartial(source);
+            receiveRest(partial, staged);
             if (more) {
-                applyHeld();
-                if (!refused) {
-                    channel.send(Kind.NEXT, out -> {});
-                }
+                channel.send(Kind.NEXT, out -> {});
             }
         }
     }
 
-    private byte[] receiveRest(PartialPart partial) {
+    private void receiveRest(PartialPart partial, StagedUpdate staged) {
         while (!partial.isComplete()) {
             partial.add(channel.receive(Kind.DATA).block());
             progressed = true;
         }
-        return partial.take();
+        transfers.forgetPartial(source);
+        stage(partial.take(), staged);
     }
 
-    private void fetchDeletions(long remoteFingerprint) {
-        // New items arrive marked as deleted, so a new replica needs no list of deletions once it has applied them.
-        if (applied || document.locked(Updates::digest).units() == 0 || holdsMoreThan(2 * Transfers.PART_BYTES_MAX)) {
-            applyHeld();
+    private void stage(byte[] part, StagedUpdate staged) {
+        long bytes = document.locked(any -> {
+            staged.add(part);
+            return staged.memoryBytes();
+        });
+        if (!transfers.onStaged(source, bytes)) {
+            throw new DocumentFull(bytes);
         }
-        if (document.locked(Updates::digest).deleted() == remoteFingerprint) {
-            return;
+    }
+
+    /** Fetches the insertions that the neighbour has gained during this download, and its deletions at that same moment. */
+    private void fetchCut(StagedUpdate staged) {
+        long expected = document.locked(any -> staged.deletedFingerprint());
+        channel.send(Kind.CUT, out -> SyncChannel.writeLong(out, expected));
+        ByteReader cut = channel.receive(Kind.CUT);
+        boolean deletionsDiffer = cut.u8() != 0;
+        if (cut.u8() != 0) {
+            receiveParts(staged);
         }
-        RangeQuery query = new RangeQuery(document.locked(Updates::deletedIds));
-        while (!query.isDone()) {
-            IdRanges missing = ask(Kind.QUERY_DELETED, query);
-            if (missing.size() > 0) {
-                held.add(missing.toDeletions());
-            }
-            heldDeletions += missing.size();
-            if (heldDeletions >= DELETIONS_MAX) {
-                applyHeld();
-                progressed = true;
+        if (deletionsDiffer) {
+            RangeQuery query = new RangeQuery(document.locked(any -> staged.deletedIds()));
+            while (!query.isDone()) {
+                IdRanges missing = ask(Kind.QUERY_DELETED, query);
+                if (missing.size() > 0) {
+                    stage(missing.toDeletions(), staged);
+                    progressed = true;
+                }
             }
         }
     }
@@ -180,24 +180,5 @@ final class Download {
     private IdRanges ask(Kind kind, RangeQuery query) {
         channel.send(kind, query::write);
         return query.onAnswer(channel.receive(Kind.ANSWER));
-    }
-
-    private boolean holdsMoreThan(int bytes) {
-        return held.stream().anyMatch(update -> update.length > bytes);
-    }
-
-    private void applyHeld() {
-        if (held.isEmpty()) {
-            return;
-        }
-        List<byte[]> updates = List.copyOf(held);
-        held.clear();
-        heldDeletions = 0;
-        applied = true;
-        if (!document.applyDifference(Updates.merge(updates))) {
-            refused = true;
-            // Only the first update can have insertions. A full document still takes the deletions.
-            updates.stream().skip(1).forEach(document::applyDifference);
-        }
     }
 }

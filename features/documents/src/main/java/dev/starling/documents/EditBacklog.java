@@ -3,6 +3,7 @@ package dev.starling.documents;
 import dev.starling.peer.Pending;
 import dev.starling.peer.serving.Linger;
 import dev.starling.topics.Topic;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -17,9 +18,13 @@ final class EditBacklog implements Linger.Backlog {
     private final Topic topic;
     private final Supplier<Pending<Boolean>> exchange;
     private final Supplier<Pending<Boolean>> store;
+    private final BooleanSupplier hasGroup;
     private long edits;
     private long stored;
     private boolean storing;
+    /** The last edit that the store has failed to take. */
+    private long refused;
+
     private long sent;
     private long confirmed;
     private boolean exchanging;
@@ -30,8 +35,14 @@ final class EditBacklog implements Linger.Backlog {
      *
      * @param exchange starts an exchange with any neighbour
      * @param store makes the edits durable; its result is true if they can then wait for a neighbour until the next start
+     * @param hasGroup tests whether a group's caches may take the edits even without a neighbour
      */
-    EditBacklog(Topic topic, Supplier<Pending<Boolean>> exchange, Supplier<Pending<Boolean>> store) {
+    EditBacklog(
+            Topic topic,
+            Supplier<Pending<Boolean>> exchange,
+            Supplier<Pending<Boolean>> store,
+            BooleanSupplier hasGroup) {
+        this.hasGroup = hasGroup;
         this.store = store;
         this.topic = topic;
         this.exchange = exchange;
@@ -73,18 +84,35 @@ final class EditBacklog implements Linger.Backlog {
             }
             return true;
         }
-        if (stored < edits && !storing) {
+        return stored < edits || hasGroup.getAsBoolean();
+    }
+
+    @Override
+    public synchronized long unstoredSize() {
+        return Math.min(size(), edits - stored);
+    }
+
+    @Override
+    public synchronized boolean store() {
+        if (Math.max(stored, refused) < edits && !storing) {
             storing = true;
             long edit = edits;
             store.get().onValue(durable -> onStored(edit, durable));
         }
-        return stored < edits;
+        return storing;
+    }
+
+    /** Records that all edits up to the given one are durable. */
+    synchronized void onDurable(long edit) {
+        stored = Math.max(stored, edit);
     }
 
     private synchronized void onStored(long edit, boolean durable) {
         storing = false;
         if (durable) {
-            stored = edit;
+            onDurable(edit);
+        } else {
+            refused = edit;
         }
     }
 

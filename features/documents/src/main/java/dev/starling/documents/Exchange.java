@@ -1,6 +1,5 @@
 package dev.starling.documents;
 
-import dev.starling.document.Updates;
 import dev.starling.document.sync.Digest;
 import dev.starling.document.wire.ByteReader;
 import dev.starling.document.wire.MalformedUpdate;
@@ -12,12 +11,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * One synchronization of a document with a neighbour. Both send their digests. If those differ, the replica with fewer changes downloads
  * what it lacks, and then the other one does. Data moves only on the receiver's request, so the receiver can avoid duplicates.
+ * A peer with a store confirms a state only when it is durable.
  */
 final class Exchange {
-    static final String PROTOCOL = "/starling/documents/2.0.0";
-
     /** The sender's timeout. It hears nothing while a slow link drains its buffers. */
     private static final Duration UPLOAD_TIMEOUT = Duration.ofMinutes(5);
+
+    /** How long a confirmation waits for the disk. The neighbour waits longer for it. */
+    private static final Duration STORE_TIMEOUT = Duration.ofMinutes(1);
+
+    /** @param confirmed whether the sender needs no further write to confirm this state */
+    private record Hello(Digest digest, boolean confirmed) {}
 
     private record Done(SyncResult result, Digest digest) {}
 
@@ -37,10 +41,12 @@ final class Exchange {
     /** Runs the exchange, and throws if the stream breaks or the neighbour violates the protocol. */
     SyncResult run(boolean initiator) {
         long edit = document.backlog().latest();
-        Digest local = document.locked(Updates::digest);
-        Digest remote = greet(local, initiator);
+        Hello hello = document.locked(any -> new Hello(upload.offer(), document.isConfirmable()));
+        Hello reply = greet(hello, initiator);
+        Digest local = hello.digest;
+        Digest remote = reply.digest;
         shared = local;
-        if (local.equals(remote)) {
+        if (hello.confirmed && hello.equals(reply)) {
             document.backlog().onConfirmed(edit);
             return SyncResult.COMPLETE;
         }
@@ -75,15 +81,26 @@ final class Exchange {
         return download.hasProgressed();
     }
 
-    private Digest greet(Digest local, boolean initiator) {
-        Digest remote = initiator ? null : SyncChannel.readDigest(channel.receive(Kind.HELLO));
-        channel.send(Kind.HELLO, out -> SyncChannel.writeDigest(out, local));
-        return remote != null ? remote : SyncChannel.readDigest(channel.receive(Kind.HELLO));
+    private Hello greet(Hello local, boolean initiator) {
+        Hello remote = initiator ? null : receiveHello();
+        channel.send(Kind.HELLO, out -> {
+            SyncChannel.writeDigest(out, local.digest);
+            out.u8(local.confirmed ? 1 : 0);
+        });
+        return remote != null ? remote : receiveHello();
+    }
+
+    private Hello receiveHello() {
+        ByteReader in = channel.receive(Kind.HELLO);
+        return new Hello(SyncChannel.readDigest(in), in.u8() != 0);
     }
 
     private Done download(Digest remote) {
         channel.timeout(OpenDocument.EXCHANGE_TIMEOUT);
-        Done done = new Done(download.run(remote), document.locked(Updates::digest));
+        SyncResult result = download.run(remote);
+        Digest digest = upload.offer();
+        boolean unstored = result == SyncResult.COMPLETE && !document.awaitConfirmable(STORE_TIMEOUT);
+        Done done = new Done(unstored ? SyncResult.REFUSED : result, digest);
         channel.send(Kind.DONE, out -> {
             out.u8(done.result.ordinal());
             SyncChannel.writeDigest(out, done.digest);

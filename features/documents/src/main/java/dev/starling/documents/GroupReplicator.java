@@ -3,12 +3,14 @@ package dev.starling.documents;
 import dev.starling.core.Bytes;
 import dev.starling.document.Document;
 import dev.starling.document.Snapshot;
+import dev.starling.document.StagedUpdate;
 import dev.starling.document.Updates;
 import dev.starling.document.sync.Digest;
 import dev.starling.document.sync.IdRanges;
 import dev.starling.document.wire.ByteReader;
 import dev.starling.document.wire.ByteWriter;
 import dev.starling.document.wire.MalformedUpdate;
+import dev.starling.document.wire.MalformedUpdate.DocumentFull;
 import dev.starling.identity.Hashes;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerGroup;
@@ -19,10 +21,11 @@ import dev.starling.peer.protocol.Inbox;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.retry.Backoff;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -40,13 +43,14 @@ final class GroupReplicator {
     private static final int COUNTER_REQUEST = 2;
 
     private static final int RESPONSE = 3;
-    /** A response without deletions. The requester finds those that it lacks with queries. */
+    /** A response without deletions. The requester finds those that it lacks with queries, and then applies both. */
     private static final int INSERTIONS = 4;
 
     private static final int QUERY = 5;
     private static final int ANSWER = 6;
-    /** The final byte of a request whose sender understands the three kinds above. Earlier releases ignore it. */
-    private static final int SENDS_QUERIES = 1;
+
+    /** The number of states whose deletions can be queried at one time. */
+    private static final int OFFERS_MAX = 8;
 
     /** The limit of a group message. */
     private static final int PUBLISHED_BYTES_MAX = 1 << 20;
@@ -77,7 +81,8 @@ final class GroupReplicator {
 
     private static final int EVENT_CHARS = 16;
 
-    private record Queued(byte[] update, Runnable published) {}
+    /** A response that waits for its deletions, which the responder finds by their fingerprint. */
+    private record Search(StagedUpdate staged, long fingerprint, RangeQuery query) {}
 
     /** A value that takes a pass over the document, and the state for which it is valid. */
     private record Memo<T>(Digest digest, T value) {
@@ -110,7 +115,7 @@ final class GroupReplicator {
     private @Nullable Memo<byte[]> snapshotHash;
     private @Nullable Memo<IdRanges> deletedIds;
     /** The running search for missing deletions. Only the answer with the next field's number continues it. */
-    private @Nullable RangeQuery query;
+    private @Nullable Search search;
 
     private long queryNumber;
     /** The time at which any member last published a response. */
@@ -118,8 +123,11 @@ final class GroupReplicator {
     /** The state vector for which this peer has scheduled a published response. */
     private byte @Nullable [] scheduledVector;
 
-    /** The updates of the current batch. Guarded by its own monitor. */
-    private final List<Queued> batch = new ArrayList<>();
+    /** The deletions that belong to recent responses, by their fingerprint. */
+    private final SequencedMap<Long, IdRanges> offers = new LinkedHashMap<>();
+
+    private long offeredNs;
+    private final GroupOutbox outbox;
 
     GroupReplicator(
             OpenDocument document,
@@ -127,7 +135,8 @@ final class GroupReplicator {
             ProtocolHost host,
             DocumentKeys keys,
             RandomGenerator random,
-            ProblemReporter problems) {
+            ProblemReporter problems,
+            int index) {
         this.problems = problems;
         this.document = document;
         this.group = group;
@@ -136,6 +145,8 @@ final class GroupReplicator {
         this.random = random;
         event = "document " + keys.id().hex().substring(0, EVENT_CHARS);
         eventHash = Bytes.wrap(Hashes.sha256(Bytes.utf8(event).backingArray()));
+        PublishOptions options = PublishOptions.DEFAULT.event(event);
+        outbox = new GroupOutbox(host, keys, index, batch -> group.publish(options, sealed(UPDATE, batch)), problems);
         tasks = host.inbox("group of " + keys.name(), this::run, task -> 0, ended -> {});
         subscriptions = List.of(
                 group.subscribe(event, message -> tasks.put(() -> received(message.payload(), Optional.empty()))),
@@ -151,6 +162,8 @@ final class GroupReplicator {
     private void run(Runnable task) {
         try {
             task.run();
+        } catch (DocumentFull full) {
+            problems.report(ProblemReporter.Kind.FULL);
         } catch (MalformedUpdate wrong) {
             host.incrementCounter("documents-malformed");
         } catch (PeerException notNow) {
@@ -164,13 +177,9 @@ final class GroupReplicator {
 
     /** Queues a local update, and runs {@code published} once the group has taken it. It may be called from any thread. */
     void changed(byte[] update, Runnable published) {
-        synchronized (batch) {
-            batch.add(new Queued(update, published));
-            if (batch.size() > 1) {
-                return;
-            }
+        if (outbox.add(update, published)) {
+            after(BATCH_DELAY.toNanos(), outbox::flush);
         }
-        after(BATCH_DELAY.toNanos(), this::publishBatch);
     }
 
     private void after(long delayNs, Runnable task) {
@@ -180,24 +189,14 @@ final class GroupReplicator {
                         .at(host.eventLoop().nowNs() + delayNs));
     }
 
-    private void publishBatch() {
-        List<Queued> all;
-        synchronized (batch) {
-            all = List.copyOf(batch);
-            batch.clear();
-        }
-        if (!all.isEmpty()) {
-            byte[] merged = Updates.merge(all.stream().map(Queued::update).toList());
-            group.publish(PublishOptions.DEFAULT.event(event), sealed(UPDATE, merged));
-            all.forEach(queued -> queued.published.run());
-        }
-    }
-
     /** Runs the periodic work. It is called every second, from any thread. */
     void tick(long now) {
         tasks.put(() -> {
             nowNs = now;
-            publishBatch();
+            outbox.tick();
+            if (now - offeredNs > ASK_NS) {
+                offers.clear();
+            }
             List<Bytes> members = group.peers();
             Digest digest = document.locked(Updates::digest);
             if (!digest.equals(lastDigest)
@@ -242,15 +241,25 @@ final class GroupReplicator {
             question.block(open.stateVector());
             return true;
         });
-        question.u8(SENDS_QUERIES);
         answered = false;
         group.sendUnicast(member, event, sealed(kind, question.toBytes()));
     }
 
-    private void sendQuery(Bytes member, RangeQuery running) {
+    private void onInsertions(Bytes member, long fingerprint, byte[] insertions) {
+        Search started = document.locked(open -> {
+            StagedUpdate staged = new StagedUpdate(open);
+            staged.add(insertions);
+            return new Search(staged, fingerprint, new RangeQuery(deletedIds(open)));
+        });
+        sendQuery(member, started);
+    }
+
+    private void sendQuery(Bytes member, Search running) {
+        search = running;
         ByteWriter out = new ByteWriter();
         out.varUint(++queryNumber);
-        running.write(out);
+        SyncChannel.writeLong(out, running.fingerprint);
+        running.query.write(out);
         answered = false;
         group.sendUnicast(member, event, sealed(QUERY, out.toBytes()));
     }
@@ -258,23 +267,30 @@ final class GroupReplicator {
     private void onQuery(Bytes member, ByteReader in) {
         ByteWriter out = new ByteWriter();
         out.varUint(in.varUint());
-        RangeQuery.answer(document.locked(this::deletedIds), in, out, DIRECT_BYTES_MAX / 4);
-        group.sendUnicast(member, event, sealed(ANSWER, out.toBytes()));
+        IdRanges offered = offers.get(SyncChannel.readLong(in));
+        // Without an answer, the member starts again.
+        if (offered != null) {
+            offeredNs = nowNs;
+            RangeQuery.answer(offered, in, out, DIRECT_BYTES_MAX / 4);
+            group.sendUnicast(member, event, sealed(ANSWER, out.toBytes()));
+        }
     }
 
     private void onAnswer(Bytes member, ByteReader in) {
-        RangeQuery running = query;
+        Search running = search;
         if (running == null || in.varUint() != queryNumber) {
             return;
         }
-        query = null;
-        IdRanges missing = running.onAnswer(in);
-        if (missing.size() > 0) {
-            document.applyDifference(missing.toDeletions());
-        }
-        answered = running.isDone();
-        if (!answered) {
-            query = running;
+        search = null;
+        byte[] deletions = running.query.onAnswer(in).toDeletions();
+        document.locked(any -> {
+            running.staged.add(deletions);
+            return true;
+        });
+        answered = running.query.isDone();
+        if (answered) {
+            document.applyDifference(running.staged);
+        } else {
             // Progress postpones the repetition of the request, which would start the search again.
             unanswered.isDue(false, nowNs);
             sendQuery(member, running);
@@ -301,12 +317,9 @@ final class GroupReplicator {
                 document.applyDifference(content);
             }
         } else if (from.isPresent() && (kind == REQUEST || kind == COUNTER_REQUEST)) {
-            answer(from.get(), in.block(), in.block(), in.hasMore() && in.u8() == SENDS_QUERIES, kind == REQUEST);
+            answer(from.get(), in.block(), in.block(), kind == REQUEST);
         } else if (from.isPresent() && kind == INSERTIONS) {
-            document.applyDifference(content);
-            RangeQuery started = new RangeQuery(document.locked(this::deletedIds));
-            query = started;
-            sendQuery(from.get(), started);
+            onInsertions(from.get(), SyncChannel.readLong(in), in.block());
         } else if (from.isPresent() && kind == QUERY) {
             onQuery(from.get(), in);
         } else if (from.isPresent() && kind == ANSWER) {
@@ -316,7 +329,7 @@ final class GroupReplicator {
         }
     }
 
-    private void answer(Bytes member, byte[] hash, byte[] vector, boolean sendsQueries, boolean asksBack) {
+    private void answer(Bytes member, byte[] hash, byte[] vector, boolean asksBack) {
         boolean equal = document.locked(open -> Arrays.equals(snapshotHash(open), hash));
         if (!equal && asksBack) {
             ask(member, COUNTER_REQUEST);
@@ -325,41 +338,52 @@ final class GroupReplicator {
             problems.report(ProblemReporter.Kind.TOO_LONG_FOR_GROUP);
             return;
         }
-        byte[] lacking = equal ? new byte[0] : document.locked(open -> open.encodeDiff(vector));
-        if (lacking.length <= DIRECT_BYTES_MAX) {
-            group.sendUnicast(member, event, sealed(RESPONSE, lacking));
-            return;
-        }
-        // The deletions are the same for all requesters and mostly known to them, so try a response without them.
-        byte[] written = Updates.withoutDeletions(lacking);
-        boolean brief = written.length <= DIRECT_BYTES_MAX;
-        if (brief && sendsQueries) {
-            group.sendUnicast(member, event, sealed(INSERTIONS, written));
-            return;
-        }
-        if (brief) {
-            group.sendUnicast(member, event, sealed(RESPONSE, written));
-        }
-        if (scheduledVector == null && nowNs - publishedNs >= (brief ? ASK_NS : PUBLISHED_ANSWER_NS)) {
+        byte[] direct = equal
+                ? sealed(RESPONSE, new byte[0])
+                : document.locked(open -> directResponse(open, vector)).orElse(null);
+        if (direct != null) {
+            group.sendUnicast(member, event, direct);
+        } else if (scheduledVector == null && nowNs - publishedNs >= PUBLISHED_ANSWER_NS) {
             scheduledVector = vector;
-            boolean withDeletions = !sendsQueries || lacking.length - written.length <= DIRECT_BYTES_MAX;
             double share = StrictMath.log1p(random.nextDouble() * StrictMath.expm1(DELAY_EXPONENT)) / DELAY_EXPONENT;
             long before = publishedNs;
             after((long) (share * RESPONSE_DELAY_MAX_NS), () -> {
                 if (publishedNs == before) {
-                    publishScheduledResponse(withDeletions);
+                    publishScheduledResponse();
                 }
             });
         }
     }
 
-    private void publishScheduledResponse(boolean withDeletions) {
+    /** Returns a response that fits into a direct message, if there is one. */
+    private Optional<byte[]> directResponse(Document open, byte[] vector) {
+        byte[] lacking = Updates.integratedDifference(open, vector);
+        if (lacking.length <= DIRECT_BYTES_MAX) {
+            return Optional.of(sealed(RESPONSE, lacking));
+        }
+        // The deletions are the same for all requesters and mostly known to them, so try a response without them.
+        byte[] written = Updates.withoutDeletions(lacking);
+        if (written.length > DIRECT_BYTES_MAX) {
+            return Optional.empty();
+        }
+        long fingerprint = Updates.digest(open).deleted();
+        offers.putLast(fingerprint, deletedIds(open));
+        offeredNs = nowNs;
+        if (offers.size() > OFFERS_MAX) {
+            offers.pollFirstEntry();
+        }
+        ByteWriter out = new ByteWriter();
+        SyncChannel.writeLong(out, fingerprint);
+        out.block(written);
+        return Optional.of(sealed(INSERTIONS, out.toBytes()));
+    }
+
+    private void publishScheduledResponse() {
         byte[] vector = scheduledVector;
         scheduledVector = null;
         if (vector != null) {
             publishedNs = nowNs;
-            byte[] all = document.locked(open -> open.encodeDiff(vector));
-            byte[] lacking = withDeletions ? all : Updates.withoutDeletions(all);
+            byte[] lacking = document.locked(open -> Updates.integratedDifference(open, vector));
             group.publish(PublishOptions.DEFAULT.event(event).ttl(ANSWER_LIVES), sealed(RESPONSE, lacking));
             host.incrementCounter("documents-answers-published");
         }
@@ -376,6 +400,6 @@ final class GroupReplicator {
     void close() {
         subscriptions.forEach(Subscription::close);
         tasks.close();
-        run(this::publishBatch);
+        run(outbox::close);
     }
 }

@@ -1,9 +1,11 @@
 package dev.starling.documents;
 
+import dev.starling.document.Change;
 import dev.starling.document.Delta;
 import dev.starling.document.Document;
 import dev.starling.document.SharedArray;
 import dev.starling.document.SharedType;
+import dev.starling.document.Updates;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
@@ -22,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 public final class History {
     /** The time that a message waits for its predecessors. A document requests missing updates sooner than this. */
     private static final long PREDECESSOR_TIMEOUT_NS = 5_000_000_000L;
+
+    /** The number of concurrent messages that may lie between a deleted predecessor and its successor. */
+    private static final int CONCURRENT_MAX = 32;
 
     private static final int UNREAD_MAX = 1_000_000;
     private static final int ID_CHARS_MAX = 64;
@@ -55,12 +60,20 @@ public final class History {
         this.random = random;
         this.problems = problems;
         this.nowNs = nowNs;
-        take(list.toList(), false);
-        list.observe(change -> change.delta().forEach(step -> {
-            if (step instanceof Delta.Insert insert && insert.value() instanceof List<?> values) {
-                take(values, change.isLocal());
+        take(list.toList(), 0, false);
+        list.observe(this::onChange);
+    }
+
+    private void onChange(Change change) {
+        long index = 0;
+        for (Delta step : change.delta()) {
+            if (step instanceof Delta.Retain retain) {
+                index += retain.length();
+            } else if (step instanceof Delta.Insert insert && insert.value() instanceof List<?> values) {
+                take(values, index, change.isLocal());
+                index += values.size();
             }
-        }));
+        }
     }
 
     /**
@@ -86,7 +99,8 @@ public final class History {
 
     /**
      * Returns the unread messages, which at first are all messages. {@link OpenDocument#onChange} signals that there
-     * may be more. A message whose predecessor has not arrived within five seconds is returned without it.
+     * may be more. A message whose predecessor has not arrived within five seconds is returned without it. One whose
+     * predecessor was deleted from the list does not wait.
      */
     public List<Entry> readNew() {
         return document.locked((Document open) -> {
@@ -104,8 +118,10 @@ public final class History {
      * Queues new list elements. Other programs may insert anything, so every object counts as a message, even without
      * ordering fields.
      */
-    private void take(List<?> values, boolean own) {
+    private void take(List<?> values, long firstIndex, boolean own) {
+        long next = firstIndex;
         for (Object value : values) {
+            long index = next++;
             if (!((value instanceof SharedType type ? type.toPlain() : value) instanceof Map<?, ?> map)) {
                 problems.count("no-message");
                 continue;
@@ -115,6 +131,10 @@ public final class History {
             List<String> after = fields.remove(AFTER) instanceof List<?> ids
                     ? ids.stream().filter(History::isId).map(String::valueOf).toList()
                     : List.of();
+            // A message is appended after its predecessors, and a deleted element has lost its id.
+            if (!after.stream().allMatch(order::isKnown) && Updates.followsDeletion(list, index, CONCURRENT_MAX)) {
+                after = after.stream().filter(order::isKnown).toList();
+            }
             Object id = fields.remove(ID);
             Entry entry = new Entry(isId(id) ? String.valueOf(id) : "", Collections.unmodifiableMap(fields), own);
             queue(isId(id) ? order.arrived(entry.id, after, entry, nowNs) : List.of(entry));

@@ -1,6 +1,5 @@
 package dev.starling.documents;
 
-import dev.starling.document.Updates;
 import dev.starling.document.sync.Digest;
 import dev.starling.document.wire.MalformedUpdate;
 import dev.starling.encoding.PeerId;
@@ -136,14 +135,9 @@ final class NeighbourSync {
     }
 
     private Outcome open(PeerId neighbour) {
-        try (Stream stream = peer.peer().open(neighbour, Exchange.PROTOCOL, Documents.PROTOCOL)) {
+        try (Stream stream = peer.peer().open(neighbour, Documents.PROTOCOL)) {
             stream.timeout(OpenDocument.EXCHANGE_TIMEOUT);
-            if (stream.protocol().equals(Exchange.PROTOCOL)) {
-                return exchange(stream, /* initiator= */ true);
-            }
-            stream.write(keys.id().toArray());
-            Digest before = document.locked(Updates::digest);
-            return new Outcome(legacy(stream).initiate(transfers), before);
+            return exchange(stream, /* initiator= */ true);
         } catch (PeerException | MalformedUpdate failure) {
             peer.host().incrementCounter("documents-not-compared");
             return new Outcome(SyncResult.FAILED, null);
@@ -152,29 +146,10 @@ final class NeighbourSync {
 
     // ---- incoming streams
 
-    /** Handles a stream of {@link Exchange#PROTOCOL}. */
+    /** Handles a stream of {@link Documents#PROTOCOL}. */
     void answer(Stream stream) {
         long number = begin();
         end(number, stream.connection().remote(), exchange(stream, /* initiator= */ false), /* initiated= */ false);
-    }
-
-    /** Handles a stream of {@link Documents#PROTOCOL}. */
-    void answerLegacy(Stream stream) {
-        PeerId neighbour = stream.connection().remote();
-        LegacyExchange exchange = legacy(stream);
-        byte[] vector = exchange.readRequest();
-        if (vector.length == 0) {
-            update(neighbours -> schedule.request(neighbour));
-        } else if (isRefusing(neighbour)) {
-            // An earlier release repeats a failed exchange every second.
-            stream.reset();
-        } else if (!exchange.respond(vector)) {
-            end(begin(), neighbour, new Outcome(SyncResult.REFUSED, null), /* initiated= */ false);
-        }
-    }
-
-    private LegacyExchange legacy(Stream stream) {
-        return new LegacyExchange(document, stream, keys, peer.random(), problems);
     }
 
     // ---- both directions
@@ -231,8 +206,8 @@ final class NeighbourSync {
         satisfied.forEach(waiter -> waiter.result.complete(true));
     }
 
-    private synchronized boolean isRefusing(PeerId neighbour) {
-        return schedule.isRefusing(neighbour, nowNs);
+    boolean isDownloading() {
+        return transfers.isDownloading();
     }
 
     private synchronized boolean isClosed() {

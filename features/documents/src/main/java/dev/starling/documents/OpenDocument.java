@@ -1,7 +1,9 @@
 package dev.starling.documents;
 
 import dev.starling.core.Bytes;
+import dev.starling.core.Env;
 import dev.starling.document.Document;
+import dev.starling.document.StagedUpdate;
 import dev.starling.document.Updates;
 import dev.starling.document.sync.Digest;
 import dev.starling.document.wire.MalformedUpdate;
@@ -20,9 +22,11 @@ import dev.starling.peer.serving.Linger;
 import dev.starling.peer.serving.Succession;
 import dev.starling.rooms.RoomConfig;
 import dev.starling.rooms.RoomInput;
+import dev.starling.topics.Sent;
 import dev.starling.topics.Topic;
 import dev.starling.topics.TopicMessage;
 import dev.starling.util.Callbacks;
+import dev.starling.util.Nanos;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,6 +35,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -50,6 +55,12 @@ public final class OpenDocument implements AutoCloseable {
     /** A longer update is only announced in the topic, and its receivers fetch it. */
     private static final int MESSAGE_BYTES_MAX = 48 << 10;
 
+    /** The limit of a group message, and so of an update that is worth joining from its parts. */
+    private static final int JOINED_BYTES_MAX = 1 << 20;
+
+    /** Missing edits are reported if neither a neighbour nor a group has supplied them within this time. */
+    private static final long GAP_REPORT_NS = 60 * Nanos.SECOND;
+
     private static final int CLIENT_BITS = 32;
     private static final byte UPDATE = 0;
     private static final byte ANNOUNCEMENT = 1;
@@ -59,6 +70,7 @@ public final class OpenDocument implements AutoCloseable {
         OTHERS
     }
 
+    private final SharedResources shared;
     private final ProtocolHost host;
     private final DocumentKeys keys;
     private final Predicate<OpenDocument> closed;
@@ -83,10 +95,18 @@ public final class OpenDocument implements AutoCloseable {
     private final HashRandom random;
     private final UnannouncedUpdates unannounced = new UnannouncedUpdates();
     private final Map<String, History> histories = new LinkedHashMap<>();
-    private final List<GroupReplicator> groups = new ArrayList<>();
+    private final List<GroupReplicator> groups = new CopyOnWriteArrayList<>();
 
-    /** The part of the last remote update that was new to this replica. */
-    private byte @Nullable [] lastRemoteUpdate;
+    /** What was new to this replica in the last remote update. */
+    private List<byte[]> lastRemoteParts = List.of();
+
+    /** This document's share of {@link SharedResources#documentsBytes}. */
+    private long accountedBytes;
+    /** Whether the topic has missed an update, which the neighbours must then fetch. */
+    private boolean announcementDue;
+
+    private long gapFromNs = Env.NEVER;
+    private boolean wasWriting;
 
     private long nowNs;
     private boolean stopped;
@@ -109,13 +129,15 @@ public final class OpenDocument implements AutoCloseable {
             Function<Document, @Nullable DocumentStore> storeFactory,
             Predicate<OpenDocument> closed) {
         this.problems = problems;
+        this.shared = shared;
         host = shared.host();
         ticker = shared.ticker();
         this.keys = keys;
         this.closed = closed;
         random = shared.random();
         document = new Document(random.nextLong(1L << CLIENT_BITS));
-        document.memoryBytesMax(Math.max(document.memoryBytesMax(), shared.documentBytesMax()));
+        document.redrawClientIdFrom(() -> random.nextLong(1L << CLIENT_BITS));
+        document.memoryBytesMax(shared.documentsBytesMax());
         lock = document;
         gate = new EditGate(lock);
         document.guardEdits(gate::edit);
@@ -123,7 +145,8 @@ public final class OpenDocument implements AutoCloseable {
         long empty = document.memoryBytes();
         store = storeFactory.apply(document);
         loaded = document.memoryBytes() - empty;
-        document.onUpdate(this::changed);
+        account(document.memoryBytes());
+        document.provider(new Replication());
         changes = host.inbox(
                 "changes of " + keys.name(),
                 (Boolean remote) -> Callbacks.forEach(observers, observer -> observer.accept(remote)),
@@ -131,7 +154,8 @@ public final class OpenDocument implements AutoCloseable {
                 ended -> {});
         sync = new NeighbourSync(this, shared, keys, problems, this::neighbours);
         topic = joinTopic.get();
-        backlog = new EditBacklog(topic, () -> sync.syncWithAny(/* retries= */ false), this::storeForLater);
+        backlog = new EditBacklog(
+                topic, () -> sync.syncWithAny(/* retries= */ false), this::storeForLater, () -> !groups.isEmpty());
         Linger.of(host).remove(topic);
         Linger.of(host).add(this, "document edit", " in \"" + keys.name() + "\"", backlog);
         messages = topic.subscribe(this::received);
@@ -151,7 +175,11 @@ public final class OpenDocument implements AutoCloseable {
      * except that an undo or redo forms its own. Remote updates wait meanwhile, so the function should be brief. Every
      * change counts as local; to apply an update from elsewhere, use {@link #edit(Object, Consumer)}.
      *
+     * <p>If the function throws, its edits are reverted, and no observer, store or peer learns of them.
+     *
      * <p>Return plain values. A shared type that leaves the function takes the lock for each edit, but not for reads.
+     *
+     * @throws DocumentFull if the edits would make this peer's documents grow beyond a third of the heap
      */
     public <T> T withLock(Function<? super Document, T> use) {
         List<T> result = new ArrayList<>(1);
@@ -202,10 +230,10 @@ public final class OpenDocument implements AutoCloseable {
     }
 
     /**
-     * Blocks until this replica and one neighbour have exchanged all their updates. The timeout applies once to finding
-     * a neighbour and once to the exchange.
+     * Blocks until this replica and one neighbour have exchanged all their updates, and each side with a store has made them
+     * durable. The timeout applies once to finding a neighbour and once to the exchange.
      *
-     * @return false if the time runs out, or if either side has reached its memory limit
+     * @return false if the time runs out, or if either side has reached its memory limit or cannot write its store
      */
     public boolean awaitSynced(Duration timeout) {
         if (!topic.awaitPeers(1, timeout)) {
@@ -222,39 +250,57 @@ public final class OpenDocument implements AutoCloseable {
     /**
      * Blocks until all edits so far are durable on disk. Without this call, they are written shortly afterwards.
      *
-     * @return false if the peer has no store, the document does not fit into it (see {@link Documents#onProblem}), or
-     *     the time runs out
+     * @return false if the peer has no store, the store cannot take the edits ({@link Documents#onProblem} reports
+     *     why), or the time runs out
      */
     public boolean awaitStored(Duration timeout) {
         if (store == null) {
             return false;
         }
+        if (locked(any -> store.isBehind()) && !awaitDurable(timeout)) {
+            return false;
+        }
         long losses;
+        long version;
+        long edit;
         synchronized (lock) {
             losses = store.losses();
-            store.restoreIfLost();
+            store.restore();
             if (!store.isComplete()) {
                 return false;
             }
+            version = store.beginFlush();
+            edit = backlog.latest();
         }
         if (!awaitDurable(timeout)) {
             return false;
         }
-        // The store may have noticed only during that write that its folder was removed.
-        synchronized (lock) {
-            if (store.losses() == losses) {
-                return true;
-            }
+        // The store may have noticed only during that write that its files were removed.
+        if (locked(any -> store.losses()) != losses) {
+            return awaitStored(timeout);
         }
-        return awaitStored(timeout);
+        store.onDurable(version);
+        backlog.onDurable(edit);
+        problems.reportWritten();
+        return true;
     }
 
     /** Returns whether the peer's store takes all edits. The caller holds the lock. */
     boolean isStored() {
-        return store != null && store.isComplete();
+        return store != null && (store.isComplete() || store.isBehind());
     }
 
-    /** Makes the edits durable for a close without neighbours. A group still needs the wait, because its caches take the edits. */
+    /** Returns whether this peer may confirm its present state to others: it is durable, or the peer has no store. */
+    boolean isConfirmable() {
+        return store == null || store.isDurable();
+    }
+
+    /** Blocks until this peer may confirm the state that it had at this call, and returns false if it cannot. */
+    boolean awaitConfirmable(Duration timeout) {
+        return isConfirmable() || awaitStored(timeout);
+    }
+
+    /** Makes the edits durable for a close without neighbours. */
     private Pending<Boolean> storeForLater() {
         Pending<Boolean> stored = host.pending();
         if (store == null) {
@@ -262,7 +308,7 @@ public final class OpenDocument implements AutoCloseable {
         } else {
             host.spawn("document flush", () -> {
                 try {
-                    stored.complete(locked(any -> groups.isEmpty()) && awaitStored(EXCHANGE_TIMEOUT));
+                    stored.complete(awaitStored(EXCHANGE_TIMEOUT));
                 } catch (PeerException closedMeanwhile) {
                     stored.complete(false);
                 }
@@ -274,7 +320,11 @@ public final class OpenDocument implements AutoCloseable {
     private boolean awaitDurable(Duration timeout) {
         Pending<Boolean> durable = host.pending();
         host.store().orElseThrow().whenDurable(durable::complete);
-        return durable.await(timeout).orElse(false);
+        Optional<Boolean> written = durable.await(timeout);
+        if (written.equals(Optional.of(false)) && !locked(any -> stopped)) {
+            problems.report(ProblemReporter.Kind.WRITE_FAILED);
+        }
+        return written.orElse(false);
     }
 
     /**
@@ -292,7 +342,7 @@ public final class OpenDocument implements AutoCloseable {
      * reaches. They must call this method too, and they need the secrets of both the group and the document.
      */
     public OpenDocument replicateThrough(PeerGroup group) {
-        GroupReplicator carrier = new GroupReplicator(this, group, host, keys, random, problems);
+        GroupReplicator carrier = new GroupReplicator(this, group, host, keys, random, problems, groups.size());
         synchronized (lock) {
             groups.add(carrier);
         }
@@ -319,7 +369,11 @@ public final class OpenDocument implements AutoCloseable {
                         host,
                         keys.name(),
                         random,
-                        (payload, left) -> publish(PRESENCE, payload.backingArray(), sent -> left.run()),
+                        (payload, left) -> {
+                            if (!publish(PRESENCE, payload.backingArray(), sent -> left.run())) {
+                                left.run();
+                            }
+                        },
                         ephemeral::send);
                 presence = present;
             }
@@ -329,20 +383,38 @@ public final class OpenDocument implements AutoCloseable {
 
     // ---- sending and receiving
 
-    /** Handles a local or remote update. The caller holds the lock. */
-    private void changed(byte[] update, @Nullable Object origin) {
+    /** Receives the document's changes. The document calls it under the lock. */
+    private final class Replication implements Document.Provider {
+        @Override
+        public void updated(List<byte[]> parts, @Nullable Object origin) {
+            changed(parts, origin);
+        }
+
+        @Override
+        public long memoryBytesMax(@Nullable Object origin) {
+            long others = shared.documentsBytes().get() - accountedBytes;
+            return origin instanceof DocumentStore ? Long.MAX_VALUE : shared.documentsBytesMax() - others;
+        }
+    }
+
+    private void account(long bytes) {
+        shared.documentsBytes().addAndGet(bytes - accountedBytes);
+        accountedBytes = bytes;
+    }
+
+    private void changed(List<byte[]> parts, @Nullable Object origin) {
+        account(stopped ? 0 : document.memoryBytes());
         if (store != null) {
-            store.append(update);
+            store.append(parts);
         }
         if (origin == Origin.OTHERS) {
-            lastRemoteUpdate = update;
+            lastRemoteParts = parts;
         } else {
             // A browser has its own copy of its edits.
             long edit = origin instanceof DocumentStore || (presence != null && presence.isHandlingBrowser())
                     ? 0
                     : backlog.add();
-            publish(update, edit);
-            groups.forEach(group -> group.changed(update, () -> backlog.onSent(edit)));
+            send(parts, edit);
         }
         changes.put(origin != null);
         if (presence != null) {
@@ -350,26 +422,45 @@ public final class OpenDocument implements AutoCloseable {
         }
     }
 
-    private void publish(byte[] update, long edit) {
-        boolean fits = update.length < MESSAGE_BYTES_MAX;
-        publish(fits ? UPDATE : ANNOUNCEMENT, fits ? update : new byte[0], sent -> {
-            if (fits && sent) {
-                backlog.onSent(edit);
-            }
-        });
+    /** An update that the topic cannot take is replaced by an announcement, so a fast writer needs no queue. */
+    private void send(List<byte[]> parts, long edit) {
+        boolean joinable = parts.size() == 1
+                || parts.stream().mapToLong(part -> part.length).sum() <= JOINED_BYTES_MAX;
+        byte[] update = joinable ? Updates.merge(parts) : null;
+        announcementDue |= update == null
+                || update.length >= MESSAGE_BYTES_MAX
+                || announcementDue
+                || !publish(UPDATE, update, sent -> {
+                    if (sent) {
+                        backlog.onSent(edit);
+                    }
+                });
+        announceIfDue();
+        if (update != null) {
+            groups.forEach(group -> group.changed(update, () -> backlog.onSent(edit)));
+        } else if (!groups.isEmpty()) {
+            problems.report(ProblemReporter.Kind.TOO_LONG_FOR_GROUP);
+        }
     }
 
-    private void publish(byte kind, byte[] content, Consumer<Boolean> left) {
-        if (!stopped) {
-            byte[] message = ByteBuffer.allocate(1 + content.length)
-                    .put(kind)
-                    .put(content)
-                    .array();
-            topic.publish(keys.encrypt(message, random))
-                    .toCompletionStage()
+    private void announceIfDue() {
+        announcementDue = announcementDue && !publish(ANNOUNCEMENT, new byte[0], sent -> {});
+    }
+
+    /** Returns false if the topic has no room for the message. */
+    private boolean publish(byte kind, byte[] content, Consumer<Boolean> left) {
+        if (stopped) {
+            return true;
+        }
+        byte[] message =
+                ByteBuffer.allocate(1 + content.length).put(kind).put(content).array();
+        Optional<Pending<Sent>> result = topic.tryPublish(keys.encrypt(message, random));
+        result.ifPresent(pending -> {
+            var unused = pending.toCompletionStage()
                     .whenComplete((sent, failure) ->
                             left.accept(failure == null && !sent.to().isEmpty()));
-        }
+        });
+        return result.isPresent();
     }
 
     private void received(TopicMessage message) {
@@ -382,9 +473,10 @@ public final class OpenDocument implements AutoCloseable {
         switch (opened[0]) {
             case UPDATE -> {
                 synchronized (lock) {
-                    if (apply(content)) {
+                    if (apply(() -> document.applyWhole(content, Origin.OTHERS))) {
                         unannounced.onTopicUpdate(content);
                     }
+                    lastRemoteParts = List.of();
                 }
             }
             case ANNOUNCEMENT -> sync.onAnnouncement(message.via());
@@ -405,11 +497,10 @@ public final class OpenDocument implements AutoCloseable {
     }
 
     /** Applies a remote update, and returns whether it was valid and fitted into memory. The caller holds the lock. */
-    private boolean apply(byte[] update) {
-        lastRemoteUpdate = null;
+    private boolean apply(Runnable applying) {
         long dropped = document.droppedUpdates();
         try {
-            document.apply(update, Origin.OTHERS);
+            applying.run();
             return true;
         } catch (DocumentFull full) {
             problems.report(ProblemReporter.Kind.FULL);
@@ -442,8 +533,10 @@ public final class OpenDocument implements AutoCloseable {
             }
             nowNs = now;
             if (store != null) {
-                store.restoreIfLost();
+                store.restore();
+                watchWrites(store);
             }
+            announceIfDue();
             groups.forEach(group -> group.tick(now));
             for (History history : histories.values()) {
                 if (history.tick(now)) {
@@ -458,7 +551,35 @@ public final class OpenDocument implements AutoCloseable {
             hasGap = document.hasPendingUpdates();
             spread = unannounced.isDue(now);
         }
+        watchGap(hasGap, now);
         sync.tick(now, digest, hasGap, spread);
+    }
+
+    /** Finds out why entries have waited for the disk at two ticks in a row, even if the application never calls {@link #awaitStored}. */
+    private void watchWrites(DocumentStore present) {
+        boolean writing = present.isWriting();
+        if (writing && wasWriting) {
+            host.store().orElseThrow().whenDurable(durable -> {
+                if (!durable && present.isWriting()) {
+                    problems.report(ProblemReporter.Kind.WRITE_FAILED);
+                }
+            });
+        } else if (!writing && wasWriting && present.isComplete()) {
+            problems.reportWritten();
+        }
+        wasWriting = writing;
+    }
+
+    private void watchGap(boolean hasGap, long now) {
+        if (!hasGap) {
+            gapFromNs = Env.NEVER;
+            problems.forget(ProblemReporter.Kind.EDITS_MISSING);
+        } else if (gapFromNs == Env.NEVER) {
+            gapFromNs = now;
+        } else if (now - gapFromNs >= GAP_REPORT_NS && !sync.isDownloading()) {
+            gapFromNs = now;
+            problems.report(ProblemReporter.Kind.EDITS_MISSING);
+        }
     }
 
     private List<PeerId> neighbours() {
@@ -490,12 +611,20 @@ public final class OpenDocument implements AutoCloseable {
      * @return false if the update is invalid or too large, or the document is closed
      */
     boolean applyDifference(byte[] difference) {
+        return applyFetched(() -> document.applyWhole(difference, Origin.OTHERS));
+    }
+
+    /** Like {@link #applyDifference(byte[])}, for one that has arrived in parts. */
+    boolean applyDifference(StagedUpdate difference) {
+        return applyFetched(() -> difference.commit(Origin.OTHERS));
+    }
+
+    private boolean applyFetched(Runnable applying) {
         synchronized (lock) {
-            boolean taken = !stopped && apply(difference);
-            if (taken && lastRemoteUpdate != null) {
-                unannounced.onFetched(lastRemoteUpdate, nowNs);
-            }
-            lastRemoteUpdate = null;
+            lastRemoteParts = List.of();
+            boolean taken = !stopped && apply(applying);
+            lastRemoteParts.forEach(part -> unannounced.onFetched(part, nowNs));
+            lastRemoteParts = List.of();
             return taken;
         }
     }
@@ -568,6 +697,7 @@ public final class OpenDocument implements AutoCloseable {
                 presence.close();
             }
             stopped = true;
+            account(0);
             if (store != null) {
                 store.close();
             }

@@ -63,11 +63,11 @@ final class OverflowJournal implements Journal {
     }
 
     @Override
-    public List<Bytes> entries() {
-        List<Bytes> all = new ArrayList<>(first.entries());
-        all.addAll(UpdateRecords.join(
-                overflows.stream().flatMap(one -> one.records.stream()).toList()));
-        return all;
+    public void read(Reader reader) {
+        first.read(reader);
+        UpdateRecords.join(
+                        overflows.stream().flatMap(one -> one.records.stream()).toList())
+                .forEach(reader::onEntry);
     }
 
     @Override
@@ -77,17 +77,23 @@ final class OverflowJournal implements Journal {
 
     @Override
     public boolean append(Bytes entry) {
+        return appendGroup(List.of(entry));
+    }
+
+    @Override
+    public boolean appendGroup(List<Bytes> entries) {
+        long bytes = entries.stream().mapToLong(Bytes::length).sum();
         removeObsolete();
         if (overflows.isEmpty() || replaced != null) {
-            if (first.append(entry)) {
+            if (bytes <= ShelfJournal.RECORD_BYTES_TOTAL_MAX && first.appendGroup(entries)) {
                 return true;
             }
-            if (first.shelfBytes() + entry.length() <= SNAPSHOT_BYTES_MAX) {
+            if (first.shelfBytes() + bytes <= SNAPSHOT_BYTES_MAX) {
                 return false;
             }
         }
         replaced = null;
-        UpdateRecords.split(entry).forEach(this::add);
+        entries.forEach(entry -> UpdateRecords.split(entry).forEach(this::add));
         return true;
     }
 

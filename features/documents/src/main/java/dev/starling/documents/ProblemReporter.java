@@ -29,14 +29,23 @@ final class ProblemReporter {
                         "did not store a change of",
                         "the storage quota of all browsers' rooms",
                         "raise the quota (BrowserRoomsOptions.storedBytesMax)")),
-        TOO_LONG_TO_SEND(
-                "cannot be synchronized with a peer of an earlier release, because the two differ by more than 64 MiB."
-                        + " Update that peer",
+        WRITE_FAILED(
+                "cannot be written to the disk, so its latest changes are confirmed to no peer, and are lost when this process"
+                        + " ends. Free some space, or follow the state folder's warning; writing then resumes by itself",
+                null),
+        UNREADABLE("cannot be read from the disk, so it lacks its stored content until a further attempt succeeds", null),
+        EDITS_MISSING(
+                "has received edits that depend on missing ones, and holds them back. They appear once a peer with a"
+                        + " complete copy is online",
+                null),
+        GROUP_BEHIND(
+                "has more edits than its group takes, so the oldest were not published. Members request them from this peer"
+                        + " while it is online",
                 new Limit(
-                        "document-legacy-difference",
-                        "did not synchronize",
-                        "a difference of 64 MiB with a peer of an earlier release",
-                        "update that peer")),
+                        "document-group-backlog",
+                        "did not send to a group a change of",
+                        "8 MiB of edits that wait for the group",
+                        "edit more slowly, or connect the members through libp2p")),
         TOO_LONG_FOR_GROUP(
                 "has a change that exceeds a group's limit of 1 MiB, so only peers with a libp2p connection receive it",
                 new Limit(
@@ -45,7 +54,8 @@ final class ProblemReporter {
                         "1 MiB for a group message",
                         "connect the members through libp2p")),
         FULL(
-                "has reached its memory limit (memoryBytesMax), so remote changes are refused. Delete content, or raise that limit",
+                "has reached its memory limit (memoryBytesMax), so remote changes are refused. Delete content, or give the JVM a"
+                        + " larger heap (-Xmx)",
                 new Limit(
                         "document-memory",
                         "refused a remote change of",
@@ -80,7 +90,11 @@ final class ProblemReporter {
                         "skipped a message of",
                         "1,000,000 unread messages",
                         "read them sooner (History.readNew)")),
-        DAMAGED("was damaged in the store, so some changes are missing until a peer that has them connects", null);
+        REPAIRED("was damaged in the store, and has been repaired without a loss. Check the disk", null),
+        DAMAGED(
+                "was damaged in the store, so some changes are missing until a peer that has them connects. The state folder"
+                        + " keeps a copy of the damaged file",
+                null);
 
         /** The report for the application, or null if nothing is lost. */
         private final @Nullable String text;
@@ -137,6 +151,19 @@ final class ProblemReporter {
             listener.accept(
                     "the document \"" + name + "\" is stored again, including all changes made in the meantime");
         }
+    }
+
+    /** Records that the disk has taken all changes. */
+    void reportWritten() {
+        if (forget(Kind.WRITE_FAILED)) {
+            listener.accept(
+                    "the document \"" + name + "\" is stored again, including all changes made in the meantime");
+        }
+    }
+
+    /** Lets the next occurrence of a problem be reported again, and returns whether it had been reported. */
+    synchronized boolean forget(Kind kind) {
+        return reported.remove(kind);
     }
 
     /** Reports that a journal that could not be read at first has been loaded. */

@@ -3,6 +3,7 @@ package dev.starling.documents;
 import dev.starling.peer.Peer;
 import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.protocol.ProtocolHost;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** The resources that all documents of one peer share. */
 record SharedResources(
@@ -12,7 +13,11 @@ record SharedResources(
         Ticker ticker,
         ExchangeQueue exchanges,
         Transfers.Memory partMemory,
-        EphemeralStreams.Slots ephemeralSlots) {
+        EphemeralStreams.Slots ephemeralSlots,
+        AtomicLong documentsBytes) {
+    /** The documents get one part of the heap. A snapshot or a download needs as much again. */
+    private static final int HEAP_PARTS = 3;
+
     static SharedResources of(Peer peer, ProtocolHost host, HashRandom random) {
         HeapBudgets budgets = HeapBudgets.of(host);
         return new SharedResources(
@@ -22,12 +27,21 @@ record SharedResources(
                 new Ticker(host.eventLoop()),
                 new ExchangeQueue(host),
                 // A value exists up to three times while it is joined and applied.
-                new Transfers.Memory(budgets.limitBytes(HeapBudgets.Use.MESSAGES) / 4, budgets.heapBytes() / 4),
-                new EphemeralStreams.Slots());
+                new Transfers.Memory(
+                        budgets.limitBytes(HeapBudgets.Use.MESSAGES) / 4,
+                        budgets.heapBytes() / 4,
+                        budgets.heapBytes() / HEAP_PARTS),
+                new EphemeralStreams.Slots(),
+                new AtomicLong());
     }
 
-    /** Returns the memory to which remote updates may raise one document, unless its own default is higher. */
-    long documentBytesMax() {
-        return HeapBudgets.of(host).heapBytes() / 2;
+    /** Returns the limit for {@link #documentsBytes}, the memory use of all open documents. */
+    long documentsBytesMax() {
+        return HeapBudgets.of(host).heapBytes() / HEAP_PARTS;
+    }
+
+    /** Returns the size of one document's updates that may wait in memory for the disk. */
+    long queueBytesMax() {
+        return HeapBudgets.of(host).heapBytes() / 16;
     }
 }

@@ -44,16 +44,47 @@ final class ShelfJournal implements Journal {
     }
 
     @Override
-    public List<Bytes> entries() {
-        List<Bytes> all = new ArrayList<>();
+    public void read(Reader reader) {
+        if (shelf instanceof PartialLoad.OfRecords load && load.isDamaged()) {
+            reader.onDamage(/* repaired= */ false);
+        }
         if (!shelf.readBlob().isEmpty()) {
-            all.add(shelf.readBlob());
+            reader.onEntry(shelf.readBlob());
         }
-        all.addAll(UpdateRecords.join(records));
+        UpdateRecords.join(records).forEach(reader::onEntry);
         if (shelf instanceof Source source) {
-            all.addAll(source.journal().entries());
+            source.journal().read(reader);
         }
-        return all;
+    }
+
+    @Override
+    public boolean takesGroups() {
+        return shelf instanceof Source source && source.journal().takesGroups();
+    }
+
+    @Override
+    public boolean appendGroup(List<Bytes> entries) {
+        return shelf instanceof Source source
+                ? source.journal().appendGroup(entries)
+                : Journal.super.appendGroup(entries);
+    }
+
+    @Override
+    public void replaceByGroup(List<Bytes> entries) {
+        ((Source) shelf).journal().replaceByGroup(entries);
+        removeFormat1(entries.isEmpty());
+    }
+
+    @Override
+    public long queuedBytes() {
+        return shelf instanceof Source source ? source.journal().queuedBytes() : 0;
+    }
+
+    @Override
+    public void verify() {
+        if (shelf instanceof Source source) {
+            source.journal().verify();
+        }
     }
 
     @Override
@@ -83,24 +114,31 @@ final class ShelfJournal implements Journal {
     @Override
     public boolean replace(Bytes entry) {
         if (shelf instanceof Source source) {
-            // The store makes the journal durable before the changes that follow it.
             source.journal().replace(entry);
-            if (isIncomplete()) {
-                // The entry lacks format 1 data, which stays until the document is opened again.
-                return true;
-            }
-            if (entry.isEmpty() || !shelf.readBlob().isEmpty() || !records.isEmpty()) {
-                shelf.writeBlob(Bytes.EMPTY);
-            }
+            removeFormat1(entry.isEmpty());
         } else if (entry.length() <= ProtocolStore.BLOB_BYTES_MAX) {
             shelf.writeBlob(entry);
+            removeRecords();
         } else {
             return false;
         }
+        return true;
+    }
+
+    /** The store makes the journal durable before these changes. Data that could not be read stays until the next start. */
+    private void removeFormat1(boolean deleting) {
+        if (!isIncomplete()) {
+            if (deleting || !shelf.readBlob().isEmpty() || !records.isEmpty()) {
+                shelf.writeBlob(Bytes.EMPTY);
+            }
+            removeRecords();
+        }
+    }
+
+    private void removeRecords() {
         records.forEach(shelf::remove);
         records.clear();
         recordBytes = 0;
-        return true;
     }
 
     @Override

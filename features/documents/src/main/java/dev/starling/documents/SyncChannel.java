@@ -26,7 +26,8 @@ final class SyncChannel {
         RESUME,
         PART,
         DATA,
-        DONE
+        DONE,
+        CUT
     }
 
     record Message(Kind kind, ByteReader in) {}

@@ -6,7 +6,7 @@ enum SyncResult {
     COMPLETE,
     /** The receiver is already downloading the same updates. */
     BUSY,
-    /** The updates are invalid or exceed a limit, so an early repetition would only waste them again. */
+    /** The updates are invalid, exceed a limit or cannot be stored, so an early repetition would only waste them again. */
     REFUSED,
     /** The stream broke after data had moved. */
     INTERRUPTED,

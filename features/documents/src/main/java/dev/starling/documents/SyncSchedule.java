@@ -139,12 +139,6 @@ final class SyncSchedule {
         return due;
     }
 
-    /** Returns whether a difference was refused so recently that another attempt would be wasted. */
-    boolean isRefusing(PeerId peer, long nowNs) {
-        Neighbour neighbour = neighbours.get(peer);
-        return neighbour != null && neighbour.refusals > 0 && nowNs < neighbour.notBeforeNs;
-    }
-
     /** Records the end of an exchange that {@link #takeDue} has started. */
     void onEnded(PeerId peer) {
         Neighbour neighbour = neighbours.get(peer);

@@ -3,6 +3,7 @@ package dev.starling.documents;
 import static dev.starling.util.Nanos.SECOND;
 
 import dev.starling.core.Env;
+import dev.starling.document.StagedUpdate;
 import dev.starling.encoding.PeerId;
 import java.util.Collection;
 import java.util.Collections;
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state of one document's transfers that outlives a stream, by neighbour. A download claims the clients whose updates it fetches, so
- * that no other download fetches them too. Both sides keep the part that was in flight, so that it can be resumed. This class is thread-safe.
+ * that no other download fetches them too. It keeps what it has received until that is complete, and both sides keep the part that
+ * was in flight, so that it can be resumed. This class is thread-safe.
  */
 final class Transfers {
     static final int PART_BYTES_MAX = 1 << 20;
@@ -41,9 +43,13 @@ final class Transfers {
         private final long sentBytesMax;
         private final long oversizedBytesMax;
         private final AtomicInteger parts = new AtomicInteger();
+        private final long stagedBytesMax;
         private long oversizedBytes;
+        private long stagedBytes;
 
-        Memory(long sentBytesMax, long oversizedBytesMax) {
+        /** @param stagedBytesMax the limit for all that incomplete downloads have received */
+        Memory(long sentBytesMax, long oversizedBytesMax, long stagedBytesMax) {
+            this.stagedBytesMax = stagedBytesMax;
             this.sentBytesMax = sentBytesMax;
             this.oversizedBytesMax = oversizedBytesMax;
         }
@@ -58,6 +64,11 @@ final class Transfers {
             oversizedBytes -= charge(part);
         }
 
+        private synchronized boolean stage(long more) {
+            stagedBytes += more;
+            return stagedBytes <= stagedBytesMax;
+        }
+
         private static long charge(PartialPart part) {
             return part.length() > 2 * PART_BYTES_MAX ? part.length() : 0;
         }
@@ -70,6 +81,11 @@ final class Transfers {
 
         @Nullable
         PartialPart partial;
+
+        @Nullable
+        StagedUpdate staged;
+
+        long stagedBytes;
     }
 
     /** A part does not expire while it is being sent. */
@@ -125,9 +141,44 @@ final class Transfers {
         Inbound download = running(source);
         download.running = false;
         download.endedNs = nowNs;
+        if (!interrupted) {
+            discardStaged(download);
+        }
         if (!interrupted && download.partial == null) {
             inbound.remove(source);
         }
+    }
+
+    /** Gives up the claims of a running download that has to wait for another one. */
+    synchronized void releaseClaims(PeerId source) {
+        running(source).claims.clear();
+    }
+
+    /** Returns what interrupted downloads from this source have received, or else {@code empty}. */
+    synchronized StagedUpdate staged(PeerId source, StagedUpdate empty) {
+        Inbound download = running(source);
+        if (download.staged == null) {
+            download.staged = empty;
+        }
+        return download.staged;
+    }
+
+    /** Records the memory use of a download's staged update, and returns whether the peer has that memory. */
+    synchronized boolean onStaged(PeerId source, long bytes) {
+        Inbound download = running(source);
+        long more = closed ? 0 : bytes - download.stagedBytes;
+        download.stagedBytes += more;
+        return memory.stage(more);
+    }
+
+    private void discardStaged(Inbound download) {
+        memory.stage(-download.stagedBytes);
+        download.stagedBytes = 0;
+        download.staged = null;
+    }
+
+    synchronized boolean isDownloading() {
+        return inbound.values().stream().anyMatch(download -> download.running);
     }
 
     synchronized Optional<PartialPart> partial(PeerId source) {
@@ -204,6 +255,7 @@ final class Transfers {
         }
         Predicate<Inbound> expired = download -> !download.running && now - download.endedNs > PART_NS;
         inbound.values().stream().filter(expired).forEach(this::discardPartial);
+        inbound.values().stream().filter(expired).forEach(this::discardStaged);
         inbound.values().removeIf(expired);
         inbound.values().stream()
                 .filter(download -> !download.running && now - download.endedNs > CLAIM_NS)
@@ -216,6 +268,7 @@ final class Transfers {
     synchronized void close() {
         closed = true;
         inbound.values().forEach(this::discardPartial);
+        inbound.values().forEach(this::discardStaged);
         memory.parts.addAndGet(-outbound.size());
         outbound.clear();
     }

@@ -1,12 +1,15 @@
 package dev.starling.documents;
 
 import dev.starling.document.Updates;
+import dev.starling.document.sync.Digest;
 import dev.starling.document.sync.IdRanges;
 import dev.starling.document.sync.PartSource;
 import dev.starling.document.wire.ByteReader;
 import dev.starling.document.wire.MalformedUpdate;
 import dev.starling.documents.SyncChannel.Kind;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the requests of a neighbour's {@link Download}. */
@@ -15,9 +18,13 @@ final class Upload {
     private final SyncChannel channel;
     private final Transfers transfers;
 
-    // The answers to all queries of one download come from the same sets.
-    private @Nullable IdRanges written;
+    /** The insertions of the state whose digest the neighbour has got. */
+    private IdRanges written = new IdRanges.Builder().build();
+    /** The deletions of the cut, if the neighbour has other ones. */
     private @Nullable IdRanges deleted;
+    /** The insertions of the cut beyond {@link #written}. */
+    private final Deque<byte[]> tail = new ArrayDeque<>(0);
+
     private @Nullable PartSource parts;
     private boolean hasSent;
 
@@ -25,6 +32,14 @@ final class Upload {
         this.document = document;
         this.channel = channel;
         this.transfers = transfers;
+    }
+
+    /** Returns the digest of the present state, whose insertions the neighbour's queries then refer to. */
+    Digest offer() {
+        return document.locked(open -> {
+            written = Updates.writtenIds(open);
+            return Updates.digest(open);
+        });
     }
 
     /** Serves requests until the neighbour sends {@link Kind#DONE}, and returns the content of that message. */
@@ -43,12 +58,12 @@ final class Upload {
             SyncChannel.Message request = channel.receive();
             ByteReader in = request.in();
             switch (request.kind()) {
-                case QUERY_WRITTEN -> {
-                    written = written != null ? written : document.locked(Updates::writtenIds);
-                    answer(written, in);
-                }
+                case QUERY_WRITTEN -> answer(written, in);
+                case CUT -> cut(SyncChannel.readLong(in));
                 case QUERY_DELETED -> {
-                    deleted = deleted != null ? deleted : document.locked(Updates::deletedIds);
+                    if (deleted == null) {
+                        throw new MalformedUpdate("the peer queried deletions without a cut that has other ones");
+                    }
                     answer(deleted, in);
                 }
                 case WANT -> {
@@ -70,11 +85,35 @@ final class Upload {
         }
     }
 
+    /** Fixes the state that the neighbour will show. Parts that were sent earlier contain no deletion that it lacks. */
+    private void cut(long deletedFingerprint) {
+        int bytesMax = transfers.partBytes();
+        tail.clear();
+        boolean deletionsDiffer = document.locked(open -> {
+            tail.addAll(Updates.inParts(open, Updates.writtenIds(open).minus(written))
+                    .rest(bytesMax));
+            deleted = Updates.digest(open).deleted() == deletedFingerprint ? null : Updates.deletedIds(open);
+            return deleted != null;
+        });
+        channel.send(Kind.CUT, out -> {
+            out.u8(deletionsDiffer ? 1 : 0);
+            out.u8(tail.isEmpty() ? 0 : 1);
+        });
+        if (!tail.isEmpty()) {
+            sendNextPart();
+        }
+    }
+
     private void answer(IdRanges set, ByteReader query) {
         channel.send(Kind.ANSWER, out -> RangeQuery.answer(set, query, out, SyncChannel.DATA_BYTES));
     }
 
     private void sendNextPart() {
+        if (!tail.isEmpty()) {
+            Transfers.Part next = transfers.keepSent(channel.remote(), tail.removeFirst());
+            send(next, 0, !tail.isEmpty());
+            return;
+        }
         PartSource source = parts;
         if (source == null) {
             throw new MalformedUpdate("the peer requested a part before it named the updates");

@@ -13,6 +13,9 @@ public sealed interface RoomInput {
     /** A browser has sent a binary message. */
     record Said(long visitor, Bytes message) implements RoomInput {}
 
+    /** The response to a browser's SyncStep1 has to wait for the store. The browser gets the updates that it lacks meanwhile. */
+    record Unconfirmed(long visitor, Bytes request) implements RoomInput {}
+
     /** A browser's connection has ended. */
     record Left(long visitor) implements RoomInput {}
 

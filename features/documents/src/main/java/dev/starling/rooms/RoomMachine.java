@@ -143,6 +143,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
                     onBrowserMessage(from, message, env);
                 }
             }
+            case RoomInput.Unconfirmed(long visitor, Bytes request) -> sendAsUpdate(visitor, request, env);
             case RoomInput.Left(long visitor) -> left(visitor, env);
             case RoomInput.Shown shown -> {
                 reports.onActivity(env.nowNs());
@@ -249,7 +250,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
             refuse(RoomRefusal.DOCUMENT_TOO_LONG, env);
             dismiss(from, TOO_LONG, "the document is full: " + full.getMessage(), env);
         } catch (MalformedUpdate wrong) {
-            // As with y-websocket's own server, the connection stays open and the part before the error applies.
+            // As with y-websocket's own server, the connection stays open.
             refuse(RoomRefusal.MALFORMED, env);
         }
     }
@@ -272,6 +273,21 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
                     .ifPresent(answer -> send(from, RoomMessages.message(SYNC, answer), env));
         } finally {
             releasing = false;
+        }
+    }
+
+    /** Sends the content of a SyncStep2 in a message that confirms nothing. */
+    private void sendAsUpdate(long visitor, Bytes request, Env<? super RoomOutput> env) {
+        Visitor to = visitors.get(visitor);
+        if (to != null) {
+            try {
+                ByteReader in = new ByteReader(request.backingArray());
+                in.varUint();
+                in.varUint();
+                send(to, RoomMessages.message(SYNC, SyncMessages.update(document.encodeDiff(in.block()))), env);
+            } catch (MalformedUpdate wrong) {
+                refuse(RoomRefusal.MALFORMED, env);
+            }
         }
     }
 

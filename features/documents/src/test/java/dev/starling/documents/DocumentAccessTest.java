@@ -29,9 +29,9 @@ class DocumentAccessTest {
     void a_public_document_is_shared_by_name_and_apart_from_private_ones() {
         Documents.on(first).openPublic("plan").edit(plan -> plan.text("t").insert(0, "for all"));
         Documents.on(first).open("plan", "secret").edit(plan -> plan.text("t").insert(0, "for us"));
-        Peer stranger = world.peer(
+        Peer visitor = world.peer(
                 options -> options.bootstrap(first.addresses().getFirst().toString()));
-        OpenDocument copy = Documents.on(stranger).openPublic("plan");
+        OpenDocument copy = Documents.on(visitor).openPublic("plan");
 
         assertThat(copy.awaitSynced(Duration.ofSeconds(10))).isTrue();
         assertThat(copy.<String>withLock(plan -> plan.text("t").toString())).isEqualTo("for all");

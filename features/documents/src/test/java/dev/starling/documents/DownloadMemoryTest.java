@@ -14,7 +14,7 @@ class DownloadMemoryTest {
 
     private final SplittableRandom random = new SplittableRandom(1);
     private final PeerId source = Identity.generate(random).peerId();
-    private final Transfers.Memory memory = new Transfers.Memory(MIB, 10 * MIB);
+    private final Transfers.Memory memory = new Transfers.Memory(MIB, 10 * MIB, 10 * MIB);
     private final Transfers first = downloading();
     private final Transfers second = downloading();
 

@@ -176,20 +176,19 @@ class DocumentCostTest {
 
     @Test
     @Tag("slow")
-    void a_download_of_one_long_text_resumes_after_a_crash() {
+    void a_crash_during_the_download_of_one_long_text_leaves_none_of_it() {
         world.bandwidth(8_000_000, 64_000);
         OpenDocument original = open(peer());
         original.edit(open -> open.text("text").insert(0, "x".repeat(6 * MIB)));
         MemoryStore store = new MemoryStore();
         Peer ben = peer(NatKind.OPEN, options -> options.store(store));
         OpenDocument copy = open(ben);
-        await(() -> copy.withLock(open -> open.text("text").length()) >= 4 * MIB, ofMinutes(1));
+        await(() -> traffic(ben) >= 4 * MIB, ofMinutes(1));
         assertThat(copy.awaitStored(ofSeconds(1))).isTrue();
-        Peer restarted = world.restart(world.crash(ben));
+        OpenDocument restarted = open(world.restart(world.crash(ben)));
 
-        awaitEqual(original, open(restarted), ofMinutes(2));
-
-        assertThat(traffic(restarted)).isLessThan(3L * MIB);
+        assertThat(restarted.<Integer>withLock(open -> open.text("text").length())).isZero();
+        awaitEqual(original, restarted, ofMinutes(2));
     }
 
     @Test

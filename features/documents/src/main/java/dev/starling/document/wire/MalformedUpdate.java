@@ -1,6 +1,6 @@
 package dev.starling.document.wire;
 
-/** Thrown for an invalid update or message. As in Yjs, the part before the error may already have been applied. */
+/** Thrown for an invalid update or message. A document applies no part of such an update. */
 public sealed class MalformedUpdate extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 
@@ -8,7 +8,7 @@ public sealed class MalformedUpdate extends IllegalArgumentException {
         super(reason);
     }
 
-    /** Thrown for an update that would make a document exceed its memory limit. */
+    /** Thrown for an update or an edit that would make a document exceed its memory limit. */
     public static final class DocumentFull extends MalformedUpdate {
         private static final long serialVersionUID = 1;
 
@@ -18,7 +18,9 @@ public sealed class MalformedUpdate extends IllegalArgumentException {
          * @param weightMax the memory limit in bytes
          */
         public DocumentFull(long weightMax) {
-            super("the document would take more than " + weightMax + " bytes of memory");
+            super("the document would take more than " + weightMax
+                    + " bytes of memory; delete content, or raise the limit (Document.memoryBytesMax, and -Xmx for an"
+                    + " OpenDocument)");
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.starling.peer.journal;
 
 import dev.starling.core.Bytes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,8 +18,28 @@ public interface Journal {
         Journal journal();
     }
 
+    /** The receiver of a journal's content. */
+    @FunctionalInterface
+    interface Reader {
+        void onEntry(Bytes entry);
+
+        /**
+         * Called before the entries if the stored data is damaged. The store keeps a copy of it.
+         *
+         * @param repaired whether all entries could be restored
+         */
+        default void onDamage(boolean repaired) {}
+    }
+
+    /** Passes all entries to a reader, oldest first, and holds only one at a time. May block while it reads a disk. */
+    void read(Reader reader);
+
     /** Returns all entries, oldest first. May block while it reads a disk. */
-    List<Bytes> entries();
+    default List<Bytes> entries() {
+        List<Bytes> all = new ArrayList<>();
+        read(all::add);
+        return all;
+    }
 
     /** Returns whether there are no entries. May block. */
     boolean isEmpty();
@@ -37,6 +58,29 @@ public interface Journal {
      */
     boolean replace(Bytes entry);
 
+    /** Like {@link #append}, for several entries. If the journal {@link #takesGroups}, a crash leaves all or none of them. */
+    default boolean appendGroup(List<Bytes> entries) {
+        return entries.stream().allMatch(this::append);
+    }
+
+    /** Returns whether this journal writes several entries atomically, and without a limit. */
+    default boolean takesGroups() {
+        return false;
+    }
+
+    /** Like {@link #replace}, for a journal that {@link #takesGroups}. */
+    default void replaceByGroup(List<Bytes> entries) {
+        throw new UnsupportedOperationException("this journal takes no groups");
+    }
+
+    /** Returns the size of the entries that wait in memory for the disk, or 0 if that is unknown. It may be called on any thread. */
+    default long queuedBytes() {
+        return 0;
+    }
+
+    /** Makes the next commit check that the stored entries still exist and are durable, even if there is nothing to write. */
+    default void verify() {}
+
     /** Returns whether stored entries have vanished, so that the caller must {@link #replace} the content. */
     default boolean isLost() {
         return false;
@@ -47,7 +91,7 @@ public interface Journal {
         return 0;
     }
 
-    /** Returns whether {@link #entries} has left entries out because it could not read them. They survive a {@link #replace}. */
+    /** Returns whether {@link #read} has left entries out because it could not read them. They survive a {@link #replace}. */
     default boolean hasUnread() {
         return false;
     }

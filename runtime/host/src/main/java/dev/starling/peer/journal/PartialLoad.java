@@ -20,5 +20,10 @@ public final class PartialLoad {
     /** A {@code ProtocolStore} that continues without the content that it could not read. */
     public interface OfRecords {
         boolean isIncomplete();
+
+        /** Returns whether the blob or some records were left out because they are damaged. */
+        default boolean isDamaged() {
+            return false;
+        }
     }
 }

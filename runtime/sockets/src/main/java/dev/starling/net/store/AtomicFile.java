@@ -43,21 +43,46 @@ final class AtomicFile {
         return folder.read(name, bytesMax);
     }
 
+    /** Writes the content of a new file. */
+    interface Content {
+        void writeTo(LogFile file) throws IOException;
+    }
+
     void replace(byte[] bytes) throws IOException {
+        replace(file -> file.write(ByteBuffer.wrap(bytes), 0));
+    }
+
+    void replace(Content content) throws IOException {
         String next = name + ".new";
         try (LogFile file = folder.open(next)) {
             file.truncate(0);
-            file.write(ByteBuffer.wrap(bytes), 0);
+            content.writeTo(file);
             file.force();
+        } catch (IOException e) {
+            if (StorageProblem.of(e) == StorageProblem.FULL || StorageProblem.of(e) == StorageProblem.QUOTA) {
+                // The incomplete file would take the last space from smaller writes.
+                folder.delete(next);
+            }
+            throw e;
         }
         folder.rename(next, name);
         folder.force();
     }
 
+    /** Returns a name for the damaged file that no earlier damaged file has. */
+    String damagedName() throws IOException {
+        Set<String> names = folder.names();
+        String aside = name + ".damaged";
+        for (int number = 2; names.contains(aside); number++) {
+            aside = name + ".damaged-" + number;
+        }
+        return aside;
+    }
+
     /** Renames a damaged file, and returns a clause that describes the outcome. */
     String moveAside() {
-        String aside = name + ".damaged";
         try {
+            String aside = damagedName();
             folder.rename(name, aside);
             return "it is kept as " + aside;
         } catch (IOException e) {

@@ -116,15 +116,25 @@ final class DiskFolder implements LogFolder {
         return names;
     }
 
-    /** An interrupt closes a channel, which callers would take for an unreadable file. It is therefore deferred until the file is read. */
+    @Override
+    public long size(String name) throws IOException {
+        return Files.size(root.resolve(name));
+    }
+
     @Override
     public byte[] read(String name, int bytesMax) throws IOException {
+        return read(name, 0, bytesMax);
+    }
+
+    /** An interrupt closes a channel, which callers would take for an unreadable file. It is therefore deferred until the file is read. */
+    @Override
+    public byte[] read(String name, long position, int bytesMax) throws IOException {
         boolean interrupted = false;
         try {
             while (true) {
                 interrupted |= Thread.interrupted();
                 try {
-                    return readOnce(name, bytesMax);
+                    return readOnce(name, position, bytesMax);
                 } catch (ClosedByInterruptException again) {
                     interrupted = true;
                 }
@@ -136,10 +146,13 @@ final class DiskFolder implements LogFolder {
         }
     }
 
-    private byte[] readOnce(String name, int bytesMax) throws IOException {
+    private byte[] readOnce(String name, long position, int bytesMax) throws IOException {
         try (SeekableByteChannel channel = Files.newByteChannel(root.resolve(name))) {
             watch.add(root.resolve(name));
-            ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(bytesMax, channel.size()));
+            ByteBuffer bytes = ByteBuffer.allocate(Math.clamp(channel.size() - position, 0, bytesMax));
+            if (position > 0) {
+                channel.position(position);
+            }
             while (bytes.hasRemaining()) {
                 int count = channel.read(nextSlice(bytes));
                 if (count < 0) {

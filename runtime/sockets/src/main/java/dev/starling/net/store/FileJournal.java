@@ -1,42 +1,52 @@
 package dev.starling.net.store;
 
 import dev.starling.core.Bytes;
+import dev.starling.net.store.JournalFormat.Frame;
+import dev.starling.net.store.JournalFormat.Layout;
 import dev.starling.peer.journal.Journal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A journal in the file {@code journal} of a shelf's folder ({@link JournalFormat}). Its user changes it from any thread, and the store's
- * thread writes. Entries stay in memory until they are durable, so a failed write loses none.
+ * A journal in the file {@code journal} of a shelf's folder ({@link JournalFormat}, {@link JournalParity}). Its user changes it from any
+ * thread, and the store's thread writes. Entries stay in memory until they are durable, so a failed write loses none.
  */
 final class FileJournal implements Journal {
     private static final String NAME = "journal";
-    private static final int FILE_BYTES_MAX = Integer.MAX_VALUE - 8;
     private static final long UNKNOWN = -1;
 
     private final LogFolder folder;
+    private final JournalParity parity;
     private final Runnable changed;
     private final Consumer<? super String> warnings;
 
-    /** Guards the file and the next three fields. It is taken before {@link #lock}. */
+    /** Guards the file and the next five fields. It is taken before {@link #lock}. */
     private final ReentrantLock fileLock = new ReentrantLock();
     /** The file offset of the next frame. */
     private long length = UNKNOWN;
     /** Whether the folder's entry for the file is known to be durable. */
     private boolean linked;
-    /** Whether the file has damage, so that it must be copied aside before it is replaced. */
-    private boolean damaged;
+    /** The length up to which the parity covers the file. */
+    private long covered;
+    /** The file's damage, with the repaired blocks by position, until the file has been mended or replaced. */
+    private @Nullable Map<Long, byte[]> damage;
+    /** Whether the damaged file has been copied aside. */
+    private boolean preserved;
 
     /** Guards the remaining fields. It is never held during I/O. */
     private final ReentrantLock lock = new ReentrantLock();
 
-    private final List<Bytes> queued = new ArrayList<>();
+    private final List<Frame> queued = new ArrayList<>();
+    private volatile long queuedBytes;
+    private boolean verifying;
     /** Whether the queued entries replace the file's instead of following them. */
     private boolean replacing;
 
@@ -54,18 +64,29 @@ final class FileJournal implements Journal {
      */
     FileJournal(LogFolder folder, Runnable changed, Consumer<? super String> warnings) {
         this.folder = folder;
+        parity = new JournalParity(folder, NAME);
         this.changed = changed;
         this.warnings = warnings;
     }
 
     @Override
-    public List<Bytes> entries() {
+    public void read(Reader reader) {
         fileLock.lock();
         try {
-            List<Bytes> all = new ArrayList<>();
+            boolean replaced;
+            List<Frame> unwritten;
+            lock.lock();
+            try {
+                replaced = replacing;
+                unwritten = List.copyOf(queued);
+            } finally {
+                lock.unlock();
+            }
             boolean readable = true;
             try {
-                all.addAll(read());
+                if (!replaced) {
+                    readFile(reader);
+                }
             } catch (IOException e) {
                 readable = false;
                 warnings.accept("cannot read " + path() + ": " + StorageProblem.reason(e)
@@ -74,14 +95,10 @@ final class FileJournal implements Journal {
             lock.lock();
             try {
                 unread = !readable;
-                if (replacing) {
-                    all.clear();
-                }
-                all.addAll(queued);
-                return all;
             } finally {
                 lock.unlock();
             }
+            unwritten.forEach(frame -> reader.onEntry(frame.entry()));
         } finally {
             fileLock.unlock();
         }
@@ -101,7 +118,9 @@ final class FileJournal implements Journal {
     public Optional<List<Bytes>> reread() {
         fileLock.lock();
         try {
-            return Optional.of(read());
+            List<Bytes> entries = new ArrayList<>();
+            readFile(entries::add);
+            return Optional.of(entries);
         } catch (IOException alreadyReported) {
             return Optional.empty();
         } finally {
@@ -119,21 +138,44 @@ final class FileJournal implements Journal {
         }
     }
 
-    private List<Bytes> read() throws IOException {
-        byte[] file;
+    /** Checks the file, repairs in memory what the parity can, and passes on the entries if there is a reader. */
+    private void readFile(@Nullable Reader reader) throws IOException {
+        long proven = parity.provenLength();
+        long size;
         try {
-            file = folder.read(NAME, length == UNKNOWN ? FILE_BYTES_MAX : (int) Math.min(length, FILE_BYTES_MAX));
+            // Bytes beyond a known length stem from a failed append, whose entries are still queued.
+            size = Math.min(folder.size(NAME), length == UNKNOWN ? Long.MAX_VALUE : length);
         } catch (NoSuchFileException notYet) {
-            file = new byte[0];
+            length = 0;
+            covered = 0;
+            if (proven > 0 && reader != null) {
+                warnings.accept(path() + " has been removed, so its entries are missing.");
+                reader.onDamage(/* repaired= */ false);
+            }
+            return;
         }
-        JournalFormat.Content content = JournalFormat.decode(file);
-        if (content.damaged() && !damaged) {
-            damaged = true;
-            warnings.accept("some entries in " + path() + " are damaged and were skipped; "
-                    + content.entries().size() + " are intact.");
+        JournalBytes file = new JournalBytes(folder, NAME, size);
+        Layout layout = JournalFormat.check(file, proven);
+        if (layout.damaged()) {
+            parity.repair(file, proven);
+            layout = JournalFormat.check(file, proven);
+            if (damage == null) {
+                warnings.accept(
+                        layout.damaged()
+                                ? "some entries in " + path() + " are damaged or cut off, and were skipped; "
+                                        + layout.entries() + " are intact. A copy of the file is kept beside it."
+                                : path() + " was damaged or cut off, and all its entries have been repaired. Check the disk.");
+            }
+            damage = file.repairs();
+            if (reader != null) {
+                reader.onDamage(!layout.damaged());
+            }
         }
-        length = content.length();
-        return content.entries();
+        length = layout.length();
+        covered = Math.min(proven, length);
+        if (reader != null) {
+            JournalFormat.read(file, length, reader::onEntry);
+        }
     }
 
     private String path() {
@@ -158,13 +200,23 @@ final class FileJournal implements Journal {
     }
 
     @Override
+    public boolean takesGroups() {
+        return true;
+    }
+
+    @Override
     public boolean append(Bytes entry) {
+        return appendGroup(List.of(entry));
+    }
+
+    @Override
+    public boolean appendGroup(List<Bytes> entries) {
         lock.lock();
         try {
             if (lost) {
                 return false;
             }
-            queued.add(entry);
+            enqueue(entries);
         } finally {
             lock.unlock();
         }
@@ -172,14 +224,28 @@ final class FileJournal implements Journal {
         return true;
     }
 
+    @SuppressWarnings("NonAtomicVolatileUpdate") // The lock guards the writes.
+    private void enqueue(List<Bytes> group) {
+        for (int i = 0; i < group.size(); i++) {
+            Frame frame = new Frame(group.get(i), /* continued= */ i < group.size() - 1);
+            queued.add(frame);
+            queuedBytes += frame.bytes();
+        }
+    }
+
     @Override
     public boolean replace(Bytes entry) {
+        replaceByGroup(entry.isEmpty() ? List.of() : List.of(entry));
+        return true;
+    }
+
+    @Override
+    public void replaceByGroup(List<Bytes> entries) {
         lock.lock();
         try {
             queued.clear();
-            if (!entry.isEmpty()) {
-                queued.add(entry);
-            }
+            queuedBytes = 0;
+            enqueue(entries);
             replacing = !unread;
             replacements++;
             lost = false;
@@ -187,7 +253,21 @@ final class FileJournal implements Journal {
             lock.unlock();
         }
         changed.run();
-        return true;
+    }
+
+    @Override
+    public long queuedBytes() {
+        return queuedBytes;
+    }
+
+    @Override
+    public void verify() {
+        lock.lock();
+        try {
+            verifying = true;
+        } finally {
+            lock.unlock();
+        }
     }
 
     @Override
@@ -214,7 +294,7 @@ final class FileJournal implements Journal {
     boolean isWaiting() {
         lock.lock();
         try {
-            return replacing || !queued.isEmpty();
+            return replacing || verifying || !queued.isEmpty();
         } finally {
             lock.unlock();
         }
@@ -227,7 +307,7 @@ final class FileJournal implements Journal {
         }
         fileLock.lock();
         try {
-            List<Bytes> batch;
+            List<Frame> batch;
             boolean replace;
             long replacementsBefore;
             lock.lock();
@@ -235,66 +315,156 @@ final class FileJournal implements Journal {
                 batch = List.copyOf(queued);
                 replace = replacing;
                 replacementsBefore = replacements;
+                verifying = false;
             } finally {
                 lock.unlock();
             }
             if (replace) {
-                replaceFile(JournalFormat.encode(batch));
+                replaceFile(batch);
             } else {
-                appendToFile(JournalFormat.encode(batch));
+                appendToFile(batch);
             }
-            lock.lock();
-            try {
-                if (replacements == replacementsBefore) {
-                    queued.subList(0, batch.size()).clear();
-                    replacing = false;
-                }
-            } finally {
-                lock.unlock();
-            }
+            dequeue(batch.size(), replacementsBefore);
+        } catch (IOException e) {
+            verify();
+            throw e;
         } finally {
             fileLock.unlock();
         }
     }
 
-    private void appendToFile(byte[] frames) throws IOException {
-        if (length == UNKNOWN) {
-            read();
+    private void dequeue(int written, long replacementsBefore) {
+        lock.lock();
+        try {
+            if (replacements == replacementsBefore) {
+                queued.subList(0, written).clear();
+                queuedBytes = queued.stream().mapToLong(Frame::bytes).sum();
+                replacing = false;
+            }
+        } finally {
+            lock.unlock();
         }
-        try (LogFile file = length > 0 ? folder.openExisting(NAME) : folder.open(NAME)) {
-            file.truncate(length);
-            file.write(ByteBuffer.wrap(frames), length);
-            file.force();
+    }
+
+    /** Appends frames. Without any, it checks that the file is complete and durable, which an earlier process may not have ensured. */
+    private void appendToFile(List<Frame> frames) throws IOException {
+        if (length == UNKNOWN) {
+            readFile(null);
+        }
+        if (length == 0) {
+            if (!frames.isEmpty()) {
+                replaceFile(frames);
+            }
+            return;
+        }
+        long end = length;
+        preserveDamage();
+        try (LogFile file = folder.openExisting(NAME)) {
+            if (damage != null) {
+                mend(file, damage);
+            } else if (folder.size(NAME) < length) {
+                shortened();
+                return;
+            }
+            if (!frames.isEmpty() || !linked) {
+                file.truncate(length);
+                if (!linked && covered > 0) {
+                    // An earlier process may have failed to sync these bytes, and a further sync would skip them.
+                    copy(covered, length, file);
+                }
+                end = JournalFormat.write(frames, file, length);
+                file.force();
+            }
         }
         if (!linked) {
             folder.force();
             linked = true;
         }
-        length += frames.length;
+        length = end;
+        cover();
     }
 
-    private void replaceFile(byte[] frames) throws IOException {
-        boolean exists = folder.names().contains(NAME);
-        if (damaged && exists && frames.length > 0) {
-            new AtomicFile(folder, NAME + ".damaged").replace(folder.read(NAME, FILE_BYTES_MAX));
+    /** Handles a file that another program has cut while it was in use. The user still has the content. */
+    private void shortened() {
+        lock.lock();
+        try {
+            losses++;
+            lost |= !replacing;
+        } finally {
+            lock.unlock();
         }
-        damaged = false;
+    }
+
+    private void mend(LogFile file, Map<Long, byte[]> repairs) throws IOException {
+        for (Map.Entry<Long, byte[]> block : repairs.entrySet()) {
+            file.write(ByteBuffer.wrap(block.getValue()), block.getKey());
+        }
+        file.force();
+        parity.delete();
+        covered = 0;
+        damage = null;
+        preserved = false;
+    }
+
+    private void preserveDamage() throws IOException {
+        if (damage == null || preserved || !folder.names().contains(NAME)) {
+            return;
+        }
+        long size = folder.size(NAME);
+        new AtomicFile(folder, new AtomicFile(folder, NAME).damagedName()).replace(aside -> copy(0, size, aside));
+        preserved = true;
+    }
+
+    /** Writes a range of the journal to the same position of a file. */
+    private void copy(long from, long until, LogFile to) throws IOException {
+        for (long at = from; at < until; at += JournalBytes.WINDOW_BYTES) {
+            int count = (int) Math.min(JournalBytes.WINDOW_BYTES, until - at);
+            to.write(ByteBuffer.wrap(folder.read(NAME, at, count)), at);
+        }
+    }
+
+    private void replaceFile(List<Frame> frames) throws IOException {
+        if (!frames.isEmpty()) {
+            preserveDamage();
+        }
         length = UNKNOWN;
-        if (frames.length > 0) {
-            new AtomicFile(folder, NAME).replace(frames);
+        parity.delete();
+        covered = 0;
+        if (frames.isEmpty()) {
+            deleteFiles();
         } else {
-            if (exists) {
-                folder.delete(NAME);
-            }
-            try {
-                // An earlier attempt may have deleted the file and failed to sync.
-                folder.force();
-            } catch (NoSuchFileException noFolder) {
-                // Nothing has been stored.
+            new AtomicFile(folder, NAME).replace(file -> JournalFormat.write(frames, file, 0));
+        }
+        damage = null;
+        preserved = false;
+        length = frames.stream().mapToLong(Frame::bytes).sum();
+        linked = length > 0;
+        cover();
+    }
+
+    /** Deletes the journal with its damaged copies, because the user wants the content gone. */
+    private void deleteFiles() throws IOException {
+        for (String name : folder.names()) {
+            if (name.startsWith(NAME)) {
+                folder.delete(name);
             }
         }
-        length = frames.length;
-        linked = frames.length > 0;
+        try {
+            folder.force();
+        } catch (NoSuchFileException noFolder) {
+            // Nothing has been stored.
+        }
+    }
+
+    private void cover() {
+        try {
+            if (covered < length) {
+                parity.cover(covered, length);
+                covered = length;
+            }
+        } catch (IOException laterAgain) {
+            // The entries are durable, and the next write covers them too.
+        }
     }
 
     /** Resets the file state after the state folder was restored. A damaged or unread file may still exist, and stays protected. */

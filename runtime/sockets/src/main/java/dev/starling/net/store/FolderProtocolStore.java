@@ -43,6 +43,7 @@ final class FolderProtocolStore implements Shelf, Journal.Source, PartialLoad.Of
     private final List<Bytes> loadedRecords = new ArrayList<>();
     private volatile Bytes snapshot = Bytes.EMPTY;
     private volatile boolean incomplete;
+    private volatile boolean damaged;
 
     /** The pending records: true for an addition, false for a removal. Guarded by the lock. */
     private Map<Bytes, Boolean> waiting = new LinkedHashMap<>();
@@ -50,6 +51,8 @@ final class FolderProtocolStore implements Shelf, Journal.Source, PartialLoad.Of
     private long waitingBytes;
     private @Nullable Bytes pendingSnapshot;
     private long dropped;
+    /** Whether changes were dropped that no caller of {@code whenDurable} has learned of. */
+    private boolean lost;
 
     /** The record log. After loading, only the store's thread uses it. */
     private @Nullable SegmentLog log;
@@ -82,6 +85,7 @@ final class FolderProtocolStore implements Shelf, Journal.Source, PartialLoad.Of
             found.requireReadable();
             SegmentLog.Recovery recovery = found.recovery();
             if (recovery.gaps() > 0 || found.mismatches() > 0) {
+                damaged = true;
                 warnings.accept("some records in " + folder.path() + " were damaged and are left out; the other "
                         + found.size() + " are intact.");
             }
@@ -128,6 +132,11 @@ final class FolderProtocolStore implements Shelf, Journal.Source, PartialLoad.Of
         return incomplete;
     }
 
+    @Override
+    public boolean isDamaged() {
+        return damaged;
+    }
+
     private Bytes readWhole(Consumer<? super String> warnings) throws IOException {
         byte[] bytes;
         try {
@@ -142,8 +151,9 @@ final class FolderProtocolStore implements Shelf, Journal.Source, PartialLoad.Of
                 throw new AtomicFile.CorruptFileException("it has an unsupported version");
             }
             return Bytes.of(content.backingArray(), HEAD.length, length - HEAD.length);
-        } catch (AtomicFile.CorruptFileException damaged) {
-            warnings.accept(file.path() + " cannot be used (" + damaged.getMessage() + "); " + file.moveAside()
+        } catch (AtomicFile.CorruptFileException corrupt) {
+            damaged = true;
+            warnings.accept(file.path() + " cannot be used (" + corrupt.getMessage() + "); " + file.moveAside()
                     + ". Continuing without it.");
             return Bytes.EMPTY;
         }
@@ -194,6 +204,7 @@ final class FolderProtocolStore implements Shelf, Journal.Source, PartialLoad.Of
             waiting.remove(oldest);
             waitingBytes -= oldest.length();
             dropped++;
+            lost = true;
         }
     }
 
@@ -227,6 +238,18 @@ final class FolderProtocolStore implements Shelf, Journal.Source, PartialLoad.Of
         lock.lock();
         try {
             return !waiting.isEmpty() || pendingSnapshot != null || journal.isWaiting();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Returns whether changes were dropped since the last call. */
+    boolean takeLoss() {
+        lock.lock();
+        try {
+            boolean was = lost;
+            lost = false;
+            return was;
         } finally {
             lock.unlock();
         }
@@ -328,7 +351,11 @@ final class FolderProtocolStore implements Shelf, Journal.Source, PartialLoad.Of
         distrusted = null;
         for (String name : folder.names()) {
             if (Segment.number(name).isPresent()) {
-                folder.delete(name);
+                if (damaged) {
+                    folder.rename(name, new AtomicFile(folder, name).damagedName());
+                } else {
+                    folder.delete(name);
+                }
                 folder.force();
             }
         }

@@ -1,6 +1,7 @@
 package dev.starling.net.store;
 
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.SortedSet;
 
 /** The file system operations that the stores need. Tests substitute it, like {@link LogFile}. */
@@ -14,6 +15,21 @@ interface LogFolder {
      * @throws java.nio.file.NoSuchFileException if the file does not exist
      */
     byte[] read(String name, int bytesMax) throws IOException;
+
+    /** Reads up to {@code count} bytes from a position. The default suits a folder in memory. */
+    default byte[] read(String name, long position, int count) throws IOException {
+        byte[] start = read(name, (int) Math.min(Integer.MAX_VALUE, position + count));
+        return Arrays.copyOfRange(start, (int) Math.min(position, start.length), start.length);
+    }
+
+    /**
+     * Returns the length of a file. The default suits a folder in memory.
+     *
+     * @throws java.nio.file.NoSuchFileException if the file does not exist
+     */
+    default long size(String name) throws IOException {
+        return read(name, Integer.MAX_VALUE).length;
+    }
 
     /** Opens a file for writing. A missing file or folder is created, readable only by its owner. */
     LogFile open(String name) throws IOException;

@@ -26,6 +26,9 @@ final class Segment {
     /** Whether the file could not be read. Its records may be intact, so nothing may overwrite them. */
     boolean unreadable;
 
+    /** Whether recovery has skipped damaged records. */
+    boolean damaged;
+
     Segment(long number) {
         this.number = number;
     }

@@ -83,6 +83,9 @@ final class SegmentLog implements Closeable {
     /** The name under which the latest segment that could not be read is kept for a manual recovery. */
     private static final String UNREADABLE = "unreadable";
 
+    /** The same for the latest segment with damaged records. */
+    private static final String DAMAGED = "damaged";
+
     private final LogFolder folder;
     private final Limits limits;
     private final ArrayDeque<Segment> segments = new ArrayDeque<>();
@@ -180,6 +183,7 @@ final class SegmentLog implements Closeable {
             unconfirmedRemovals.clear();
             SegmentScan.Found found = SegmentScan.scan(data, new Replay(segment));
             gaps += found.gaps();
+            segment.damaged = found.gaps() > 0 || (number != numbers.last() && found.goodBytes() < data.length);
             skipped += found.skippedBytes();
             if (number == numbers.last()) {
                 segment.size = found.goodBytes();
@@ -484,6 +488,8 @@ final class SegmentLog implements Closeable {
         force();
         if (oldest.unreadable) {
             folder.rename(oldest.name(), UNREADABLE);
+        } else if (oldest.damaged) {
+            folder.rename(oldest.name(), DAMAGED);
         } else {
             folder.delete(oldest.name());
         }

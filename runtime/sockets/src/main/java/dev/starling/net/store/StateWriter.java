@@ -227,6 +227,9 @@ final class StateWriter {
                 if (store.isWaiting()) {
                     complete &= store.write();
                 }
+                if (asked && store.takeLoss()) {
+                    complete = false;
+                }
             }
         } catch (IOException e) {
             failed(e, nowNs);

@@ -5,11 +5,13 @@
  *   NAME/                     mode 0700, used by one process at a time
  *     lock                    locked while in use; the OS releases it when the process ends
  *     identity                mode 0600, the private key; written once
+ *     peer-id                 the peer id of that key, which shows that a missing key is lost
  *     peers                   known SRP peers and the join counter; replaced atomically
  *     book                    the libp2p peer store; replaced atomically
  *     packets/seg-00000001 …  the packet cache: a log of checksummed records, ≤ 6 × 4 MiB
  *     shelves/kad/whole       the snapshot of one protocol's store; replaced atomically
  *     shelves/kad/seg-… …     the log of its records, ≤ 8 × 1 MiB
+ *     shelves/doc-…/journal   the updates of one document, with journal.parity beside it
  *
  *   the peer's loop                     the store's thread                      the disk
  *   put, remove ──► [ queue ≤ 8192 ] ──► 64 packets or 50 ms ──► SegmentLog ──► write, force
@@ -25,6 +27,7 @@
  *
  * <p>If a file of the cache cannot be read, the peer starts with an empty cache, stores nothing, and tries again. After two minutes it
  * continues without that file. It never overwrites the file, and compaction renames it to {@code unreadable}.
+ * A file with damaged records becomes {@code damaged}.
  */
 @NullMarked
 package dev.starling.net.store;

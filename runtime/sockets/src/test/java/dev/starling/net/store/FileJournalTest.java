@@ -25,6 +25,104 @@ class FileJournalTest {
         return new FileJournal(in, () -> {}, warnings::add);
     }
 
+    /** Returns a journal file as earlier releases have written it, without groups. */
+    private static byte[] encode(List<Bytes> entries) {
+        FaultyFolder disk = new FaultyFolder(new SplittableRandom(1));
+        FileJournal journal = new FileJournal(disk, () -> {}, warning -> {});
+        entries.forEach(journal::append);
+        try {
+            journal.write();
+            return disk.read("journal", Integer.MAX_VALUE);
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    /** Writes a snapshot in parts and then single entries, and returns them all. */
+    private List<Bytes> fill(int entryBytes) throws IOException {
+        SplittableRandom random = new SplittableRandom(2);
+        List<Bytes> entries = new ArrayList<>();
+        for (int i = 0; i < 8; i++) {
+            byte[] entry = new byte[entryBytes];
+            random.nextBytes(entry);
+            entries.add(Bytes.wrap(entry));
+        }
+        FileJournal journal = open(folder);
+        journal.replaceByGroup(entries.subList(0, 4));
+        for (Bytes entry : entries.subList(4, 8)) {
+            journal.append(entry);
+            journal.write();
+        }
+        return entries;
+    }
+
+    @Test
+    void any_one_damaged_block_is_repaired_and_reported() throws IOException {
+        List<Bytes> entries = fill(20_000);
+        byte[] whole = folder.read("journal", Integer.MAX_VALUE);
+        for (int start = 0; start < whole.length; start += 4096) {
+            byte[] damaged = whole.clone();
+            Arrays.fill(damaged, start, Math.min(whole.length, start + 4096), (byte) 0);
+            folder.plant("journal", damaged);
+            warnings.clear();
+            assertThat(open(folder).entries()).isEqualTo(entries);
+            assertThat(warnings).singleElement().asString().contains("repaired");
+        }
+    }
+
+    @Test
+    void a_file_that_is_cut_at_any_byte_is_reported_and_kept() throws IOException {
+        List<Bytes> entries = fill(10);
+        byte[] whole = folder.read("journal", Integer.MAX_VALUE);
+        byte[] parity = folder.read("journal.parity", Integer.MAX_VALUE);
+        for (int length = 0; length < whole.length; length++) {
+            FaultyFolder disk = new FaultyFolder(new SplittableRandom(length));
+            disk.plant("journal", Arrays.copyOf(whole, length));
+            disk.plant("journal.parity", parity);
+            warnings.clear();
+            FileJournal journal = open(disk);
+            journal.append(THIRD);
+            journal.write();
+            assertThat(disk.read("journal.damaged", 1000)).isEqualTo(Arrays.copyOf(whole, length));
+            assertThat(open(disk).entries()).containsAll(entries).hasSize(9).endsWith(THIRD);
+            assertThat(warnings).hasSize(1);
+        }
+    }
+
+    @Test
+    void a_snapshot_that_is_cut_in_half_keeps_its_first_parts_even_without_parity() throws IOException {
+        List<Bytes> entries = fill(20_000);
+        folder.plant("journal", folder.read("journal", 50_000));
+        folder.delete("journal.parity");
+        assertThat(open(folder).entries()).isEqualTo(entries.subList(0, 2));
+        assertThat(warnings).singleElement().asString().contains("cut off");
+    }
+
+    @Test
+    void an_interrupted_group_is_discarded_as_a_whole() throws IOException {
+        FileJournal journal = open(folder);
+        journal.append(FIRST);
+        journal.appendGroup(List.of(SECOND, THIRD));
+        journal.write();
+        folder.plant("journal", folder.read("journal", encode(List.of(FIRST, SECOND)).length));
+        folder.delete("journal.parity");
+        assertThat(open(folder).entries()).containsExactly(FIRST);
+        assertThat(warnings).isEmpty();
+    }
+
+    @Test
+    void a_second_damaged_file_does_not_replace_the_copy_of_the_first() throws IOException {
+        for (String content : List.of("one", "two")) {
+            folder.plant("journal", Bytes.utf8(content).toArray());
+            FileJournal journal = open(folder);
+            journal.entries();
+            journal.replace(SNAPSHOT);
+            journal.write();
+        }
+        assertThat(folder.read("journal.damaged", 10)).asString().isEqualTo("one");
+        assertThat(folder.read("journal.damaged-2", 10)).asString().isEqualTo("two");
+    }
+
     @Test
     void entries_are_returned_in_order_whether_or_not_they_are_written_yet() throws IOException {
         FileJournal journal = open(folder);
@@ -90,9 +188,10 @@ class FileJournalTest {
 
     @Test
     void an_append_that_was_cut_off_at_any_byte_is_discarded_without_a_warning() throws IOException {
-        byte[] whole = JournalFormat.encode(List.of(FIRST, SECOND));
-        for (int length = JournalFormat.encode(List.of(FIRST)).length; length < whole.length; length++) {
+        byte[] whole = encode(List.of(FIRST, SECOND));
+        for (int length = encode(List.of(FIRST)).length; length < whole.length; length++) {
             folder.plant("journal", Arrays.copyOf(whole, length));
+            folder.plant("journal.parity", new byte[0]);
             FileJournal journal = open(folder);
             journal.append(THIRD);
             journal.write();
@@ -103,7 +202,7 @@ class FileJournalTest {
 
     @Test
     void a_flipped_bit_costs_one_entry_and_is_reported() {
-        byte[] whole = JournalFormat.encode(List.of(FIRST, SECOND, THIRD));
+        byte[] whole = encode(List.of(FIRST, SECOND, THIRD));
         for (int bit = 0; bit < whole.length * Byte.SIZE; bit++) {
             byte[] damaged = whole.clone();
             damaged[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
@@ -116,10 +215,11 @@ class FileJournalTest {
 
     @Test
     void an_entry_that_follows_damage_and_an_interrupted_append_is_read_again() throws IOException {
-        byte[] whole = JournalFormat.encode(List.of(FIRST, SECOND, Bytes.utf8("x".repeat(100))));
+        byte[] whole = encode(List.of(FIRST, SECOND, Bytes.utf8("x".repeat(100))));
         whole[Journal.ENTRY_OVERHEAD_BYTES]++;
-        for (int length = JournalFormat.encode(List.of(FIRST, SECOND)).length; length < whole.length; length++) {
+        for (int length = encode(List.of(FIRST, SECOND)).length; length < whole.length; length++) {
             folder.plant("journal", Arrays.copyOf(whole, length));
+            folder.plant("journal.parity", new byte[0]);
             FileJournal journal = open(folder);
             journal.append(THIRD);
             journal.write();
@@ -129,7 +229,7 @@ class FileJournalTest {
 
     @Test
     void a_damaged_file_is_copied_aside_before_a_snapshot_replaces_it() throws IOException {
-        byte[] damaged = JournalFormat.encode(List.of(FIRST, SECOND));
+        byte[] damaged = encode(List.of(FIRST, SECOND));
         damaged[damaged.length - 1]++;
         folder.plant("journal", damaged);
         FileJournal journal = open(folder);

@@ -1,0 +1,60 @@
+package dev.starling.document;
+
+import dev.starling.document.wire.StructReader;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** An update that has been decoded for a document, but not applied. */
+record DecodedUpdate(Map<ClientStructs, List<Struct>> structs, DeleteSet deleted) {
+    static DecodedUpdate read(byte[] update, StructStore store) {
+        StructReader in = StructReader.format1(update);
+        in.in().allow(store.weightMax);
+        Map<ClientStructs, List<Struct>> structs = StructCodec.read(in, store);
+        DeleteSet deleted = new DeleteSet();
+        DeleteSet.read(in, store, deleted::add);
+        return new DecodedUpdate(structs, deleted);
+    }
+
+    /** Returns an id that the update needs and that neither the document nor the update has, or null if all of it can be applied. */
+    @Nullable
+    StructId missingDependency() {
+        Map<ClientStructs, Long> ends = new HashMap<>();
+        for (Map.Entry<ClientStructs, List<Struct>> row : structs.entrySet()) {
+            long end = row.getKey().nextClock();
+            for (Struct struct : row.getValue()) {
+                if (!(struct instanceof SkipStruct)) {
+                    if (struct.clock > end) {
+                        return new StructId(struct.client, struct.clock - 1);
+                    }
+                    end = Math.max(end, struct.end());
+                }
+            }
+            ends.put(row.getKey(), end);
+        }
+        ToLongFunction<ClientStructs> endOf = client -> {
+            Long end = ends.get(client);
+            return end == null ? client.nextClock() : end;
+        };
+        for (List<Struct> row : structs.values()) {
+            for (Struct struct : row) {
+                StructId missing = struct instanceof Item item && item.end() > item.client.nextClock()
+                        ? item.dependencyBeyond(endOf)
+                        : null;
+                if (missing != null) {
+                    return missing;
+                }
+            }
+        }
+        for (ClientStructs client : deleted.clients()) {
+            DeleteSet.ClockRanges ranges = deleted.of(client);
+            long last = ranges.until(ranges.size() - 1) - 1;
+            if (last >= endOf.applyAsLong(client)) {
+                return new StructId(client, last);
+            }
+        }
+        return null;
+    }
+}

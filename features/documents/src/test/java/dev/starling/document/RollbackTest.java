@@ -1,0 +1,147 @@
+package dev.starling.document;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.starling.document.wire.MalformedUpdate;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+/** No replica shows a part of an edit. */
+class RollbackTest {
+    private static void edit(Document document, SplittableRandom random) {
+        SharedText text = document.text("t");
+        SharedArray list = document.array("a");
+        String key = "k" + random.nextInt(4);
+        int at = random.nextInt(text.length() + 1);
+        switch (random.nextInt(10)) {
+            case 0 -> text.delete(at, Math.min(text.length() - at, 3));
+            case 1 -> document.map("m").set(key, random.nextInt());
+            case 2 -> document.map("m").set(key, new SharedMap());
+            case 3 -> document.map("m").delete(key);
+            case 4 -> {
+                if (document.map("m").get(key) instanceof SharedMap inner) {
+                    inner.set("k" + random.nextInt(3), new SharedText("inner"));
+                }
+            }
+            case 5 -> list.insert(random.nextInt(list.size() + 1), List.of(1, "two", new SharedArray(), 4));
+            case 6 -> list.delete(list.size() / 3, list.size() / 3);
+            case 7 -> text.format(at, Math.min(text.length() - at, 4), Map.of("bold", random.nextBoolean()));
+            default -> text.insert(at, "word ");
+        }
+    }
+
+    private static void editAndFail(Document document, SplittableRandom random) {
+        assertThatIllegalStateException()
+                .isThrownBy(() -> document.transact(() -> {
+                    for (int left = 1 + random.nextInt(12); left > 0; left--) {
+                        document.transact(() -> edit(document, random));
+                    }
+                    throw new IllegalStateException();
+                }));
+    }
+
+    /** Records everything that a document tells its observers and listeners. */
+    private static List<String> observe(Document document) {
+        List<String> events = new ArrayList<>();
+        document.onUpdate((update, origin) -> events.add(Arrays.toString(update)));
+        document.text("t").observe(change -> events.add("text " + change.delta()));
+        document.map("m").observeDeep(change -> events.add("map " + change.path()));
+        document.array("a").observe(change -> events.add("list " + change.delta().size()));
+        return events;
+    }
+
+    @Test
+    void a_document_with_failed_edits_equals_one_without_them_in_every_byte() {
+        for (int seed = 0; seed < 30; seed++) {
+            Document failing = new Document(1);
+            Document plain = new Document(1);
+            List<String> seen = observe(failing);
+            List<String> expected = observe(plain);
+            SplittableRandom faults = new SplittableRandom(-seed);
+            for (int step = 0; step < 100; step++) {
+                long edits = seed * 1000L + step;
+                editAndFail(failing, faults);
+                failing.transact(() -> {
+                    edit(failing, new SplittableRandom(edits));
+                    editAndFail(failing, faults);
+                    edit(failing, new SplittableRandom(-edits));
+                });
+                plain.transact(() -> {
+                    edit(plain, new SplittableRandom(edits));
+                    edit(plain, new SplittableRandom(-edits));
+                });
+                assertThat(failing.encodeState()).isEqualTo(plain.encodeState());
+                assertThat(Updates.digest(failing)).isEqualTo(Updates.digest(plain));
+                assertThat(failing.memoryBytes()).isEqualTo(plain.memoryBytes());
+            }
+            assertThat(seen).isEqualTo(expected);
+        }
+    }
+
+    @Test
+    void a_shared_type_of_a_failed_edit_can_be_inserted_again() {
+        Document document = new Document(1);
+        SharedText note = new SharedText("bread");
+        assertThatIllegalStateException()
+                .isThrownBy(() -> document.transact(() -> {
+                    document.map("m").set("note", note);
+                    throw new IllegalStateException();
+                }));
+        document.map("m").set("again", note);
+        assertThat(document.map("m").toPlain()).isEqualTo(Map.of("again", "bread"));
+    }
+
+    @Test
+    void an_update_that_is_cut_off_changes_nothing() {
+        Document author = new Document(1);
+        author.map("m").set("a", 1);
+        author.map("m").set("a", 2);
+        byte[] update = author.encodeState();
+        Document copy = new Document(2);
+        assertThatThrownBy(() -> copy.apply(Arrays.copyOf(update, update.length - 1)))
+                .isInstanceOf(MalformedUpdate.class);
+        assertThat(copy.encodeState()).isEqualTo(new Document(3).encodeState());
+    }
+
+    @Test
+    void whole_updates_in_any_order_show_only_states_that_their_author_had() {
+        for (int seed = 0; seed < 20; seed++) {
+            SplittableRandom random = new SplittableRandom(seed);
+            Document author = new Document(1);
+            List<byte[]> updates = new ArrayList<>();
+            author.onUpdate((update, origin) -> updates.add(update));
+            for (int i = 0; i < 30; i++) {
+                int number = i;
+                author.transact(() -> {
+                    author.map("m").set("count", number);
+                    author.text("t").delete(0, author.text("t").length());
+                    author.text("t").insert(0, "" + number);
+                });
+            }
+            Document copy = new Document(2);
+            copy.applyWhole(updates.removeFirst(), null);
+            while (!updates.isEmpty()) {
+                copy.applyWhole(updates.remove(random.nextInt(updates.size())), null);
+                assertThat(copy.text("t")).hasToString("" + copy.map("m").get("count"));
+            }
+            assertThat(copy.text("t")).hasToString("29");
+            assertThat(copy.hasPendingUpdates()).isFalse();
+        }
+    }
+
+    @Test
+    void a_client_id_that_another_replica_has_used_is_drawn_again() {
+        Document earlier = new Document(7);
+        earlier.text("t").insert(0, "a");
+        Document later = new Document(7);
+        later.redrawClientIdFrom(new ArrayList<>(List.of(7L, 8L))::removeFirst);
+        later.apply(earlier.encodeState());
+        assertThat(later.clientId()).isEqualTo(8);
+    }
+}
