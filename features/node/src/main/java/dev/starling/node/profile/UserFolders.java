@@ -8,7 +8,6 @@ import dev.starling.net.disk.OwnerOnly;
 import dev.starling.net.disk.StagedFile;
 import dev.starling.peer.PeerException;
 import dev.starling.platform.Platform;
-import dev.starling.util.Excerpt;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -152,7 +151,7 @@ public record UserFolders(Path config, Path data) {
         return new PeerException(
                 PeerException.Code.STORAGE,
                 "the key " + identityFile() + " is lost, but other peers may know this machine"
-                        + recordedIdentity().map(id -> " as " + Excerpt.quote(id)).orElse("")
+                        + recordedIdentity().filter(id -> id.matches("\\w{1,100}")).map(id -> " as " + id).orElse("")
                         + "; restore it from a backup, or run 'starling init --new-identity' and then pair or join again");
     }
 
