@@ -78,7 +78,8 @@ class InboxSimulationTest {
         Baseline.check(simulation);
     }
 
-    @SimulationTest(seeds = 2, faults = FaultKind.PACKET_LOSS)
+    // The shared workload also marks conditions that only other tests are meant to reach.
+    @SimulationTest(requireSometimes = false, seeds = 2, faults = FaultKind.PACKET_LOSS)
     void a_transfer_keeps_its_pieces_when_either_side_is_killed(Simulation simulation) throws IOException {
         Node desktop = desktop(simulation);
         Node laptop = sender(simulation, "laptop", desktop);
@@ -108,7 +109,8 @@ class InboxSimulationTest {
         }
     }
 
-    @SimulationTest(seeds = 2)
+    // The shared workload also marks conditions that only other tests are meant to reach.
+    @SimulationTest(requireSometimes = false, seeds = 2)
     void concurrent_and_partial_transfers_stay_within_the_limit(Simulation simulation) throws IOException {
         limitBytes = 2_000_000;
         Node desktop = desktop(simulation);

@@ -57,7 +57,8 @@ class IpfsSimulationTest {
 
     private final Set<Cid> removed = new HashSet<>();
 
-    @SimulationTest(seeds = 2, regressions = "227639619,crash:getter@2202+1400:getter:send:1")
+    // The shared workload also marks conditions that only other tests are meant to reach.
+    @SimulationTest(requireSometimes = false, seeds = 2, regressions = "227639619,crash:getter@2202+1400:getter:send:1")
     void a_folder_is_found_and_arrives_intact_after_the_faults(Simulation simulation) throws IOException {
         download(simulation, Variety.none(simulation));
         Baseline.check(simulation);

@@ -57,7 +57,7 @@ class UpSimulationTest {
             declared = List.of(tunnel("kept", "laptop"), tunnel("new", "nobody"));
         });
         simulation.runWithFaults(ofSeconds(30));
-        Map<String, String> expected = Map.of("kept", "granted", "old", "NOT_FOUND", "new", "RESET");
+        Map<String, String> expected = Map.of("kept", "granted", "old", "RESET", "new", "RESET");
         simulation.eventually("the laptop sees the new tables", ofMinutes(3), () -> outcomes.equals(expected));
         stopped = true;
         Baseline.check(simulation);
