@@ -5,6 +5,7 @@ import dev.starling.platform.Platform;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystems;
@@ -137,13 +138,21 @@ public final class FileSync {
         folder(parent);
     }
 
-    /** Makes a file's content durable. */
+    /** Makes a file's content durable, also if an earlier call has failed. */
     public static void file(Path file) throws IOException {
+        FailedSyncs.repair(file);
         // The file may be read-only, but Windows syncs only a file that is open for writing.
         try (FileChannel content = FileChannel.open(
                 file,
                 Platform.of(file).syncsReadOnlyDescriptors() ? StandardOpenOption.READ : StandardOpenOption.WRITE)) {
-            content.force(true);
+            try {
+                content.force(true);
+            } catch (ClosedChannelException interrupted) {
+                throw interrupted;
+            } catch (IOException e) {
+                FailedSyncs.add(file, e);
+                throw e;
+            }
         }
     }
 
