@@ -20,8 +20,6 @@ import java.util.random.RandomGenerator;
  */
 record DocumentKeys(String name, Bytes id, PasswordSeal seal) {
     static final int ID_BYTES = 32;
-    /** The length of the nonce and the authentication tag. */
-    static final int OVERHEAD_BYTES = PasswordSeal.IV_BYTES + 16;
 
     /** Key derivation is slow, and all peers and seeds of a simulated test open the same documents. */
     private static final ResultCache<DocumentKeys> SIMULATED = new ResultCache<>(4096);

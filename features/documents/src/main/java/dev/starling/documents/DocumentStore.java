@@ -197,6 +197,11 @@ final class DocumentStore {
         }
     }
 
+    /** Stores an update that the document holds back. */
+    void appendHeld(byte[] update) {
+        append(List.of(Bytes.concat(HELD, Bytes.wrap(update)).backingArray()));
+    }
+
     private boolean hasRoomInQueue(long size) {
         long queued = journal.queuedBytes();
         largestQueuedBytes = Math.max(queued == 0 ? 0 : largestQueuedBytes, size);

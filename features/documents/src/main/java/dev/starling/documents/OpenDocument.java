@@ -254,32 +254,33 @@ public final class OpenDocument implements AutoCloseable {
      *     why), or the time runs out
      */
     public boolean awaitStored(Duration timeout) {
-        if (store == null) {
-            return false;
-        }
-        if (locked(any -> store.isBehind()) && !awaitDurable(timeout)) {
+        return store != null && awaitStored(store, timeout);
+    }
+
+    private boolean awaitStored(DocumentStore present, Duration timeout) {
+        if (locked(any -> present.isBehind()) && !awaitDurable(timeout)) {
             return false;
         }
         long losses;
         long version;
         long edit;
         synchronized (lock) {
-            losses = store.losses();
-            store.restore();
-            if (!store.isComplete()) {
+            losses = present.losses();
+            present.restore();
+            if (!present.isComplete()) {
                 return false;
             }
-            version = store.beginFlush();
+            version = present.beginFlush();
             edit = backlog.latest();
         }
         if (!awaitDurable(timeout)) {
             return false;
         }
         // The store may have noticed only during that write that its files were removed.
-        if (locked(any -> store.losses()) != losses) {
+        if (locked(any -> present.losses()) != losses) {
             return awaitStored(timeout);
         }
-        store.onDurable(version);
+        present.onDurable(version);
         backlog.onDurable(edit);
         problems.reportWritten();
         return true;
@@ -611,7 +612,13 @@ public final class OpenDocument implements AutoCloseable {
      * @return false if the update is invalid or too large, or the document is closed
      */
     boolean applyDifference(byte[] difference) {
-        return applyFetched(() -> document.applyWhole(difference, Origin.OTHERS));
+        return applyFetched(() -> {
+            document.applyWhole(difference, Origin.OTHERS);
+            // A group delivers a message only once, also across restarts.
+            if (store != null && lastRemoteParts.isEmpty() && document.hasPendingUpdates()) {
+                store.appendHeld(difference);
+            }
+        });
     }
 
     /** Like {@link #applyDifference(byte[])}, for one that has arrived in parts. */

@@ -79,6 +79,9 @@ class WholeEditsTest {
 
         assertThat(trip(bens)).isEqualTo(Map.of("hotel", "Seaview"));
         assertThat(problems).singleElement().asString().contains("missing");
+        OpenDocument restarted = open(world.restart(world.crash(back)));
+        assertThat(trip(restarted)).isEqualTo(Map.of("hotel", "Seaview"));
+        assertThat(restarted.withLock(Updates::heldUpdates)).isNotEmpty();
     }
 
     @ParameterizedTest
