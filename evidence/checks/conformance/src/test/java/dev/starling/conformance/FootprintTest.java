@@ -99,7 +99,9 @@ class FootprintTest {
             }
             report("closed, after QUIC and WebRTC");
             try (World world = SimulatedWorld.seeded(1)) {
-                world.peer(options -> options.listen("/ip4/0.0.0.0/tcp/4001")).joinGroup("birds", "nest");
+                world.peer(options -> options.listen("/ip4/0.0.0.0/tcp/4001"))
+                        .joinGroup("birds", "nest")
+                        .subscribe(message -> {});
                 report("a simulation");
             }
         }
