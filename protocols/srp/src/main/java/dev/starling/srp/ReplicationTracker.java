@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,7 +86,6 @@ final class ReplicationTracker implements CacheSynchronizer.Listener {
     private final Map<Bytes, Unconfirmed> unconfirmed = new LinkedHashMap<>();
 
     private int publishedIds;
-    private int unconfirmedPackets;
     private long checkNs = Env.NEVER;
 
     ReplicationTracker(SrpContext context, PingHandler pingHandler, Publisher publisher) {
@@ -105,13 +103,12 @@ final class ReplicationTracker implements CacheSynchronizer.Listener {
         List<Bytes> before = publications.put(token, ids);
         Unconfirmed publication = new Unconfirmed(token, ids, context.now(), lifetimeNs);
         unconfirmed.put(ids.getFirst(), publication);
-        unconfirmedPackets += ids.size();
         checkNs = Math.min(checkNs, publication.checkNs());
         publishedIds += ids.size() - (before == null ? 0 : before.size());
         while (publishedIds > PUBLISHED_IDS_MAX && publications.size() > 1) {
             Map.Entry<Long, List<Bytes>> oldest = publications.pollFirstEntry();
             publishedIds -= oldest.getValue().size();
-            if (settle(oldest.getValue().getFirst()) != null) {
+            if (unconfirmed.remove(oldest.getValue().getFirst()) != null) {
                 context.reached(SrpLimit.TRACKED_PUBLICATIONS, publications.size());
             }
         }
@@ -122,7 +119,7 @@ final class ReplicationTracker implements CacheSynchronizer.Listener {
 
     /** Reports the loss of an unconfirmed publication if its first packet has left the cache. */
     void removed(Bytes packetId, boolean expired) {
-        Unconfirmed lost = settle(packetId);
+        Unconfirmed lost = unconfirmed.remove(packetId);
         if (lost == null) {
             return;
         }
@@ -142,7 +139,7 @@ final class ReplicationTracker implements CacheSynchronizer.Listener {
     /** Handles a copy of a cached packet, which shows that its sender has received it. */
     void echoed(SrpPacket packet, @Nullable KnownPeer sender) {
         if (packet.index() < 0 && sender != null && sender.direct()) {
-            settle(packet.packetId());
+            unconfirmed.remove(packet.packetId());
         }
     }
 
@@ -150,23 +147,10 @@ final class ReplicationTracker implements CacheSynchronizer.Listener {
     public void holdsAllBut(List<Bytes> lacking) {
         if (!unconfirmed.isEmpty()) {
             Set<Bytes> missing = new HashSet<>(lacking);
-            settleIf(publication -> publication.ids().stream().noneMatch(missing::contains));
+            unconfirmed
+                    .values()
+                    .removeIf(publication -> publication.ids().stream().noneMatch(missing::contains));
         }
-    }
-
-    /** Removes and returns the unconfirmed publication that begins with this packet, if there is one. */
-    private @Nullable Unconfirmed settle(Bytes firstId) {
-        Unconfirmed settled = unconfirmed.remove(firstId);
-        unconfirmedPackets -= settled == null ? 0 : settled.ids().size();
-        return settled;
-    }
-
-    private void settleIf(Predicate<Unconfirmed> held) {
-        unconfirmed.values().stream().filter(held).toList().forEach(one -> settle(one.ids().getFirst()));
-    }
-
-    int unconfirmedPackets() {
-        return unconfirmedPackets;
     }
 
     int unconfirmed() {
@@ -191,7 +175,7 @@ final class ReplicationTracker implements CacheSynchronizer.Listener {
     /** Handles the hash of a peer's whole cache. If it equals the local one, that peer holds every publication. */
     void summaryHash(Bytes hash) {
         if (!unconfirmed.isEmpty() && hash.equals(context.cache.hash())) {
-            settleIf(publication -> true);
+            unconfirmed.clear();
         }
     }
 
@@ -224,7 +208,10 @@ final class ReplicationTracker implements CacheSynchronizer.Listener {
     @Override
     public void compared(KnownPeer peer, CacheSummary theirs, CacheSummary ours) {
         if (theirs.prefix().isEmpty()) {
-            settleIf(publication -> publication.ids().stream().allMatch(id -> provesPossession(id, theirs, ours)));
+            unconfirmed
+                    .values()
+                    .removeIf(publication ->
+                            publication.ids().stream().allMatch(id -> provesPossession(id, theirs, ours)));
         }
         for (Watch watch : watches.values()) {
             boolean before = watch.complete(peer);
@@ -236,7 +223,7 @@ final class ReplicationTracker implements CacheSynchronizer.Listener {
             }
             if (!before && watch.complete(peer)) {
                 watch.holders++;
-                settle(watch.ids.getFirst());
+                unconfirmed.remove(watch.ids.getFirst());
                 context.emit(new SrpEvent.Holders(watch.token, watch.holders));
             }
         }

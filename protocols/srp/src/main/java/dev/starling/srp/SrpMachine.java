@@ -490,9 +490,12 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         return Publisher.packetsOf(keys, messageBytes);
     }
 
-    /** Returns the number of {@linkplain #pendingPackets pending packets} that both the outbox and the cache can hold. */
-    public static int pendingPacketsMax(SrpConfig config) {
-        return (int) Math.min(Publisher.OUTBOX_MAX, config.limits().cacheBytes() / SrpPacket.DATAGRAM_MAX);
+    /**
+     * Returns the limit for {@link #unsentPackets}. They leave a quarter of the cache to the packets that were just sent,
+     * which may still need repair.
+     */
+    public static int unsentPacketsMax(SrpConfig config) {
+        return (int) Math.min(Publisher.OUTBOX_MAX, config.limits().cacheBytes() / 4 * 3 / SrpPacket.DATAGRAM_MAX);
     }
 
     /** Returns the size of the largest query of a group, in bytes. */
@@ -612,9 +615,9 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         return replication.unconfirmed();
     }
 
-    /** Returns the number of this peer's packets that are unsent, or that no other peer is known to hold. */
-    public int pendingPackets() {
-        return Math.max(publisher.waiting(), replication.unconfirmedPackets());
+    /** Returns the number of this peer's packets that wait for a connection or for send capacity. */
+    public int unsentPackets() {
+        return publisher.waiting();
     }
 
     /** Selects the next unconfirmed publications, and returns their tokens for {@link SrpCommand.Confirm}. */

@@ -47,7 +47,7 @@ public interface PeerGroup extends AutoCloseable {
      * @return a handle for tracking the storage and replication of the message
      * @throws PeerException with {@code TOO_LARGE} if the message exceeds the fragment limit of
      *     {@link dev.starling.srp.SrpConfig}, which is about 1 MB by default, with {@code BUSY} while 8,192 packets of
-     *     earlier messages wait for another peer to hold them, or with {@code CLOSED}
+     *     earlier messages wait to be sent, or with {@code CLOSED}
      */
     Publication publish(PublishOptions options, byte[] message);
 

@@ -134,6 +134,21 @@ class GroupLossTest {
     }
 
     @Test
+    void a_steady_publisher_is_never_refused_although_its_neighbours_evict_its_messages_at_once() {
+        Peer smallSeed = world.peer(options ->
+                options.indexed(true).listen("0.0.0.0:9000").srp(srp -> srp.limits(srp.limits().cacheBytes(10_000))));
+        PeerGroup shop = world.peer(options -> options.bootstrap(smallSeed.localEndpoint().toString())
+                        .srp(srp -> srp.limits(srp.limits().cacheBytes(200_000))))
+                .joinGroup(KEYS);
+        world.run(MOMENT);
+        for (int i = 0; i < 200; i++) {
+            assertThat(shop.publish(new byte[3000]).stored().await(MOMENT)).isPresent();
+            world.run(ofMillis(20));
+        }
+        world.run(Duration.ofHours(12));
+    }
+
+    @Test
     void a_publisher_without_a_neighbour_is_refused_before_its_cache_evicts_an_accepted_message() {
         Absent stopped = world.leave(seed);
         PeerGroup shop = peer(options -> options.srp(srp -> srp.limits(srp.limits().cacheBytes(50_000))))

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * that the protocol has accepted, until the application asks for its holders.
  */
 final class PendingCommands {
-    /** The number of publications that can be waiting for a holder. */
+    /** The number of publications that can be waiting to be sent. */
     private static final int PUBLICATIONS_MAX = 8192;
     /** This exceeds the combined capacity of the send queue and the command queue. */
     private static final int STREAMS_MAX = 65_536;

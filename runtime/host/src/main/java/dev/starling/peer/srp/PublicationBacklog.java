@@ -6,13 +6,12 @@ import dev.starling.peer.link.DatagramRun;
 import dev.starling.peer.serving.Linger;
 import dev.starling.srp.SrpCommand;
 import dev.starling.srp.SrpMachine;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
- * The group messages of one peer that no other peer is known to hold. It admits no more of them than the outbox and the
- * cache can hold, so that an accepted message is not lost to later ones. Thread-safe.
+ * The group messages of one peer that no other peer is known to hold. It admits no more unsent ones than the outbox and
+ * the cache can hold, so that an accepted message is not lost to later ones. Thread-safe.
  */
 final class PublicationBacklog implements Linger.Backlog {
     private final Supplier<SrpMachine> srp;
@@ -26,9 +25,7 @@ final class PublicationBacklog implements Linger.Backlog {
     /** The packets of the publications in the command queue. Guarded by this object's monitor. */
     private int queuedPackets;
     /** A copy of the machine's count. */
-    private volatile int pendingPackets;
-
-    private final AtomicBoolean flushQueued = new AtomicBoolean();
+    private volatile int unsentPackets;
 
     PublicationBacklog(Supplier<SrpMachine> srp, Supplier<DatagramRun<SrpCommand>> run, int packetsMax) {
         this.srp = srp;
@@ -48,17 +45,16 @@ final class PublicationBacklog implements Linger.Backlog {
     void admit(SrpCommand.Publish command) {
         int pending;
         synchronized (this) {
-            pending = queuedPackets + pendingPackets;
+            pending = queuedPackets + unsentPackets;
             if (pending == 0 || pending + packetsOf(command) <= packetsMax) {
                 queuedPackets += packetsOf(command);
                 queued.incrementAndGet();
                 return;
             }
         }
-        flush();
         throw new PeerException(
                 PeerException.Code.BUSY,
-                pending + " packets of earlier group messages wait for another peer to hold them, and the limit is "
+                pending + " packets of earlier group messages wait to be sent, and the limit is "
                         + packetsMax + "; publish again later");
     }
 
@@ -71,7 +67,7 @@ final class PublicationBacklog implements Linger.Backlog {
     /** Runs on the event loop after the machine has handled an input. */
     void onHandled(DatagramInput<SrpCommand> input) {
         unconfirmed = srp.get().unconfirmedPublications();
-        pendingPackets = srp.get().pendingPackets();
+        unsentPackets = srp.get().unsentPackets();
         if (input instanceof DatagramInput.Command<SrpCommand>(SrpCommand.Publish command)) {
             release(command);
         }
@@ -90,13 +86,10 @@ final class PublicationBacklog implements Linger.Backlog {
 
     @Override
     public boolean flush() {
-        if (!flushQueued.getAndSet(true)) {
-            run.get().onLoop(() -> {
-                flushQueued.set(false);
-                srp.get().nextToConfirm().forEach(token -> run.get().command(new SrpCommand.Confirm(token)));
-                unconfirmed = srp.get().unconfirmedPublications();
-            });
-        }
+        run.get().onLoop(() -> {
+            srp.get().nextToConfirm().forEach(token -> run.get().command(new SrpCommand.Confirm(token)));
+            unconfirmed = srp.get().unconfirmedPublications();
+        });
         return true;
     }
 }

@@ -121,7 +121,7 @@ public final class SrpHost {
         this.driver = driver;
         store = options.store();
         this.linger = linger;
-        backlog = new PublicationBacklog(this::srp, this::run, SrpMachine.pendingPacketsMax(options.srp()));
+        backlog = new PublicationBacklog(this::srp, this::run, SrpMachine.unsentPacketsMax(options.srp()));
         dispatcher = new MessageDispatcher(driver, deliveryLog, options.srp().limits().cacheBytes(), this::handlerIsSlow);
         linger.add(backlog, "group message", "", backlog);
         persister = new SrpStatePersister(this::srp, store);
