@@ -139,6 +139,7 @@ final class CompanyRows {
                                 row("chat x --relay-url 192.0.2.7:4000", "192.0.2.7:4000", "ws://"),
                                 row("chat x --secret-file " + EMPTY, "--secret-file")),
                         inCompany("compute x.wasm --inputs x --out y"),
+                        Stream.of(row("rooms --delete " + EMPTY, "--delete"), row("rooms extra", "extra")),
                         inCompany("volunteer"),
                         inCompany("topic x", row("topic " + EMPTY, "NAME"), row("topic " + "x".repeat(1025), "1024")),
                         inCompany(

@@ -41,7 +41,15 @@ public final class RoomsCommand extends CliCommand {
     }
 
     @Override
+    public void checkValues() {
+        if (delete != null && delete.isEmpty()) {
+            throw usage("--delete needs the name of a room; 'starling rooms' lists them");
+        }
+    }
+
+    @Override
     public int run(Console console) {
+        checkValues();
         List<NameFolder> rooms = NameFolder.list(UserFolders.required(shell().environment()), NameFolder.Kind.ROOM);
         if (delete != null) {
             delete(delete, rooms, console);
