@@ -41,7 +41,7 @@ public final class ClusterKeys {
      * Derives the keys of a strict group. The secret is salted with the name and stretched, which takes tens of
      * milliseconds the first time. Both ids depend on the secret, so other peers do not learn the name.
      *
-     * @param secret any text; whoever guesses it and the name is a member, so prefer 128 random bits
+     * @param secret any text; a peer that guesses it and the name is a member, so prefer 128 random bits
      * @throws IllegalArgumentException if the secret is empty
      */
     public static ClusterKeys derive(String name, String secret) {
