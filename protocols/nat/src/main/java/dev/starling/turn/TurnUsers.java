@@ -80,7 +80,7 @@ public final class TurnUsers {
     /** Returns whether the credentials with which an account has logged in under earlier users are still accepted. */
     boolean stillAccepts(String account, TurnUsers earlier) {
         return earlier.keys.containsKey(account)
-                ? earlier.keys.get(account).equals(keys.get(account))
+                ? Objects.equals(earlier.keys.get(account), keys.get(account))
                 : Objects.equals(secret, earlier.secret) && (issuing == null || issuing.getAsBoolean());
     }
 
