@@ -238,8 +238,7 @@ class Correct {
         static int starts;
     }
 
-    @SimulationTest(
-            faults = {FaultKind.CRASH, FaultKind.CRASH_DURING_WRITE, FaultKind.KILL, FaultKind.TASK_SWITCH})
+    @SimulationTest(faults = {FaultKind.CRASH, FaultKind.CRASH_DURING_WRITE, FaultKind.KILL, FaultKind.TASK_SWITCH})
     void a_store_of_h2_keeps_what_it_has_synced(Simulation simulation) {
         AtomicInteger synced = new AtomicInteger();
         simulation.node("store", node -> {

@@ -21,10 +21,12 @@ class FalsePasses {
 
     @SimulationTest
     void assertion_on_a_thread(Simulation simulation) {
-        simulation.node("shop", node -> new Thread(() -> {
-                    throw new AssertionError("the balance is negative");
-                })
-                .start());
+        simulation.node(
+                "shop",
+                node -> new Thread(() -> {
+                            throw new AssertionError("the balance is negative");
+                        })
+                        .start());
         simulation.runWithFaults(PERIOD);
     }
 

@@ -70,7 +70,10 @@ final class CompanyRows {
                                 row("tracker --listen 6969", "--listen", "6969"),
                                 row("compute", "missing argument PROGRAM"),
                                 row("compute x.wasm", "--inputs"),
-                                row("compute x.wasm --inputs x --out y --open --secret-file z", "--secret-file", "--open"),
+                                row(
+                                        "compute x.wasm --inputs x --out y --open --secret-file z",
+                                        "--secret-file",
+                                        "--open"),
                                 row("volunteer --open --secret-file z", "--secret-file", "--open"),
                                 row("compute x.wasm --inputs x", "--out"),
                                 row("compute x.wasm --inputs " + EMPTY, "--inputs"),

@@ -17,7 +17,8 @@ public record TurnServerAddress(String user, String password, UdpAddress at) {
 
     /** Returns whether a command has a seed that it can ask for credentials. */
     public static boolean hasSeed(CliCommand command) {
-        return command.given().contains("--bootstrap") || command.configuration().provides("--bootstrap");
+        return command.given().contains("--bootstrap")
+                || command.configuration().provides("--bootstrap");
     }
 
     /** Parses the option's value. */

@@ -210,7 +210,8 @@ public final class ComputeCommand extends CliCommand {
         try {
             byte[] bytes = readProgram(module);
             try (Worker first = Worker.of(bytes, limits)) {
-                WorkUnits units = Files.isDirectory(from) ? FolderUnits.of(from, to, walk.rules()) : LineUnits.of(from, to);
+                WorkUnits units =
+                        Files.isDirectory(from) ? FolderUnits.of(from, to, walk.rules()) : LineUnits.of(from, to);
                 if (units.names().isEmpty()) {
                     throw new CommandFailed(from + " has no inputs" + describeSkipped(units.skipped())
                             + "; give a folder with one input per file, or a file with one input per line");
@@ -338,13 +339,15 @@ public final class ComputeCommand extends CliCommand {
      */
     private Admission admit(Peer peer, Console console, Path folder) throws IOException {
         admission = UserFolders.of(shell().environment()).isPresent()
-                ? secrets.resolve(this, console, NameFolder.Kind.JOB, folder.toRealPath().toString())
+                ? secrets.resolve(
+                        this, console, NameFolder.Kind.JOB, folder.toRealPath().toString())
                 : secrets.given(this).orElseGet(() -> derivedAdmission(peer.identity()));
         return admission;
     }
 
     private static Admission derivedAdmission(Identity identity) {
-        byte[] bytes = Hashes.hkdfSha256(identity.seed().toArray(), Bytes.utf8("starling job secret").toArray(), SECRET_BYTES);
+        byte[] bytes = Hashes.hkdfSha256(
+                identity.seed().toArray(), Bytes.utf8("starling job secret").toArray(), SECRET_BYTES);
         return new Admission(Optional.of(Multibase.BASE32.encodeDigits(Bytes.wrap(bytes))), Admission.Source.GENERATED);
     }
 

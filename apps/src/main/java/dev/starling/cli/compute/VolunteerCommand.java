@@ -123,9 +123,10 @@ public final class VolunteerCommand extends CliCommand {
         VolunteerOptions options = new VolunteerOptions(parallelism, memory, VolunteerOptions.DEFAULT.time());
         JobPrinter printer = new JobPrinter(console);
         Optional<Admission> given = secrets.given(this);
-        Admission admission = given.orElseGet(() -> UserFolders.of(shell().environment()).isPresent()
-                ? secrets.resolve(this, console, NameFolder.Kind.JOB, "volunteer")
-                : new Admission(Optional.of(NameFolder.newSecret(new SecureRandom())), Admission.Source.NEW));
+        Admission admission =
+                given.orElseGet(() -> UserFolders.of(shell().environment()).isPresent()
+                        ? secrets.resolve(this, console, NameFolder.Kind.JOB, "volunteer")
+                        : new Admission(Optional.of(NameFolder.newSecret(new SecureRandom())), Admission.Source.NEW));
         try (HostSession session = HostSession.open(shell(), console, settings, company::apply);
                 Volunteer volunteer = Volunteer.on(session.peer(), accessOf(admission), options, printer::onJob)) {
             session.drainOnSigterm(new DrainOptions());
@@ -135,8 +136,9 @@ public final class VolunteerCommand extends CliCommand {
                                     + "; press Ctrl-C to stop"
                             : "waiting for jobs; press Ctrl-C to stop");
             if (given.isEmpty()) {
-                console.note("without a job's invitation or --open, only jobs that start like this can use this computer:  "
-                        + admission.invitation("compute …"));
+                console.note(
+                        "without a job's invitation or --open, only jobs that start like this can use this computer:  "
+                                + admission.invitation("compute …"));
             }
             if (company.isIsolated()) {
                 console.note(

@@ -26,7 +26,8 @@ public interface FileAccess {
         public List<String> notes() {
             Listing listing = contents.listing();
             return Stream.concat(
-                            Stream.concat(contents.omissions().stream().map(one -> "left out: " + one), numbered.stream()),
+                            Stream.concat(
+                                    contents.omissions().stream().map(one -> "left out: " + one), numbered.stream()),
                             Stream.concat(
                                             Stream.of(listing.name()),
                                             listing.entries().stream().map(Listing.Entry::path))

@@ -49,8 +49,7 @@ public final class SecretFile {
         }
         String secret = withoutLineEnds(value);
         if (secret.isEmpty()) {
-            throw command.usage(
-                    "STARLING_SECRET is set but empty; put the secret into it, or unset it");
+            throw command.usage("STARLING_SECRET is set but empty; put the secret into it, or unset it");
         }
         // The JVM replaces the bytes that it cannot decode, so different secrets would become the same one.
         if (secret.indexOf('\ufffd') >= 0) {

@@ -44,8 +44,9 @@ final class GroupOptions {
     @Option(
             names = "--reference",
             order = 3,
-            description = "Use the weaker format of SRP's reference implementation, as --open does, so that its peers can"
-                    + " join. It proves no sender.")
+            description =
+                    "Use the weaker format of SRP's reference implementation, as --open does, so that its peers can"
+                            + " join. It proves no sender.")
     private boolean reference;
 
     @Option(

@@ -71,8 +71,9 @@ final class CodeOptions {
         String text = code.equals(FROM_STDIN)
                 ? Prompts.ask(command.shell(), "code:")
                         .filter(line -> !line.isBlank())
-                        .orElseThrow(() -> command.usage("missing argument CODE: enter the code that the other machine has"
-                                + " printed, on stdin or as the argument"))
+                        .orElseThrow(
+                                () -> command.usage("missing argument CODE: enter the code that the other machine has"
+                                        + " printed, on stdin or as the argument"))
                 : String.join(" ", code);
         Code typed;
         try {
@@ -103,7 +104,8 @@ final class CodeOptions {
         Optional<URI> mailbox = mailbox(command);
         Consumer<Code> named = code -> console.result(
                 () -> JsonLine.event("code").with("code", code.text()),
-                () -> "code: " + console.paint().strong(code.text()) + "\non the other machine, enter it after you " + instruction
+                () -> "code: " + console.paint().strong(code.text()) + "\non the other machine, enter it after you "
+                        + instruction
                         + mailbox.map(url -> " --relay-url " + url).orElse(""));
         List<Multiaddr> seeds =
                 mailbox.map(url -> fallbackSeeds(url, given.isPresent())).orElse(List.of());

@@ -160,8 +160,9 @@ public final class ContactsCommand extends ActionsCommand {
 
     @Command(
             header = "Remove a contact.",
-            description = "Its connections close within a second, also where an allow-list has its peer id instead of its name."
-                    + " With --json one line {\"event\":\"removed\",\"name\"}.",
+            description =
+                    "Its connections close within a second, also where an allow-list has its peer id instead of its name."
+                            + " With --json one line {\"event\":\"removed\",\"name\"}.",
             footer = "  starling contacts remove desktop")
     static final class Remove extends CliCommand {
         @Parameters(arity = "0..1", paramLabel = "NAME", description = "The name of the contact to remove.")
@@ -185,7 +186,11 @@ public final class ContactsCommand extends ActionsCommand {
             ProfileEdit.edit(this, StagedFile.Access.DEFAULT, file -> {
                 for (Setting setting : file.settings()) {
                     if (allows(setting, id.get())) {
-                        file.replaceValues(setting.path(), entries(setting).map(entry -> isPeer(entry, id.get()) ? stored : entry).toList());
+                        file.replaceValues(
+                                setting.path(),
+                                entries(setting)
+                                        .map(entry -> isPeer(entry, id.get()) ? stored : entry)
+                                        .toList());
                         console.note(setting.origin() + " had the peer id of " + stored + ", which admits no peer now");
                     }
                 }
@@ -198,7 +203,9 @@ public final class ContactsCommand extends ActionsCommand {
         }
 
         private static Stream<String> entries(Setting setting) {
-            return setting.values().stream().flatMap(value -> Stream.of(value.split(","))).map(String::strip);
+            return setting.values().stream()
+                    .flatMap(value -> Stream.of(value.split(",")))
+                    .map(String::strip);
         }
 
         private static boolean isPeer(String entry, PeerId peer) {

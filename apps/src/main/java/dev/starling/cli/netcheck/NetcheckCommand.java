@@ -78,7 +78,8 @@ public final class NetcheckCommand extends CliCommand {
             paramLabel = "[NAME:PASSWORD@]HOST:PORT",
             order = 13,
             converter = TurnServerAddress.Converter.class,
-            description = "Also test whether this TURN server allocates an address and relays datagrams. Without a user, the seed of --bootstrap issues one.")
+            description =
+                    "Also test whether this TURN server allocates an address and relays datagrams. Without a user, the seed of --bootstrap issues one.")
     private @Nullable TurnServerAddress turn;
 
     /** Parses a STUN server's address, with 3478 as the default port. */
@@ -101,7 +102,8 @@ public final class NetcheckCommand extends CliCommand {
             return routerAlone(console);
         }
         if (turn != null && !turn.hasUser() && seeds.addresses().isEmpty()) {
-            throw usage("--turn needs NAME:PASSWORD@HOST:PORT, or --bootstrap with the seed that issues the credentials");
+            throw usage(
+                    "--turn needs NAME:PASSWORD@HOST:PORT, or --bootstrap with the seed that issues the credentials");
         }
         List<Endpoint> endpoints = selectReflectors(console);
         try (NetcheckSession session = open(endpoints)) {
@@ -142,8 +144,7 @@ public final class NetcheckCommand extends CliCommand {
                     lifetime,
                     lives,
                     router ? session.testPortMapping() : NetcheckFormatter.UNKNOWN,
-                    Optional.ofNullable(turn)
-                            .map(server -> testTurn(session, server)));
+                    Optional.ofNullable(turn).map(server -> testTurn(session, server)));
             console.result(lines::json, () -> lines.text(console.paint()));
             lines.turn()
                     .map(TurnServerCheck.Result::problem)

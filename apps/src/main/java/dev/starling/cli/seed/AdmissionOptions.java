@@ -193,7 +193,8 @@ final class AdmissionOptions {
             paramLabel = "BYTES",
             converter = ByteSize.class,
             order = 54,
-            description = "Bandwidth limit for all TURN allocations together, in bytes per second. Default: 32 times --relay-rate.")
+            description =
+                    "Bandwidth limit for all TURN allocations together, in bytes per second. Default: 32 times --relay-rate.")
     private @Nullable Long turnRate;
 
     private boolean toleratesUnknownContacts;
@@ -259,11 +260,12 @@ final class AdmissionOptions {
             AllowList unnamed = check.parse(
                     entries.stream().filter(entry -> !Contacts.isName(entry)).toList());
             // LiveSettings reports the unknown names and an unreadable file.
-            return Optional.of(new ServiceSettings.Relay(limits, check.policy(unnamed, relayRate, totalRate(userRate)), entries)
-                    .with(Contacts.readOrNone(command.shell().environment())));
+            return Optional.of(
+                    new ServiceSettings.Relay(limits, check.policy(unnamed, relayRate, totalRate(userRate)), entries)
+                            .with(Contacts.readOrNone(command.shell().environment())));
         }
-        return Optional.of(
-                new ServiceSettings.Relay(limits, check.policy(check.peers(relayAllow), relayRate, totalRate(userRate)), entries));
+        return Optional.of(new ServiceSettings.Relay(
+                limits, check.policy(check.peers(relayAllow), relayRate, totalRate(userRate)), entries));
     }
 
     /** Validates the mailbox server's options, and returns its settings if it is enabled. */
@@ -302,7 +304,8 @@ final class AdmissionOptions {
     }
 
     /** Validates the TURN server's options, and returns its settings if it is enabled. */
-    Optional<ServiceSettings.Turn> turn(CliCommand command, boolean enabled, long userRate, ServiceSettings.TurnAccounts accounts) {
+    Optional<ServiceSettings.Turn> turn(
+            CliCommand command, boolean enabled, long userRate, ServiceSettings.TurnAccounts accounts) {
         Checker check = new Checker(command, "--turn");
         if (!check.isEnabled(enabled, hasTurnOption())) {
             return Optional.empty();
@@ -315,7 +318,8 @@ final class AdmissionOptions {
                 userRate,
                 usual.secondsMax(),
                 usual.requestsPerSecond());
-        return Optional.of(new ServiceSettings.Turn(limits, check.policy(check.networks(turnAllow), turnRate, totalRate(userRate)), accounts));
+        return Optional.of(new ServiceSettings.Turn(
+                limits, check.policy(check.networks(turnAllow), turnRate, totalRate(userRate)), accounts));
     }
 
     private static long totalRate(long userRate) {
@@ -362,7 +366,8 @@ final class AdmissionOptions {
         }
 
         ServicePolicy policy(AllowList allowed, @Nullable Long rate, long fallback) {
-            return new ServicePolicy(allowed, bytes("-total-rate", rate, fallback, ServicePolicy.TOTAL_BYTES_PER_SECOND_MAX));
+            return new ServicePolicy(
+                    allowed, bytes("-total-rate", rate, fallback, ServicePolicy.TOTAL_BYTES_PER_SECOND_MAX));
         }
 
         AllowList peers(List<String> entries) {

@@ -101,7 +101,8 @@ record SeedBanner(
             text.append("\nanswers STUN at ").append(String.join(", ", texts(announcedReflectors())));
         }
         turn().ifPresent(url -> text.append("\nTURN server at ").append(url));
-        turnUserFile.ifPresent(file -> text.append(", user and password in ").append(TerminalText.inline(file.toString())));
+        turnUserFile.ifPresent(
+                file -> text.append(", user and password in ").append(TerminalText.inline(file.toString())));
         browserAddresses()
                 .forEach(address -> text.append("\nbrowsers connect at ").append(address));
         String flags = mailbox().map(url -> " --relay-url " + url).orElse("")

@@ -347,7 +347,8 @@ public final class SeedCommand extends CliCommand {
                             + " --announce PUBLIC-ADDRESS");
         }
         if (turn.wanted(all) && !all && !turn.hasUsers()) {
-            console.note("the TURN server has no users; add --turn-credentials-file FILE for a generated one, or --all");
+            console.note(
+                    "the TURN server has no users; add --turn-credentials-file FILE for a generated one, or --all");
         }
     }
 

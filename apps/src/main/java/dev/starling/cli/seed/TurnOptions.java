@@ -76,7 +76,8 @@ final class TurnOptions {
             paramLabel = "NETWORK",
             split = ",",
             order = 34,
-            description = "Let every TURN client reach the machines of this private network (CIDR); may be repeated. Default: none.")
+            description =
+                    "Let every TURN client reach the machines of this private network (CIDR); may be repeated. Default: none.")
     private List<String> privateNetworks = new ArrayList<>();
 
     TurnOptions() {}
@@ -126,14 +127,16 @@ final class TurnOptions {
             int colon = user.indexOf(':');
             passwords.put(user.substring(0, colon), user.substring(colon + 1));
         }
-        return new ServiceSettings.TurnAccounts(passwords, Optional.ofNullable(secret).map(file -> SecretFile.read(file, command)));
+        return new ServiceSettings.TurnAccounts(
+                passwords, Optional.ofNullable(secret).map(file -> SecretFile.read(file, command)));
     }
 
     private static Subnet network(CliCommand command, String text) {
         try {
             return AllowList.network(text.strip());
         } catch (IllegalArgumentException invalid) {
-            throw command.usage("--turn-private-network must be a network such as 192.168.1.0/24, not \"" + text + "\"");
+            throw command.usage(
+                    "--turn-private-network must be a network such as 192.168.1.0/24, not \"" + text + "\"");
         }
     }
 

@@ -82,7 +82,8 @@ public final class SecretOptions {
     }
 
     /** An invitation never replaces a stored secret, because the user would then write to its author when meaning other people. */
-    private static void remember(String secret, CliCommand command, Console console, NameFolder.Kind kind, String name) {
+    private static void remember(
+            String secret, CliCommand command, Console console, NameFolder.Kind kind, String name) {
         try {
             NameFolder folder = folder(command, kind, name);
             if (!folder.secretOr(secret).equals(secret)) {

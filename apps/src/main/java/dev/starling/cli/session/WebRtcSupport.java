@@ -70,11 +70,16 @@ public final class WebRtcSupport {
             Function<Endpoint, Supplier<Optional<TurnCredentials>>> credentials,
             boolean trustCandidates) {
         return WebRtc.open(
-                peer, servers(command, "--ice", urls, credentials).andThen(more -> more.trustCandidates(trustCandidates)));
+                peer,
+                servers(command, "--ice", urls, credentials).andThen(more -> more.trustCandidates(trustCandidates)));
     }
 
     /** Resolves the URLs of STUN and TURN servers, and returns what adds them to the options. */
-    private static Consumer<WebRtcOptions> servers(CliCommand command, String option, List<String> urls, Function<Endpoint, Supplier<Optional<TurnCredentials>>> issued) {
+    private static Consumer<WebRtcOptions> servers(
+            CliCommand command,
+            String option,
+            List<String> urls,
+            Function<Endpoint, Supplier<Optional<TurnCredentials>>> issued) {
         CommandEnvironment worlds = command.shell().worlds();
         Consumer<WebRtcOptions> all = options -> bindBothFamilies(worlds, options);
         for (String url : urls) {
@@ -94,8 +99,8 @@ public final class WebRtcSupport {
                     throw new IllegalArgumentException(url);
                 }
             } catch (TypeConversionException | IllegalArgumentException invalid) {
-                throw command.usage(
-                        option + " takes stun:HOST:PORT or turn:NAME:PASSWORD@HOST:PORT, not \"" + url.replaceFirst("(?s):.*@", ":***@") + "\"");
+                throw command.usage(option + " takes stun:HOST:PORT or turn:NAME:PASSWORD@HOST:PORT, not \""
+                        + url.replaceFirst("(?s):.*@", ":***@") + "\"");
             }
         }
         return all;

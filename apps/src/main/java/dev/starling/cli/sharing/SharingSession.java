@@ -90,7 +90,9 @@ final class SharingSession {
             return Optional.empty();
         }
         try {
-            FileAccess.Offer given = shell.worlds().files().offer(List.of(folder), options.walk.rules().skipUnreadable());
+            FileAccess.Offer given = shell.worlds()
+                    .files()
+                    .offer(List.of(folder), options.walk.rules().skipUnreadable());
             SharedFiles files = sharing.of(world, given.contents(), this::noteLine);
             notShared(files.leftOut());
             WalkOptions.noteHidden(given.hidden(), console);

@@ -153,7 +153,9 @@ public final class ChatCommand extends CliCommand {
         String roomName = room();
         String from = name();
         ContactTarget.nameIn(shell(), roomName)
-                .ifPresent(known -> console.note("this is a room; to chat with your contact of that name, use 'starling chat --with " + known + "'"));
+                .ifPresent(known -> console.note(
+                        "this is a room; to chat with your contact of that name, use 'starling chat --with " + known
+                                + "'"));
         ChatFiles.Settings transfers = transfers();
         HeapGrowthLimit heap = HeapGrowthLimit.ofThisProcess();
         try (LocalRoom local = roomOptions.open(this, console, settings, roomName);
@@ -175,8 +177,7 @@ public final class ChatCommand extends CliCommand {
                 if (acceptsCommands) {
                     console.note(Conversation.COMMANDS);
                 }
-                Conversation conversation =
-                        new Conversation(shell(), console, session, local, files, acceptsCommands);
+                Conversation conversation = new Conversation(shell(), console, session, local, files, acceptsCommands);
                 conversation.print();
                 document.onChange(byOthers -> {
                     heap.check();
@@ -195,8 +196,11 @@ public final class ChatCommand extends CliCommand {
         if (room != null) {
             throw usage("--with opens a private chat, which has no room; leave out \"" + room + "\" or --with");
         }
-        ContactTarget target =
-                ContactTarget.of(this, "--with", contactName, List.of("--secret-file", "--open", "--ephemeral", "--into", "--relay-url"));
+        ContactTarget target = ContactTarget.of(
+                this,
+                "--with",
+                contactName,
+                List.of("--secret-file", "--open", "--ephemeral", "--into", "--relay-url"));
         try (ProfileSession session = target.open(this, console, settings)) {
             boolean acceptsCommands = commands || shell().worlds().isInteractive();
             return new ContactConversation(
@@ -358,8 +362,9 @@ public final class ChatCommand extends CliCommand {
 
     private void requireStored(HostSession session, OpenDocument document, LocalRoom local) {
         if (local.folder().isPresent() && !isStored(session, document)) {
-            throw new CommandFailed("the room could not be stored in " + local.folder().get()
-                    + "; make that folder writable and free some space, and join again to get the rest from a member");
+            throw new CommandFailed(
+                    "the room could not be stored in " + local.folder().get()
+                            + "; make that folder writable and free some space, and join again to get the rest from a member");
         }
     }
 

@@ -50,7 +50,8 @@ final class Conversation implements ChatInput.Handler {
     private final AtomicLong sent = new AtomicLong();
     private int failed;
 
-    Conversation(Shell shell, Console console, HostSession session, LocalRoom local, ChatFiles files, boolean commands) {
+    Conversation(
+            Shell shell, Console console, HostSession session, LocalRoom local, ChatFiles files, boolean commands) {
         this.shell = shell;
         this.console = console;
         this.session = session;
@@ -71,7 +72,8 @@ final class Conversation implements ChatInput.Handler {
         }
         lines.subList(from, lines.size()).forEach(this::print);
         try {
-            marks.ifPresent(read -> read.add(lines.stream().map(ChatRoom.Line::id).toList()));
+            marks.ifPresent(
+                    read -> read.add(lines.stream().map(ChatRoom.Line::id).toList()));
         } catch (PeerException e) {
             // The room's store is on the same disk, and reports the problem. The messages are only new once more.
         }
@@ -91,7 +93,9 @@ final class Conversation implements ChatInput.Handler {
                             .with("from", line.from())
                             .with("text", line.text())
                             .with("at", line.at().toString())
-                            .with("new", marks.map(read -> read.isNew(line.id())).orElse(true));
+                            .with(
+                                    "new",
+                                    marks.map(read -> read.isNew(line.id())).orElse(true));
                     file.ifPresent(number -> json.with("file", number));
                     return json;
                 },
@@ -155,7 +159,8 @@ final class Conversation implements ChatInput.Handler {
         session.await("the code", () -> {
             files.offer(() -> {
                 FileAccess.Offer given = shell.worlds().files().offer(List.of(path), FolderWalk.DEFAULT);
-                WalkOptions.hiddenNote(given.hidden()).ifPresent(note -> console.note(note + "; /send shares one that you name"));
+                WalkOptions.hiddenNote(given.hidden())
+                        .ifPresent(note -> console.note(note + "; /send shares one that you name"));
                 given.notes().forEach(console::note);
                 return given.contents();
             });

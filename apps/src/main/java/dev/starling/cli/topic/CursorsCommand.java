@@ -68,7 +68,8 @@ public final class CursorsCommand extends CliCommand {
     private static final Pattern SITE =
             Pattern.compile("(?i)https?://(?:[a-z0-9.-]{1,114}|\\[[0-9a-f:.]{2,45}])(?::([1-9][0-9]{0,4}))?/?");
 
-    private static final Pattern LOOPBACK_SITE = Pattern.compile("http://(localhost|127(\\.[0-9]+){3}|\\[::1])(:[0-9]+)?");
+    private static final Pattern LOOPBACK_SITE =
+            Pattern.compile("http://(localhost|127(\\.[0-9]+){3}|\\[::1])(:[0-9]+)?");
 
     /** The messages that were printed recently, to suppress repetitions. */
     private final Set<String> recentNotes = new HashSet<>();
@@ -162,7 +163,8 @@ public final class CursorsCommand extends CliCommand {
             Documents documents = Documents.on(session.peer()).onProblem(problem -> noteOnce(problem, console));
             try (BrowserRooms rooms = BrowserRooms.on(
                             session.peer(),
-                            options -> options.secretResolver((name, given) -> open(session, documents, local, name, given))
+                            options -> options.secretResolver(
+                                            (name, given) -> open(session, documents, local, name, given))
                                     .signallingPasswords(given -> isAuthorized(given, password))
                                     // With a lower limit, rooms that a release has stored might not open.
                                     .memoryBytesMax(HeapBudgets.PROCESS.heapBytes() / 4));
@@ -280,8 +282,8 @@ public final class CursorsCommand extends CliCommand {
                 .toList();
         rooms.publicUrls(urls);
         OpenDocument document = rooms.keepOpen(room, password).orElseThrow();
-        session.continueAfterTakeover(successor ->
-                company.bridgeRoom(session, successor, shell(), room, local.secret()));
+        session.continueAfterTakeover(
+                successor -> company.bridgeRoom(session, successor, shell(), room, local.secret()));
         printAddresses(session.peer(), urls.getFirst(), server.port(), local, console);
         if (console.json()) {
             Presence presence = document.presence();
@@ -302,7 +304,8 @@ public final class CursorsCommand extends CliCommand {
     /** The addresses come last, so that a large QR code cannot scroll them off the screen. */
     private void printAddresses(Peer peer, String origin, int boundPort, LocalRoom local, Console console) {
         String path = "/" + encoded(room);
-        String fragment = local.admission().secret().map(secret -> "#" + encoded(secret)).orElse("");
+        String fragment =
+                local.admission().secret().map(secret -> "#" + encoded(secret)).orElse("");
         String url = origin + path + fragment;
         console.note(Invitation.of("cursors", local, peer));
         console.result(
@@ -315,14 +318,17 @@ public final class CursorsCommand extends CliCommand {
                 () -> (shell().outIsTerminal() ? QrCodeRenderer.lines(url) : "")
                         + console.paint().strong(url));
         // A log must not contain a secret that the user may use elsewhere. The page asks for it.
-        String rest = shell().errIsTerminal() || local.admission().source() != Admission.Source.CHOSEN ? path + fragment : path;
+        String rest = shell().errIsTerminal() || local.admission().source() != Admission.Source.CHOSEN
+                ? path + fragment
+                : path;
         if (host.equals(PageHost.EVERYWHERE)) {
             console.note("on this machine, open http://localhost:" + boundPort + rest);
         }
         if (publicUrl == null && !IpAddress.parse(host).isLoopback()) {
-            console.note(local.admission().isOpen()
-                    ? "other devices call at " + origin.replaceFirst("^http", "https") + rest
-                    : "other devices ask once whether to accept this machine's own certificate, which encrypts the room");
+            console.note(
+                    local.admission().isOpen()
+                            ? "other devices call at " + origin.replaceFirst("^http", "https") + rest
+                            : "other devices ask once whether to accept this machine's own certificate, which encrypts the room");
         }
     }
 

@@ -98,7 +98,9 @@ public final class IceServers {
         String shared = secret;
         for (String url : servers) {
             if (shared != null && needsUser(url)) {
-                issued.put(url, () -> Optional.of(TurnUsers.issue(USER, System.currentTimeMillis() / 1000 + VALID_S, shared)));
+                issued.put(
+                        url,
+                        () -> Optional.of(TurnUsers.issue(USER, System.currentTimeMillis() / 1000 + VALID_S, shared)));
             }
             add(command, peer, url);
         }
@@ -115,7 +117,10 @@ public final class IceServers {
     }
 
     private static Endpoint endpoint(CliCommand command, String url) {
-        return new TurnServerAddress.Converter().convert(url).at().endpoint(command.shell().worlds());
+        return new TurnServerAddress.Converter()
+                .convert(url)
+                .at()
+                .endpoint(command.shell().worlds());
     }
 
     List<String> urls() {

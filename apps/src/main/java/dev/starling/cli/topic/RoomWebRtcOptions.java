@@ -134,7 +134,8 @@ final class RoomWebRtcOptions {
             seed = Optional.of(session.await("seed", () -> InvitedBrowsers.Seed.find(session.world(), peer, timeout)));
         }
         seed.flatMap(InvitedBrowsers.Seed::iceUrl).ifPresent(url -> ice.add(command, peer, url));
-        WebRtc rtc = WebRtcSupport.open(command, peer, ice.urls(), server -> ice.credentialsAt(command, server), trustCandidates);
+        WebRtc rtc = WebRtcSupport.open(
+                command, peer, ice.urls(), server -> ice.credentialsAt(command, server), trustCandidates);
         if (signalling != null) {
             Optional<URI> server =
                     Optional.of(signalling).filter(url -> !url.isEmpty()).map(URI::create);

@@ -67,7 +67,8 @@ public final class RoomsCommand extends CliCommand {
                 .findFirst()
                 .orElseThrow(() ->
                         new CommandFailed("no room named \"" + name + "\" is stored; 'starling rooms' lists them")));
-        console.result(() -> JsonLine.event("deleted").with("room", name), () -> "deleted " + TerminalText.inline(name));
+        console.result(
+                () -> JsonLine.event("deleted").with("room", name), () -> "deleted " + TerminalText.inline(name));
     }
 
     private static void print(NameFolder room, Console console) {

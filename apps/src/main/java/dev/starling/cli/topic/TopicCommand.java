@@ -156,8 +156,9 @@ public final class TopicCommand extends CliCommand {
 
     private static void requireAllPrinted(Subscription messages) {
         if (messages.dropped() > 0) {
-            throw new CommandFailed(messages.dropped()
-                    + " received messages were lost, because they were too large or the output was not read fast enough");
+            throw new CommandFailed(
+                    messages.dropped()
+                            + " received messages were lost, because they were too large or the output was not read fast enough");
         }
     }
 

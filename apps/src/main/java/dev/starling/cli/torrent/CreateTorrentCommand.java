@@ -111,7 +111,8 @@ public final class CreateTorrentCommand extends CliCommand {
         checkValues();
         Progress progress = new Progress(shell(), true);
         try {
-            FileAccess.Offer given = shell().worlds().files().offer(List.of(path), walk.rules()).withoutLinks();
+            FileAccess.Offer given =
+                    shell().worlds().files().offer(List.of(path), walk.rules()).withoutLinks();
             WalkOptions.noteHidden(given.hidden(), console);
             long bytes = given.contents().listing().bytes();
             int piece = pieceBytes == null ? TorrentMaker.pieceBytes(bytes) : pieceBytes.intValue();

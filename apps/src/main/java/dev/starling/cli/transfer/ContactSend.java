@@ -31,7 +31,12 @@ final class ContactSend implements Delivery.Listener {
     /** Set before the session closes, whose end must not be reported as the contact's absence. */
     private volatile boolean ending;
 
-    ContactSend(CliCommand command, Console console, ContactTarget to, FileAccess.Offer offer, Function<List<String>, OmissionReport> reporter) {
+    ContactSend(
+            CliCommand command,
+            Console console,
+            ContactTarget to,
+            FileAccess.Offer offer,
+            Function<List<String>, OmissionReport> reporter) {
         this.reporter = reporter;
         this.command = command;
         this.console = console;

@@ -306,7 +306,8 @@ public final class GetCommand extends CliCommand {
         report.requireNone(OmissionReport.RECEIVER_ADVICE);
     }
 
-    private static void reportSaved(String where, Offered.Files files, Progress end, OmissionReport report, Console console) {
+    private static void reportSaved(
+            String where, Offered.Files files, Progress end, OmissionReport report, Console console) {
         console.result(
                 () -> report.addTo(JsonLine.event("received")
                         .with("path", where)

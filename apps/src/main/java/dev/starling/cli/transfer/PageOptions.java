@@ -57,7 +57,8 @@ final class PageOptions {
             names = "--into",
             paramLabel = "DIR",
             order = 7,
-            description = "With --page, the folder in which uploaded files are saved. Default: a new folder named uploads.")
+            description =
+                    "With --page, the folder in which uploaded files are saved. Default: a new folder named uploads.")
     private @Nullable Path into;
 
     @Option(
@@ -144,7 +145,8 @@ final class PageOptions {
     }
 
     private static void printUrl(CliCommand command, Console console, int port, Code code) {
-        String host = PageHost.reachedAt(command.shell().worlds(), PageHost.EVERYWHERE).getFirst();
+        String host = PageHost.reachedAt(command.shell().worlds(), PageHost.EVERYWHERE)
+                .getFirst();
         IpAddress ip = IpAddress.parse(host);
         String page = (ip.isLoopback() ? "http://" : "https://") + host + ":" + port + "/";
         String whole = page + "#" + URLEncoder.encode(code.text(), StandardCharsets.UTF_8);

@@ -227,7 +227,8 @@ public final class SendCommand extends CliCommand {
 
     private int send(List<Path> files, Optional<ContactTarget> contact, Console console) {
         if (contact.isPresent()) {
-            new ContactSend(this, console, contact.get(), read(files, console), this::report).run(settings, place.quiet());
+            new ContactSend(this, console, contact.get(), read(files, console), this::report)
+                    .run(settings, place.quiet());
             return ExitCode.DONE;
         }
         // Read before anything is opened, so that an unreadable input is reported at once.
@@ -272,7 +273,9 @@ public final class SendCommand extends CliCommand {
     /** Lists the files, and prints what is left out. The receiver is chosen, so it gets the hidden entries too. */
     private FileAccess.Offer read(List<Path> files, Console console) {
         try {
-            FileAccess.Offer all = shell().worlds().files().offer(files, FolderWalk.DEFAULT.hidden(true).followLinks(followLinks));
+            FileAccess.Offer all = shell().worlds()
+                    .files()
+                    .offer(files, FolderWalk.DEFAULT.hidden(true).followLinks(followLinks));
             FileAccess.Offer offer = page.wanted() ? all.withoutLinks() : all;
             offer.notes().forEach(console::note);
             return allowOmissions

@@ -30,7 +30,9 @@ public final class WalkOptions {
     public static Optional<String> hiddenNote(List<String> paths) {
         return paths.stream()
                 .findFirst()
-                .map(first -> (paths.size() == 1 ? "1 hidden entry is left out, " : paths.size() + " hidden entries are left out, such as ")
+                .map(first -> (paths.size() == 1
+                                ? "1 hidden entry is left out, "
+                                : paths.size() + " hidden entries are left out, such as ")
                         + TerminalText.inline(first));
     }
 

@@ -120,12 +120,14 @@ class ComputeCommandTest {
         String out = folder.resolve("out").toString();
         Cli.Running job = atHome().start("compute", PRIMES, "--inputs", lines, "--out", out, "--cores", "0", "--json");
         job.until("needs 2 volunteers");
-        Matcher invitation =
-                Pattern.compile("STARLING_SECRET=(\\w+) starling volunteer --bootstrap (\\S+/p2p/\\w+)").matcher(job.notes());
+        Matcher invitation = Pattern.compile("STARLING_SECRET=(\\w+) starling volunteer --bootstrap (\\S+/p2p/\\w+)")
+                .matcher(job.notes());
         assertThat(invitation.find()).isTrue();
         String[] volunteer = {"volunteer", "--always", "--cores", "1", "--bootstrap", invitation.group(2)};
-        Cli.Running first = new Cli().variable("STARLING_SECRET", invitation.group(1)).start(volunteer);
-        Cli.Running second = new Cli().variable("STARLING_SECRET", invitation.group(1)).start(volunteer);
+        Cli.Running first =
+                new Cli().variable("STARLING_SECRET", invitation.group(1)).start(volunteer);
+        Cli.Running second =
+                new Cli().variable("STARLING_SECRET", invitation.group(1)).start(volunteer);
         try {
             job.until("\"summary\"", Duration.ofMinutes(4));
             Result result = job.end();
@@ -242,8 +244,8 @@ class ComputeCommandTest {
         String lines =
                 Files.writeString(folder.resolve("numbers.jsonl"), "10\n").toString();
         String out = folder.resolve("out").toString();
-        Cli.Running job =
-                new Cli().start("compute", PRIMES, "--inputs", lines, "--out", out, "--cores", "0", "--open", "--bootstrap", at);
+        Cli.Running job = new Cli()
+                .start("compute", PRIMES, "--inputs", lines, "--out", out, "--cores", "0", "--open", "--bootstrap", at);
         job.until("no volunteer is computing", Duration.ofSeconds(45));
         assertThat(job.stop().err()).contains("in use", "--always");
         volunteer.stop();

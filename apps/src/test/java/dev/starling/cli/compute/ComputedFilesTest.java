@@ -108,7 +108,8 @@ class ComputedFilesTest {
         for (int i = 0; i < 2; i++) {
             Result result = compute(inputs, inputs.resolve("results"));
             assertThat(result.out()).contains("1 of 1 done");
-            assertThat(result.err()).contains("1 input; skipped hidden entries, which --hidden includes: .DS_Store, .git");
+            assertThat(result.err())
+                    .contains("1 input; skipped hidden entries, which --hidden includes: .DS_Store, .git");
         }
         assertThat(compute(Files.createDirectories(folder.resolve("none")), folder.resolve("out"))
                         .err())

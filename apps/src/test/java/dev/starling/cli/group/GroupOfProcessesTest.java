@@ -37,7 +37,8 @@ public class GroupOfProcessesTest {
         String[] group = {"--cluster", "team", "--bootstrap", at};
 
         Running people = new Cli().variable("STARLING_SECRET", SECRET).start(with(group, "subscribe", "--count", "1"));
-        Running programs = new Cli().variable("STARLING_SECRET", SECRET).start(with(group, "subscribe", "--json", "--count", "1"));
+        Running programs =
+                new Cli().variable("STARLING_SECRET", SECRET).start(with(group, "subscribe", "--json", "--count", "1"));
         Running strangers = new Cli().start(with(group, "subscribe", "--open", "--json"));
         people.until("ready at");
         programs.until("\"ready\"");
@@ -145,7 +146,8 @@ public class GroupOfProcessesTest {
         Running seed = new Cli().start("seed", "--listen", "127.0.0.1:0", "--json");
         String[] group = {"--cluster", "orders", "--bootstrap", address(seed.until("\n"))};
         Result first = home("shop").call(with(group, "publish", "tea"));
-        Matcher invitation = Pattern.compile("STARLING_SECRET=(\\S+) starling (subscribe .*)").matcher(first.err());
+        Matcher invitation = Pattern.compile("STARLING_SECRET=(\\S+) starling (subscribe .*)")
+                .matcher(first.err());
         assertThat(invitation.find()).as(first.err()).isTrue();
 
         Result stranger = home("stranger").call(with(group, "subscribe", "--count", "1", "--timeout", "4s"));
@@ -158,7 +160,8 @@ public class GroupOfProcessesTest {
                         "STARLING_HOME", folder.resolve("guest").toString(), "STARLING_SECRET", invitation.group(1)))
                 .call((invitation.group(2) + " --count 1").split(" "));
         assertThat(guest.out()).endsWith("  tea\n");
-        assertThat(home("guest").call(with(group, "subscribe", "--count", "1")).out()).endsWith("  tea\n");
+        assertThat(home("guest").call(with(group, "subscribe", "--count", "1")).out())
+                .endsWith("  tea\n");
         seed.stop();
     }
 

@@ -65,7 +65,9 @@ class SecretTest {
         CommandLine line = new CommandLine(command);
         line.registerConverter(Path.class, new PathConverter(shell));
         line.parseArgs(arguments);
-        return command.group.resolve(command, new Console(shell, "starling", false, ColorMode.NEVER, Set.of())).keys();
+        return command.group
+                .resolve(command, new Console(shell, "starling", false, ColorMode.NEVER, Set.of()))
+                .keys();
     }
 
     private ClusterKeys inFile(String text, Charset charset) throws IOException {

@@ -78,8 +78,12 @@ class RepeatedInitTest {
         String id = "12D3KooWD3eckifWpRn9wQpMG9R9hX3sD158z7EqHWmweQAJU5SA";
         run("init");
         run("contacts", "add", "ann", id);
-        assertThat(run("expose", "22", "--name", "ssh", "--allow", id, "--save").exitCode()).isZero();
-        Files.writeString(home.resolve("config.toml"), "\n[expose.web]\ntarget = \"80\"\nallow = \"" + id + "\"\n", StandardOpenOption.APPEND);
+        assertThat(run("expose", "22", "--name", "ssh", "--allow", id, "--save").exitCode())
+                .isZero();
+        Files.writeString(
+                home.resolve("config.toml"),
+                "\n[expose.web]\ntarget = \"80\"\nallow = \"" + id + "\"\n",
+                StandardOpenOption.APPEND);
         assertThat(run("contacts", "remove", "ann").exitCode()).isZero();
         assertThat(home.resolve("config.toml")).content().doesNotContain(id);
     }

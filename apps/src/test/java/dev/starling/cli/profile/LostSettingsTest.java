@@ -47,8 +47,7 @@ class LostSettingsTest {
 
     @Test
     void a_blank_file_is_accepted_for_a_group_because_it_stays_private() {
-        assertThat(cli.call("subscribe", "--cluster", "a").err())
-                .contains("missing option --bootstrap");
+        assertThat(cli.call("subscribe", "--cluster", "a").err()).contains("missing option --bootstrap");
     }
 
     @ParameterizedTest

@@ -85,7 +85,8 @@ class SharingCommandsTest {
         Result result = gnutella(new Cli().reads("quit\n"));
         assertThat(result.err()).containsOnlyOnce("2 hidden entries are left out, such as .env;");
         assertThat(result.out()).contains("sharing 1 file");
-        Result all = new Cli().reads("quit\n").call("gnutella", music.toString(), "--listen", "127.0.0.1:0", "--hidden");
+        Result all =
+                new Cli().reads("quit\n").call("gnutella", music.toString(), "--listen", "127.0.0.1:0", "--hidden");
         assertThat(all.out()).contains("sharing 3 files");
     }
 

@@ -47,8 +47,7 @@ class ChatCommandTest {
         Running ann = cli().start("chat", "kitchen", "--name", "ann", "--listen", "/ip4/127.0.0.1/tcp/0", "--json");
         ann.until("\"joined\"");
         String at = ann.notes().replaceAll("(?s).*--bootstrap (\\S+).*", "$1");
-        Result ben = cli()
-                .reads("soup is ready\r\n\u001b[2Jnot a trick\n")
+        Result ben = cli().reads("soup is ready\r\n\u001b[2Jnot a trick\n")
                 .call("chat", "kitchen", "--name", "ben", "--bootstrap", at);
         assertThat(ben.exitCode()).as(ben.err()).isZero();
         assertThat(ann.until("not a trick"))
@@ -120,8 +119,7 @@ class ChatCommandTest {
         ann.until("here: ann");
         String at = ann.notes().replaceAll("(?s).*--bootstrap (\\S+).*", "$1");
         PipedOutputStream typing = new PipedOutputStream();
-        Running ben = cli()
-                .reads(new PipedInputStream(typing))
+        Running ben = cli().reads(new PipedInputStream(typing))
                 .start(
                         "chat",
                         "kitchen",
@@ -167,17 +165,14 @@ class ChatCommandTest {
         Files.writeString(into.resolve("the recipe.txt"), "mine");
         Running ann =
                 // As a terminal writes what is dragged into it.
-                cli()
-                        .reads("/send '" + recipe + "' \n/who\n")
-                        .start("chat", "kitchen", "--name", "ann", "--commands");
+                cli().reads("/send '" + recipe + "' \n/who\n").start("chat", "kitchen", "--name", "ann", "--commands");
         ann.until("here: ann");
         String at = ann.notes().replaceAll("(?s).*--bootstrap (\\S+).*", "$1");
         Result said = cli().reads("/get 1\n").call("chat", "kitchen", "--bootstrap", at, "--into", into.toString());
         assertThat(said.exitCode()).as(said.err()).isZero();
         ann.until("/get 1");
         PipedOutputStream typing = new PipedOutputStream();
-        Running ben = cli()
-                .reads(new PipedInputStream(typing))
+        Running ben = cli().reads(new PipedInputStream(typing))
                 .start(
                         "chat",
                         "kitchen",
@@ -205,13 +200,11 @@ class ChatCommandTest {
     @Test
     @Tag("system")
     void quit_ends_it_and_a_line_that_was_not_said_is_in_the_exit_code() {
-        assertThat(cli()
-                        .reads("/quit\nunsaid\n")
+        assertThat(cli().reads("/quit\nunsaid\n")
                         .call("chat", "attic", "--commands")
                         .exitCode())
                 .isZero();
-        Result broken = cli()
-                .reads(new ByteArrayInputStream(new byte[] {'a', -1, '\n'}))
+        Result broken = cli().reads(new ByteArrayInputStream(new byte[] {'a', -1, '\n'}))
                 .call("chat", "attic");
         assertThat(broken.err()).contains("not sent: a line is not text in UTF-8");
         assertThat(broken.exitCode()).isEqualTo(1);

@@ -31,7 +31,17 @@ class CursorsCommandTest {
 
     @Test
     void serves_a_page_and_all_that_it_needs() throws Exception {
-        Running running = new Cli().start("cursors", "our kitchen", "--host", "127.0.0.1", "--port", "0", "--json", "--open", "--ephemeral");
+        Running running = new Cli()
+                .start(
+                        "cursors",
+                        "our kitchen",
+                        "--host",
+                        "127.0.0.1",
+                        "--port",
+                        "0",
+                        "--json",
+                        "--open",
+                        "--ephemeral");
         Map<String, Object> page =
                 Json.object(running.until("\"page\"").lines().findFirst().orElseThrow());
         String door = "http://127.0.0.1:" + page.get("port");
@@ -43,7 +53,8 @@ class CursorsCommandTest {
         }
         assertThat(get(door + "/-/invite.svg?room=our%20kitchen")).startsWith("<svg ");
         assertThat(get(door + "/-/invite.json")).isEqualTo("{\"address\":\"" + door + "\"}");
-        Result taken = new Cli().call("cursors", "x", "--host", "127.0.0.1", "--port", "" + page.get("port"), "--open", "--ephemeral");
+        Result taken = new Cli()
+                .call("cursors", "x", "--host", "127.0.0.1", "--port", "" + page.get("port"), "--open", "--ephemeral");
         assertThat(taken.exitCode()).isEqualTo(1);
         assertThat(taken.err()).contains("is taken", "--port");
         assertThat(running.stop().exitCode()).isEqualTo(130);
@@ -75,7 +86,8 @@ class CursorsCommandTest {
     @Test
     @Tag("system")
     void the_same_port_serves_https_and_a_client_that_rejects_the_certificate_is_not_reported() throws Exception {
-        Running running = new Cli().start("cursors", "--host", "127.0.0.1", "--port", "0", "--json", "--open", "--ephemeral");
+        Running running =
+                new Cli().start("cursors", "--host", "127.0.0.1", "--port", "0", "--json", "--open", "--ephemeral");
         Object port = Json.object(running.until("\"page\"").lines().findFirst().orElseThrow())
                 .get("port");
         assertThat(get("http://127.0.0.1:" + port + "/-/server.json")).isEqualTo("{\"httpsPort\":" + port + "}");
@@ -88,7 +100,8 @@ class CursorsCommandTest {
     @Test
     @Tag("system")
     void a_terminal_gets_a_code_for_cameras() throws Exception {
-        Running running = new Cli().onTerminal().start("cursors", "--host", "127.0.0.1", "--port", "0", "--open", "--ephemeral");
+        Running running =
+                new Cli().onTerminal().start("cursors", "--host", "127.0.0.1", "--port", "0", "--open", "--ephemeral");
         assertThat(running.until("/lobby")).contains("▀");
         running.stop();
     }
@@ -97,8 +110,16 @@ class CursorsCommandTest {
     @Tag("system")
     void a_secret_with_which_no_browser_comes_in_is_refused_at_the_start(@TempDir Path folder) throws Exception {
         Path secret = Files.writeString(folder.resolve("secret"), "x".repeat(257));
-        Result result =
-                new Cli().call("cursors", "--host", "127.0.0.1", "--port", "0", "--ephemeral", "--secret-file", secret.toString());
+        Result result = new Cli()
+                .call(
+                        "cursors",
+                        "--host",
+                        "127.0.0.1",
+                        "--port",
+                        "0",
+                        "--ephemeral",
+                        "--secret-file",
+                        secret.toString());
         assertThat(result.exitCode()).isEqualTo(2);
         assertThat(result.err()).contains("--secret-file", "256");
     }

@@ -53,13 +53,16 @@ class PrivateRoomsTest {
     @Test
     void the_name_admits_nobody_and_the_invitation_is_needed_only_once() throws InterruptedException {
         Member ann = join(as("ann"));
-        assertThat(write(invited("ben", ann), "first visit", ann, "30s").exitCode()).isZero();
+        assertThat(write(invited("ben", ann), "first visit", ann, "30s").exitCode())
+                .isZero();
         assertThat(write(as("ben"), "second visit", ann, "30s").exitCode()).isZero();
 
         Result uninvited = write(as("eve"), "uninvited", ann, "1s");
         assertThat(uninvited.exitCode()).isOne();
         assertThat(uninvited.out()).isEmpty();
-        assertThat(ann.chat().stop().out()).contains("first visit", "second visit").doesNotContain("uninvited");
+        assertThat(ann.chat().stop().out())
+                .contains("first visit", "second visit")
+                .doesNotContain("uninvited");
     }
 
     @Test
@@ -117,7 +120,11 @@ class PrivateRoomsTest {
         Result result = as("ann").reads("soup\n").call("chat", "kitchen", "--ephemeral", "--timeout", "100ms");
         assertThat(result.exitCode()).isOne();
         assertThat(result.err()).contains("not stored");
-        assertThat(as("ann").reads("/quit\n").call("chat", "kitchen", "--commands").out()).isEmpty();
+        assertThat(as("ann")
+                        .reads("/quit\n")
+                        .call("chat", "kitchen", "--commands")
+                        .out())
+                .isEmpty();
     }
 
     @Test
@@ -131,8 +138,16 @@ class PrivateRoomsTest {
 
     @Test
     void options_that_contradict_each_other_or_would_expose_the_secret_are_refused() {
-        assertThat(new Cli().variable("STARLING_SECRET", "s").call("chat", "a", "--open").exitCode()).isEqualTo(2);
-        assertThat(as("ann").call("chat", "a", "--ephemeral", "--state", "b").exitCode()).isEqualTo(2);
-        assertThat(as("ann").call("cursors", "--public-url", "http://example.org").err()).contains("unencrypted");
+        assertThat(new Cli()
+                        .variable("STARLING_SECRET", "s")
+                        .call("chat", "a", "--open")
+                        .exitCode())
+                .isEqualTo(2);
+        assertThat(as("ann").call("chat", "a", "--ephemeral", "--state", "b").exitCode())
+                .isEqualTo(2);
+        assertThat(as("ann")
+                        .call("cursors", "--public-url", "http://example.org")
+                        .err())
+                .contains("unencrypted");
     }
 }

@@ -226,7 +226,8 @@ final class TorrentCommandsTest {
         Path all = folder.resolve("all.torrent");
 
         Result first = Cli.run("torrent", "create", holiday.toString(), "--output", plain.toString(), "--json");
-        Result second = Cli.run("torrent", "create", holiday.toString(), "--output", all.toString(), "--hidden", "--follow-links");
+        Result second = Cli.run(
+                "torrent", "create", holiday.toString(), "--output", all.toString(), "--hidden", "--follow-links");
 
         assertThat(first.exitCode()).isEqualTo(1);
         assertThat(first.out()).contains("\"ok\":false");

@@ -93,11 +93,14 @@ class SendCommandsTest {
     /** Sends a folder with a link inside it and one that leads out, and returns the results of the sender and the receiver. */
     private List<Result> sendWithLinks(String option) throws IOException, InterruptedException {
         Path project = folder.resolve("project");
-        Files.writeString(Files.createDirectories(project.resolve("releases/v2")).resolve(".env"), "data");
+        Files.writeString(
+                Files.createDirectories(project.resolve("releases/v2")).resolve(".env"), "data");
         Files.createSymbolicLink(project.resolve("current"), Path.of("releases/v2"));
         Files.createSymbolicLink(project.resolve("out"), Files.writeString(folder.resolve("tax"), "private"));
         Running sending = new Cli().start(command("send", project.toString(), option));
-        Result got = new Cli().call(command("get", code(sending), "--output", folder.resolve("copy").toString()));
+        Result got = new Cli()
+                .call(command(
+                        "get", code(sending), "--output", folder.resolve("copy").toString()));
         assertThat(Files.readSymbolicLink(folder.resolve("copy/current"))).hasToString("releases/v2");
         assertThat(folder.resolve("copy/current/.env")).hasContent("data");
         return List.of(sending.end(), got);
@@ -118,7 +121,8 @@ class SendCommandsTest {
     @CsvSource({"--allow-omissions, false", "--follow-links, true"})
     @Tag("system")
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Symbolic links need a privilege on Windows.")
-    void the_sender_may_accept_an_omission_or_follow_the_link(String option, boolean arrives) throws IOException, InterruptedException {
+    void the_sender_may_accept_an_omission_or_follow_the_link(String option, boolean arrives)
+            throws IOException, InterruptedException {
         for (Result side : sendWithLinks(option)) {
             assertThat(side.exitCode()).as(side.err()).isZero();
             assertThat(side.out()).contains("\"ok\":true");

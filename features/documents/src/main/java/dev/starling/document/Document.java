@@ -268,10 +268,14 @@ public final class Document {
      * @param edits the code that edits the document
      */
     public void transact(@Nullable Object origin, Runnable edits) {
-        run(origin, /* local= */ true, /* atomic= */ true, transaction -> {
-            edits.run();
-            return true;
-        });
+        run(
+                origin,
+                /* local= */ true,
+                /* atomic= */ true,
+                transaction -> {
+                    edits.run();
+                    return true;
+                });
     }
 
     /** An edit that runs within a transaction. */
@@ -596,25 +600,29 @@ public final class Document {
     }
 
     private void runRemote(@Nullable Object origin, Consumer<Transaction> integration) {
-        run(origin, /* local= */ false, /* atomic= */ true, transaction -> {
-            boolean local = transaction.isLocal();
-            long ownClock = own.nextClock();
-            // This also applies within a local transaction, because the indices of remote edits are not known.
-            transaction.local(false);
-            try {
-                integration.accept(transaction);
-            } finally {
-                transaction.local(local);
-            }
-            if (spareClientIds != null && own.nextClock() > ownClock) {
-                long id = spareClientIds.getAsLong();
-                while (store.known(id) != null) {
-                    id = spareClientIds.getAsLong();
-                }
-                own = store.of(id);
-            }
-            return true;
-        });
+        run(
+                origin,
+                /* local= */ false,
+                /* atomic= */ true,
+                transaction -> {
+                    boolean local = transaction.isLocal();
+                    long ownClock = own.nextClock();
+                    // This also applies within a local transaction, because the indices of remote edits are not known.
+                    transaction.local(false);
+                    try {
+                        integration.accept(transaction);
+                    } finally {
+                        transaction.local(local);
+                    }
+                    if (spareClientIds != null && own.nextClock() > ownClock) {
+                        long id = spareClientIds.getAsLong();
+                        while (store.known(id) != null) {
+                            id = spareClientIds.getAsLong();
+                        }
+                        own = store.of(id);
+                    }
+                    return true;
+                });
     }
 
     private void integrateOrHold(byte[] update, Transaction transaction) {

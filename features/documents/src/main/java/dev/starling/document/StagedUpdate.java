@@ -62,9 +62,11 @@ public final class StagedUpdate {
     public IdRanges deletedIds() {
         DeleteSet deleted = DeleteSet.deletedIn(document.store());
         deleted.addAll(parts.deleted());
-        parts.structs().values().forEach(row -> row.stream()
-                .filter(StagedUpdate::arrivesDeleted)
-                .forEach(struct -> deleted.add(struct.client, struct.clock, struct.length)));
+        parts.structs()
+                .values()
+                .forEach(row -> row.stream()
+                        .filter(StagedUpdate::arrivesDeleted)
+                        .forEach(struct -> deleted.add(struct.client, struct.clock, struct.length)));
         return deleted.toIdRanges();
     }
 
@@ -80,7 +82,8 @@ public final class StagedUpdate {
     }
 
     private static boolean arrivesDeleted(Struct struct) {
-        return struct instanceof GcStruct || (struct instanceof Item item && item.content instanceof ItemContent.Deleted);
+        return struct instanceof GcStruct
+                || (struct instanceof Item item && item.content instanceof ItemContent.Deleted);
     }
 
     /**

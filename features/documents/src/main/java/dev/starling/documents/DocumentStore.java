@@ -104,7 +104,8 @@ final class DocumentStore {
         public void onEntry(Bytes entry) {
             storedBytes += storedSize(List.of(entry));
             try {
-                if (entry.length() > HELD.length() && entry.slice(0, HELD.length()).equals(HELD)) {
+                if (entry.length() > HELD.length()
+                        && entry.slice(0, HELD.length()).equals(HELD)) {
                     document.applyWhole(
                             entry.slice(HELD.length(), entry.length()).backingArray(), null);
                 } else if (hasGaps) {

@@ -182,7 +182,8 @@ public final class Documents {
             if (!durable.await(DELETION_TIMEOUT).orElse(false)) {
                 throw new PeerException(
                         PeerException.Code.STORAGE,
-                        "the document \"" + keys.name() + "\" could not be deleted, because the store cannot be written");
+                        "the document \"" + keys.name()
+                                + "\" could not be deleted, because the store cannot be written");
             }
         }
         return stored.get();

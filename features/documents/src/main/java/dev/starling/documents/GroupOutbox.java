@@ -70,7 +70,8 @@ final class GroupOutbox {
         this.problems = problems;
         shelfName = shelfName(DocumentJournals.nameOf(keys), index);
         shelf = host.store().map(store -> store.protocolStore(shelfName)).orElse(null);
-        ByteReader in = new ByteReader(shelf == null ? new byte[0] : shelf.readBlob().backingArray());
+        ByteReader in =
+                new ByteReader(shelf == null ? new byte[0] : shelf.readBlob().backingArray());
         while (in.hasMore()) {
             add(in.block(), () -> {});
         }
@@ -115,7 +116,8 @@ final class GroupOutbox {
         for (List<Queued> all = takeBatch(); !all.isEmpty(); all = takeBatch()) {
             byte[] merged = Updates.merge(all.stream().map(Queued::update).toList());
             try {
-                onPublished(new Batch(merged, publish.apply(merged), host.eventLoop().epochMs()));
+                onPublished(new Batch(
+                        merged, publish.apply(merged), host.eventLoop().epochMs()));
                 all.forEach(each -> each.published.run());
             } catch (PeerException refused) {
                 if (refused.code() != PeerException.Code.TOO_LARGE) {
@@ -189,7 +191,9 @@ final class GroupOutbox {
 
     private void save() {
         unsaved = false;
-        if (shelf != null && bytes <= BYTES_MAX && (bytes > 0 || !shelf.readBlob().isEmpty())) {
+        if (shelf != null
+                && bytes <= BYTES_MAX
+                && (bytes > 0 || !shelf.readBlob().isEmpty())) {
             ByteWriter out = new ByteWriter();
             unconfirmed.forEach(batch -> out.block(batch.update));
             queued.forEach(each -> out.block(each.update));

@@ -33,7 +33,8 @@ final class ProblemReporter {
                 "cannot be written to the disk, so its latest changes are confirmed to no peer, and are lost when this process"
                         + " ends. Free some space, or follow the state folder's warning; writing then resumes by itself",
                 null),
-        UNREADABLE("cannot be read from the disk, so it lacks its stored content until a further attempt succeeds", null),
+        UNREADABLE(
+                "cannot be read from the disk, so it lacks its stored content until a further attempt succeeds", null),
         EDITS_MISSING(
                 "has received edits that depend on missing ones, and holds them back. They appear once a peer with a"
                         + " complete copy is online",

@@ -142,7 +142,9 @@ final class SignallingServer implements AutoCloseable {
                 // browsers.
                 if (shared != null
                         && !shared.topic.peers().isEmpty()
-                        && shared.topic.tryPublish(Bytes.utf8(text).backingArray()).isEmpty()) {
+                        && shared.topic
+                                .tryPublish(Bytes.utf8(text).backingArray())
+                                .isEmpty()) {
                     // Browsers repeat their announcements.
                     host.incrementCounter("rooms-" + RoomRefusal.TOO_SLOW.code());
                 }

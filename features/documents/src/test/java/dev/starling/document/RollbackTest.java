@@ -52,7 +52,8 @@ class RollbackTest {
         document.onUpdate((update, origin) -> events.add(Arrays.toString(update)));
         document.text("t").observe(change -> events.add("text " + change.delta()));
         document.map("m").observeDeep(change -> events.add("map " + change.path()));
-        document.array("a").observe(change -> events.add("list " + change.delta().size()));
+        document.array("a")
+                .observe(change -> events.add("list " + change.delta().size()));
         return events;
     }
 

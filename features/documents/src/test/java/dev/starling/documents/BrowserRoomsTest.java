@@ -198,7 +198,8 @@ class BrowserRoomsTest {
         Peer first = open();
         Documents.on(first).open("plan", "plan").presence();
         List<Peer> others = List.of(open(first), open(first), open(first));
-        others.forEach(peer -> new Client(10 * clients.size() + 10, BrowserRooms.on(peer, BrowserRoomsOptions::openRooms), "plan", ""));
+        others.forEach(peer -> new Client(
+                10 * clients.size() + 10, BrowserRooms.on(peer, BrowserRoomsOptions::openRooms), "plan", ""));
         assertThat(until(() ->
                         clients.stream().allMatch(one -> one.awareness.states().size() == 3)))
                 .isTrue();
@@ -241,8 +242,8 @@ class BrowserRoomsTest {
 
     @Test
     void there_are_as_many_rooms_and_browsers_as_may_be_and_empty_rooms_make_way() {
-        BrowserRooms rooms =
-                BrowserRooms.on(open(), options -> options.openRooms().roomsMax(2).limits(RoomConfig.DEFAULT.visitorsMax(1)));
+        BrowserRooms rooms = BrowserRooms.on(
+                open(), options -> options.openRooms().roomsMax(2).limits(RoomConfig.DEFAULT.visitorsMax(1)));
         Client ann = new Client(10, rooms, "a", "");
         new Client(20, rooms, "b", "");
         assertThat(new Client(30, rooms, "a", "").dismissed).isEqualTo("1013 the room is full");
@@ -256,7 +257,8 @@ class BrowserRoomsTest {
     @Test
     void a_room_with_unstored_content_is_closed_last_and_its_loss_is_reported() {
         Peer peer = open();
-        BrowserRooms rooms = BrowserRooms.on(peer, options -> options.openRooms().roomsMax(2));
+        BrowserRooms rooms =
+                BrowserRooms.on(peer, options -> options.openRooms().roomsMax(2));
         Client ann = new Client(10, rooms, "written", "");
         ann.document.text("t").insert(0, "kept");
         ann.visit.left();
@@ -272,7 +274,8 @@ class BrowserRoomsTest {
     @Test
     @Tag("slow")
     void rooms_that_strangers_fill_take_nothing_from_one_that_is_kept() {
-        BrowserRooms rooms = BrowserRooms.on(open(), options -> options.openRooms().weightMax(100_000));
+        BrowserRooms rooms =
+                BrowserRooms.on(open(), options -> options.openRooms().weightMax(100_000));
         rooms.keep("ours", "");
         Client stranger = new Client(10, rooms, "theirs", "");
         Client ann = new Client(20, rooms, "ours", "");
@@ -283,8 +286,8 @@ class BrowserRoomsTest {
 
     @Test
     void all_rooms_together_take_only_so_much_memory_and_one_that_is_closed_gives_it_back() {
-        BrowserRooms rooms =
-                BrowserRooms.on(open(), options -> options.openRooms().roomsMax(2).weightMax(100_000));
+        BrowserRooms rooms = BrowserRooms.on(
+                open(), options -> options.openRooms().roomsMax(2).weightMax(100_000));
         Client ann = new Client(10, rooms, "a", "");
         Client ben = new Client(20, rooms, "b", "");
         ann.document.text("t").insert(0, "x".repeat(30_000));
@@ -305,7 +308,9 @@ class BrowserRoomsTest {
         while (peers.size() < 5) {
             peers.add(open(peers.get(random.nextInt(peers.size()))));
         }
-        List<BrowserRooms> rooms = peers.stream().map(peer -> BrowserRooms.on(peer, BrowserRoomsOptions::openRooms)).toList();
+        List<BrowserRooms> rooms = peers.stream()
+                .map(peer -> BrowserRooms.on(peer, BrowserRoomsOptions::openRooms))
+                .toList();
         for (int i = 0; i < 20; i++) {
             new Client(100 + i, rooms.get(i % 5), "plan", "");
         }
@@ -343,7 +348,8 @@ class BrowserRoomsTest {
         Peer second = world.restart(world.crash(first));
         List<String> said = new ArrayList<>();
         Documents.on(second).onProblem(said::add);
-        BrowserRooms rooms = BrowserRooms.on(second, options -> options.openRooms().keptBytesMax(128 << 10));
+        BrowserRooms rooms =
+                BrowserRooms.on(second, options -> options.openRooms().keptBytesMax(128 << 10));
         leaveText(rooms, "b\033", "second");
         assertThat(said).singleElement().asString().contains("\"b?\" is no longer stored on disk");
         rooms.keep("ours", "");
@@ -358,7 +364,8 @@ class BrowserRoomsTest {
     void a_room_that_nobody_has_opened_for_a_month_makes_way_in_the_store_unless_it_is_the_peers_own() {
         MemoryStore store = new MemoryStore();
         Peer first = world.peer(options -> options.srp(false).store(store));
-        BrowserRooms before = BrowserRooms.on(first, options -> options.openRooms().keptBytesMax(256 << 10));
+        BrowserRooms before =
+                BrowserRooms.on(first, options -> options.openRooms().keptBytesMax(256 << 10));
         leaveText(before, "ours", "first");
         leaveText(before, "a", "second");
         Documents.on(first).open("ours", "ours").close();
@@ -383,7 +390,8 @@ class BrowserRoomsTest {
             leaveText(before, "a", "x".repeat(30_000));
             leaveText(before, "b", "x".repeat(30_000));
         }
-        BrowserRooms rooms = BrowserRooms.on(peer, options -> options.openRooms().weightMax(100_000));
+        BrowserRooms rooms =
+                BrowserRooms.on(peer, options -> options.openRooms().weightMax(100_000));
         Client ann = new Client(10, rooms, "a", "");
         assertThat(new Client(20, rooms, "b", "").dismissed).startsWith("1013");
         ann.visit.left();

@@ -82,8 +82,9 @@ final class InspectorTest {
     private String hashOfBusyRun(long seed, boolean observed) {
         try (SimulatedWorld busy = SimulatedWorld.seeded(seed).loss(0.02).loopLag(Duration.ofMillis(2));
                 Inspector watching = observed ? Inspector.of(busy) : null) {
-            Peer hub = echoing(busy.peer(
-                    options -> options.listen("/ip4/0.0.0.0/udp/4001/quic-v1").listen("0.0.0.0:0").srpBootstrapNode(true)));
+            Peer hub = echoing(busy.peer(options -> options.listen("/ip4/0.0.0.0/udp/4001/quic-v1")
+                    .listen("0.0.0.0:0")
+                    .srpBootstrapNode(true)));
             Gossip.on(hub).topic("news");
             Peer idle = busy.peer(options -> {});
             List<Peer> peers = busy.natProfile("srp-30")
@@ -232,7 +233,8 @@ final class InspectorTest {
     @ParameterizedTest
     @ValueSource(ints = {5, 5000})
     void group_messages_are_traced_to_the_members(int bytes) throws IOException {
-        Peer seed = world.peer(options -> options.label("seed").listen("0.0.0.0:0").srpBootstrapNode(true));
+        Peer seed =
+                world.peer(options -> options.label("seed").listen("0.0.0.0:0").srpBootstrapNode(true));
         PeerGroup group = world.peer(options ->
                         options.label("alice").bootstrap(seed.srpEndpoint().toString()))
                 .joinGroup("team", "secret");

@@ -43,8 +43,9 @@ final class ConditionSites extends ClassVisitor {
 
     /** Returns the site that has called the method which calls this one. */
     static String caller() {
-        StackWalker.StackFrame frame =
-                StackWalker.getInstance().walk(frames -> frames.skip(2).findFirst()).orElseThrow();
+        StackWalker.StackFrame frame = StackWalker.getInstance()
+                .walk(frames -> frames.skip(2).findFirst())
+                .orElseThrow();
         return site(frame.getClassName(), frame.getLineNumber());
     }
 

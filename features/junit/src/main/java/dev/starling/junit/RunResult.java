@@ -31,7 +31,11 @@ record RunResult(
      * @param conditions whether each of the test's own conditions was reached
      * @param sites the calls of {@code sometimes} that were executed
      */
-    record Reached(Set<String> effects, Map<String, Boolean> combinations, Map<String, Boolean> conditions, Set<String> sites) {}
+    record Reached(
+            Set<String> effects,
+            Map<String, Boolean> combinations,
+            Map<String, Boolean> conditions,
+            Set<String> sites) {}
 
     RunSpec spec() {
         return new RunSpec(seed, faults);

@@ -158,7 +158,11 @@ final class Runner {
                 Objects.requireNonNullElse(simulation.spec.faults(), injector.schedule()),
                 injector.began().toMillis(),
                 nodes,
-                new RunResult.Reached(injector.reached(), injector.combinations(), simulation.checks.conditions(), Set.copyOf(simulation.conditionSites)),
+                new RunResult.Reached(
+                        injector.reached(),
+                        injector.combinations(),
+                        simulation.checks.conditions(),
+                        Set.copyOf(simulation.conditionSites)),
                 failure.isEmpty() && simulation.log.sawAwaitedTrace()
                         ? simulation.spec.trace()
                         : simulation.log.trace(),

@@ -100,8 +100,7 @@ final class Settings {
 
     private void chooseKinds(SimulationTest annotation) {
         if (!simulateThreads && List.of(annotation.faults()).contains(FaultKind.TASK_SWITCH)) {
-            throw new IllegalArgumentException(
-                    "the fault TASK_SWITCH needs simulateThreads; do not turn that off");
+            throw new IllegalArgumentException("the fault TASK_SWITCH needs simulateThreads; do not turn that off");
         }
         if (annotation.faults().length > 0) {
             kinds.retainAll(List.of(annotation.faults()));

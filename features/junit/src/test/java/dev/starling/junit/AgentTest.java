@@ -51,16 +51,14 @@ class AgentTest {
                 .filter(entry -> !entry.contains("logback-"))
                 .collect(Collectors.joining(File.pathSeparator));
 
-        withAgent = run(List.of(agent, "-cp", CLASS_PATH, "-Xverify:all", "-Dstarling.escapes=warn"), "Redirected", "Reported");
+        withAgent = run(
+                List.of(agent, "-cp", CLASS_PATH, "-Xverify:all", "-Dstarling.escapes=warn"), "Redirected", "Reported");
         withoutAgent =
                 run(List.of("-cp", CLASS_PATH), "Redirected#peers_connect", "Reported#logs", "Reported#diverges");
         uncaptured = run(
                 List.of(agent, "-cp", CLASS_PATH, "-Dstarling.replay=1,none", "-Dstarling.capture-logs=false"),
                 "Reported#logs");
-        second = run(
-                List.of(agent, "-cp", withoutLogback, "-Dstarling.first-seed=2"),
-                "Redirected",
-                "Reported");
+        second = run(List.of(agent, "-cp", withoutLogback, "-Dstarling.first-seed=2"), "Redirected", "Reported");
     }
 
     private static String run(List<String> options, String... tests) throws IOException, InterruptedException {

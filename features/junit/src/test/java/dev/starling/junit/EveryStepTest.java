@@ -106,8 +106,7 @@ final class EveryStepTest {
     void a_test_fails_if_it_meets_no_fault_or_not_the_one_that_it_names() {
         assertThat(run("works_in_stages", "faults", "crash")).contains("No step during runWithFaults");
         assertThat(run("names_a_full_disk", "require-faults", "false")).isEmpty();
-        assertThat(run("names_a_full_disk"))
-                .contains("None of 1 runs had an effect of the faults [DISK_FULL]");
+        assertThat(run("names_a_full_disk")).contains("None of 1 runs had an effect of the faults [DISK_FULL]");
     }
 
     @Test

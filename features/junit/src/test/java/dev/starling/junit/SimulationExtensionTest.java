@@ -141,8 +141,7 @@ class SimulationExtensionTest {
 
     @Test
     void a_condition_that_no_run_has_reached_fails_the_test() {
-        assertThat(run("writes_with_sync", "seeds", "2"))
-                .contains("None of 2 runs", "a miracle");
+        assertThat(run("writes_with_sync", "seeds", "2")).contains("None of 2 runs", "a miracle");
     }
 
     @Test

@@ -289,7 +289,11 @@ final class SeedTest {
     @Test
     void a_withdrawn_turn_user_loses_its_allocations_before_the_next_datagram() {
         Seed seed = Seed.start(world, options -> options.turnUser("ann", "a").turnUser("ben", "b"));
-        seed.turnUsers().forEach((user, password) -> WebRtc.open(client(seed), options -> options.turn(seed.turnAddress(), user, password)).offer().localDescription());
+        seed.turnUsers()
+                .forEach((user, password) -> WebRtc.open(
+                                client(seed), options -> options.turn(seed.turnAddress(), user, password))
+                        .offer()
+                        .localDescription());
         seed.replaceTurnUsers(Map.of("ann", "a"), Optional.empty());
         assertThat(allocates(seed, new TurnCredentials("ben", "b"))).isFalse();
         Pending<Long> left = world.pending();

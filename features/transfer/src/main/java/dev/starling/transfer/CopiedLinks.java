@@ -80,7 +80,8 @@ final class CopiedLinks implements Contents {
 
     private void put(String path, Original original) {
         Listing.Entry entry = original.entry();
-        originals.put(new Listing.Entry(path, entry.folder(), entry.bytes(), entry.mode(), entry.modifiedMs()), original);
+        originals.put(
+                new Listing.Entry(path, entry.folder(), entry.bytes(), entry.mode(), entry.modifiedMs()), original);
         if (entry.bytes() > 0) {
             byPosition.put(bytes, original);
             bytes += entry.bytes();

@@ -104,7 +104,9 @@ public class OutgoingTransfer implements AutoCloseable {
             failed = Optional.of(why);
         }
         closed = true;
-        String reason = finished.get() < options.receivers() ? MailboxChannel.GIVEN_UP : "another receiver has already used this code";
+        String reason = finished.get() < options.receivers()
+                ? MailboxChannel.GIVEN_UP
+                : "another receiver has already used this code";
         sessions.forEach(session -> session.cancel(reason));
         if (payload instanceof Payload.Files(Contents contents)) {
             contents.close();

@@ -118,7 +118,11 @@ final class PieceReceiver {
                     "the sender's list of files is too short; ask the sender to send it again");
         }
         Bytes id = Bytes.of(first.array(), first.arrayOffset(), ID_BYTES);
-        return new Announcement(id, decoded(first, Listing::decode), decoded(first, Listing::folderMode), decoded(first, Omissions::decode));
+        return new Announcement(
+                id,
+                decoded(first, Listing::decode),
+                decoded(first, Listing::folderMode),
+                decoded(first, Omissions::decode));
     }
 
     private String receive(TransferFraming wire, Offered.Files offered) {

@@ -61,7 +61,9 @@ final class PeerAddressFilter {
                 && (!isLinkLocal(peer) || isLinkLocal(relayAddress))
                 && (peer.equals(relayAddress) || relayAddress.isLoopback() || !listening.contains(peer))
                 && (!peer.isLoopback() || relayAddress.isLoopback())
-                && (peer.equals(relayAddress) || !isInternal(peer) || opened.stream().anyMatch(network -> network.contains(peer)));
+                && (peer.equals(relayAddress)
+                        || !isInternal(peer)
+                        || opened.stream().anyMatch(network -> network.contains(peer)));
     }
 
     /** IPv6 has no NAT, so the server's neighbours behind its firewall have global addresses. */

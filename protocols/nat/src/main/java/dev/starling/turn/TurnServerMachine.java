@@ -172,7 +172,8 @@ public final class TurnServerMachine implements Machine<DatagramInput<Void>, Dat
         allocations.expire(env);
         if (revocationDue) {
             revocationDue = false;
-            allocations.revoke(policy.allowed(), account -> authenticator.users().stillAccepts(account, checkedUsers), env);
+            allocations.revoke(
+                    policy.allowed(), account -> authenticator.users().stillAccepts(account, checkedUsers), env);
             checkedUsers = authenticator.users();
         }
         switch (input) {

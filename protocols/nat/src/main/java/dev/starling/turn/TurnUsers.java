@@ -45,7 +45,8 @@ public final class TurnUsers {
      *
      * @param honoured whether issued credentials are accepted at the moment; it must not block
      */
-    public static TurnUsers issuing(String realm, Map<String, String> passwords, String secret, BooleanSupplier honoured) {
+    public static TurnUsers issuing(
+            String realm, Map<String, String> passwords, String secret, BooleanSupplier honoured) {
         return new TurnUsers(realm, passwords, Optional.of(secret), honoured);
     }
 
@@ -55,7 +56,8 @@ public final class TurnUsers {
         return new TurnCredentials(user, password(user, secret));
     }
 
-    private TurnUsers(String realm, Map<String, String> passwords, Optional<String> secret, @Nullable BooleanSupplier issuing) {
+    private TurnUsers(
+            String realm, Map<String, String> passwords, Optional<String> secret, @Nullable BooleanSupplier issuing) {
         this.issuing = issuing;
         this.realm = realm;
         this.secret = secret.orElse(null);

@@ -368,7 +368,9 @@ class TurnServerMachineTest {
         PeerAddressFilter peers = new PeerAddressFilter(IpAddress.parse("2001:db8::1"), List.of());
         assertThat(peers.allows(IpAddress.parse("64:ff9b::10.0.0.1"))).isFalse();
         assertThat(peers.allows(IpAddress.parse("2002:7f00:1::1"))).isFalse();
-        assertThat(peers.allows(IpAddress.parse("2001:db8::2"))).as("a neighbour").isFalse();
+        assertThat(peers.allows(IpAddress.parse("2001:db8::2")))
+                .as("a neighbour")
+                .isFalse();
         assertThat(peers.allows(IpAddress.parse("2001:db8:0:1::2"))).isTrue();
     }
 

@@ -218,7 +218,8 @@ final class QueryHandler {
         Bytes message = strict == null
                 ? command.message()
                 : strict.sealForQuery(context, Kind.RESPONSE, command.queryId(), command.message());
-        for (SrpPacket packet : Fragments.split(template, message, context.epochMs(), Fragments.distinctMeta(message))) {
+        for (SrpPacket packet :
+                Fragments.split(template, message, context.epochMs(), Fragments.distinctMeta(message))) {
             context.send(route.to(), route.socket(), packet, SendClass.STREAM);
         }
     }
@@ -282,7 +283,8 @@ final class QueryHandler {
         }
         SignedContent signed = open(strict, Kind.RESPONSE, packet.usr3(), message);
         if (signed != null && strict.admitOnce(context, signed)) {
-            context.emit(new SrpEvent.Answered(local.token(), from, signed.content().payload()));
+            context.emit(
+                    new SrpEvent.Answered(local.token(), from, signed.content().payload()));
         }
     }
 

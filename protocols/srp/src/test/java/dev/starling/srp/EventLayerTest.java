@@ -115,8 +115,7 @@ class EventLayerTest {
     @Test
     void a_change_from_byte_64_on_breaks_the_signature_and_is_delivered_without_trust() {
         String changed = LONG.substring(0, 64) + "!" + LONG.substring(65);
-        assertThat(deliver(LONG, SIGNER.publicKey(), signature(LONG)).signer())
-                .isEqualTo(SIGNER.publicKey());
+        assertThat(deliver(LONG, SIGNER.publicKey(), signature(LONG)).signer()).isEqualTo(SIGNER.publicKey());
         assertThat(deliver(changed, SIGNER.publicKey(), signature(LONG)).signer())
                 .isEqualTo(SrpPacket.UNSET);
     }
@@ -131,8 +130,7 @@ class EventLayerTest {
     @Test
     void short_messages_all_have_the_same_signature() {
         assertThat(signature("a")).isEqualTo(signature("b".repeat(64))).isNotEqualTo(signature("b".repeat(65)));
-        assertThat(deliver("short", SIGNER.publicKey(), signature("")).signer())
-                .isEqualTo(SIGNER.publicKey());
+        assertThat(deliver("short", SIGNER.publicKey(), signature("")).signer()).isEqualTo(SIGNER.publicKey());
     }
 
     @Test
@@ -150,8 +148,7 @@ class EventLayerTest {
     void a_malformed_signer_leaves_the_message_whole() {
         for (int length : new int[] {0, 1, 31, 32}) {
             Bytes signer = Bytes.wrap(new byte[length]);
-            assertThat(deliver("odd " + length, signer, signature("")).signer())
-                    .isEqualTo(SrpPacket.UNSET);
+            assertThat(deliver("odd " + length, signer, signature("")).signer()).isEqualTo(SrpPacket.UNSET);
         }
         assertThat(node.all(SrpEvent.Delivered.class)).hasSize(4);
     }

@@ -175,8 +175,7 @@ class GapRepairTest {
                 .extracting(SrpPacket::packetId)
                 .doesNotHaveDuplicates();
         for (int i = 0; i < 2; i++) {
-            node.command(
-                    new SrpCommand.Query(i, Lan.KEYS, Bytes.utf8("{\"who\":1}")));
+            node.command(new SrpCommand.Query(i, Lan.KEYS, Bytes.utf8("{\"who\":1}")));
         }
         lan.run(SECOND);
         assertThat(puppet.got(SrpType.QUERY))

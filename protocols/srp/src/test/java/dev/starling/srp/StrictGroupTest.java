@@ -190,7 +190,9 @@ class StrictGroupTest {
     }
 
     private List<SrpPacket> queriesOf(Lan.Node node) {
-        return Puppet.sent(node, SrpType.QUERY).stream().map(Puppet.Sent::packet).toList();
+        return Puppet.sent(node, SrpType.QUERY).stream()
+                .map(Puppet.Sent::packet)
+                .toList();
     }
 
     private SrpPacket query(Bytes queryId, Bytes body) {
@@ -219,7 +221,9 @@ class StrictGroupTest {
         eve.meet(bob).say(bob, query(real.usr3(), real.message()));
         long duplicates = bob.count("rejected.duplicate");
         lan.run(SECOND);
-        assertThat(bob.all(SrpEvent.Asked.class)).extracting(SrpEvent.Asked::verified).containsExactly(true);
+        assertThat(bob.all(SrpEvent.Asked.class))
+                .extracting(SrpEvent.Asked::verified)
+                .containsExactly(true);
         assertThat(bob.count("rejected.unsealable")).isEqualTo(2);
         assertThat(bob.count("rejected.duplicate")).isGreaterThan(duplicates);
     }
@@ -230,13 +234,18 @@ class StrictGroupTest {
         ann.command(new SrpCommand.Query(1, KEYS, Bytes.utf8("{}")));
         lan.run(SECOND);
         SrpPacket query = queriesOf(ann).getFirst();
-        SrpPacket frame = SrpPacket.of(SrpType.QUERY).usr3(query.usr3()).usr4(Bytes.utf8("2")).build();
+        SrpPacket frame = SrpPacket.of(SrpType.QUERY)
+                .usr3(query.usr3())
+                .usr4(Bytes.utf8("2"))
+                .build();
         for (Bytes body : List.of(Bytes.utf8("forged"), Objects.requireNonNull(SealedQuery.read(query.message())))) {
             Fragments.split(frame, body, 1, Fragments.NO_META).forEach(packet -> eve.say(ann, packet));
         }
         bob.command(new SrpCommand.Answer(KEYS, query.usr3(), Bytes.utf8("real")));
         lan.run(SECOND);
-        assertThat(ann.all(SrpEvent.Answered.class)).extracting(answer -> answer.message().text()).containsExactly("real");
+        assertThat(ann.all(SrpEvent.Answered.class))
+                .extracting(answer -> answer.message().text())
+                .containsExactly("real");
         assertThat(ann.count("rejected.unsealable")).isEqualTo(2);
     }
 }

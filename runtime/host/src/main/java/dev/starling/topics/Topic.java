@@ -98,7 +98,8 @@ public final class Topic implements AutoCloseable {
             throw new PeerException(
                     PeerException.Code.BUSY,
                     "the message was not published, because " + (PublishWindow.BYTES_MAX >> 20)
-                            + " MiB of earlier ones still wait for the neighbours in " + label + "; publish it again later");
+                            + " MiB of earlier ones still wait for the neighbours in " + label
+                            + "; publish it again later");
         }
         return admitted(message);
     }

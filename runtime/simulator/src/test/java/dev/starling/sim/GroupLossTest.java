@@ -115,7 +115,8 @@ class GroupLossTest {
         assertThat(read.size()).isEqualTo(count);
         assertThat(orders.dropped()).isZero();
         assertThat(accepted).allMatch(one -> one.stored().await(Duration.ZERO).isPresent());
-        assertThat(accepted.get(size == 100 ? 0 : count - 1).awaitHolders(1, MOMENT)).isTrue();
+        assertThat(accepted.get(size == 100 ? 0 : count - 1).awaitHolders(1, MOMENT))
+                .isTrue();
     }
 
     @Test
@@ -135,10 +136,12 @@ class GroupLossTest {
 
     @Test
     void a_steady_publisher_is_never_refused_although_its_neighbours_evict_its_messages_at_once() {
-        Peer smallSeed = world.peer(options ->
-                options.indexed(true).listen("0.0.0.0:9000").srp(srp -> srp.limits(srp.limits().cacheBytes(10_000))));
-        PeerGroup shop = world.peer(options -> options.bootstrap(smallSeed.localEndpoint().toString())
-                        .srp(srp -> srp.limits(srp.limits().cacheBytes(200_000))))
+        Peer smallSeed = world.peer(options -> options.indexed(true)
+                .listen("0.0.0.0:9000")
+                .srp(srp -> srp.limits(srp.limits().cacheBytes(10_000))));
+        PeerGroup shop = world.peer(
+                        options -> options.bootstrap(smallSeed.localEndpoint().toString())
+                                .srp(srp -> srp.limits(srp.limits().cacheBytes(200_000))))
                 .joinGroup(KEYS);
         world.run(MOMENT);
         for (int i = 0; i < 200; i++) {
@@ -151,7 +154,8 @@ class GroupLossTest {
     @Test
     void a_publisher_without_a_neighbour_is_refused_before_its_cache_evicts_an_accepted_message() {
         Absent stopped = world.leave(seed);
-        PeerGroup shop = peer(options -> options.srp(srp -> srp.limits(srp.limits().cacheBytes(50_000))))
+        PeerGroup shop = peer(options ->
+                        options.srp(srp -> srp.limits(srp.limits().cacheBytes(50_000))))
                 .joinGroup(KEYS);
         List<Publication> accepted = new ArrayList<>();
         assertThatThrownBy(() -> {
@@ -173,7 +177,8 @@ class GroupLossTest {
     void a_subscription_that_falls_behind_the_cache_fails_after_the_last_message_before_the_gap() {
         PeerGroup shop = peer().joinGroup(KEYS);
         Pending<Boolean> resumed = world.pending();
-        Subscription orders = peer(options -> options.srp(srp -> srp.limits(srp.limits().cacheBytes(2_000_000))))
+        Subscription orders = peer(options ->
+                        options.srp(srp -> srp.limits(srp.limits().cacheBytes(2_000_000))))
                 .joinGroup(KEYS)
                 .subscribe(message -> {
                     resumed.await(ofDays(1));
@@ -182,7 +187,8 @@ class GroupLossTest {
         List<PeerException> failures = new ArrayList<>();
         orders.onFailure(failures::add);
         for (int i = 0; i < 22; i++) {
-            assertThat(shop.publish(new byte[1_000_000]).awaitHolders(1, MOMENT)).isTrue();
+            assertThat(shop.publish(new byte[1_000_000]).awaitHolders(1, MOMENT))
+                    .isTrue();
             world.run(MOMENT);
         }
         assertThat(failures).isEmpty();
@@ -199,7 +205,8 @@ class GroupLossTest {
         var machine = world.host(seed);
         machine.shiftClock(ofDays(-daysBehind));
         Peer writer = peer();
-        assertThat(writer.joinGroup(KEYS).publish("hello").awaitHolders(1, MOMENT)).isTrue();
+        assertThat(writer.joinGroup(KEYS).publish("hello").awaitHolders(1, MOMENT))
+                .isTrue();
         world.leave(writer);
         machine.shiftClock(ofDays(daysBehind));
         world.run(ofMinutes(1));
@@ -232,8 +239,10 @@ class GroupLossTest {
                     commits.add(callback);
                     return null;
                 });
-        Peer holder = world.peer(options -> options.indexed(true).listen("0.0.0.0:9000").store(slowDisk));
-        Publication order = world.peer(options -> options.bootstrap(holder.localEndpoint().toString()))
+        Peer holder = world.peer(
+                options -> options.indexed(true).listen("0.0.0.0:9000").store(slowDisk));
+        Publication order = world.peer(
+                        options -> options.bootstrap(holder.localEndpoint().toString()))
                 .joinGroup(KEYS)
                 .publish("tea");
         assertThat(order.awaitHolders(1, MOMENT)).isFalse();

@@ -36,8 +36,8 @@ class GroupPrivacyTest {
     }
 
     private Peer peer() {
-        return world.peer(
-                options -> options.bootstrap(seed.localEndpoint().toString()).tap(new DatagramTap() {
+        return world.peer(options -> options.bootstrap(seed.localEndpoint().toString())
+                .tap(new DatagramTap() {
                     @Override
                     public boolean sends(long nowNs, Endpoint to, byte[] data) {
                         wire.append(latin1(data));
@@ -143,15 +143,20 @@ class GroupPrivacyTest {
         ClusterKeys keys = ClusterKeys.derive("caf\u00e9", "cr\u00e8me");
         assertThat(ClusterKeys.derive("cafe\u0301", "cre\u0300me")).isEqualTo(keys);
         assertThat(ClusterKeys.derive("bar", "cr\u00e8me").subclusterId()).isNotEqualTo(keys.subclusterId());
-        assertThat(ClusterKeys.of(keys.clusterId(), keys.sharedKey())).isEqualTo(keys).isEqualTo(keys.strict());
+        assertThat(ClusterKeys.of(keys.clusterId(), keys.sharedKey()))
+                .isEqualTo(keys)
+                .isEqualTo(keys.strict());
     }
 
     @Test
     void the_derivation_matches_the_protocols_test_vector() {
         ClusterKeys keys = ClusterKeys.derive("birds", "nest");
-        assertThat(keys.sharedKey().hex()).isEqualTo("172d3389218b4662e10bb39774299f450cbdfb5d6c6bcee368b42759daf9a9c6");
-        assertThat(keys.clusterId().hex()).isEqualTo("8d27a01243a4b52d9d9068b1516c6d2d83af526f59b9d9080e710bb7b5e1b6e3");
-        assertThat(keys.subclusterId().hex()).isEqualTo("592ff60b25610a9acfc80f3750207f8af13040c5b060e024d49dbaf39f09a721");
+        assertThat(keys.sharedKey().hex())
+                .isEqualTo("172d3389218b4662e10bb39774299f450cbdfb5d6c6bcee368b42759daf9a9c6");
+        assertThat(keys.clusterId().hex())
+                .isEqualTo("8d27a01243a4b52d9d9068b1516c6d2d83af526f59b9d9080e710bb7b5e1b6e3");
+        assertThat(keys.subclusterId().hex())
+                .isEqualTo("592ff60b25610a9acfc80f3750207f8af13040c5b060e024d49dbaf39f09a721");
     }
 
     @Test

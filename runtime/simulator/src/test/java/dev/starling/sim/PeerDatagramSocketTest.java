@@ -39,8 +39,7 @@ class PeerDatagramSocketTest {
     private static final Duration SOON = ofSeconds(20);
     private static final long LATENCY_MS = 20;
 
-    private final SimulatedWorld world =
-            SimulatedWorld.seeded(5).latency(ofMillis(LATENCY_MS), ofMillis(LATENCY_MS));
+    private final SimulatedWorld world = SimulatedWorld.seeded(5).latency(ofMillis(LATENCY_MS), ofMillis(LATENCY_MS));
 
     /** The time from sending to receiving of each datagram, in milliseconds. */
     private final List<Long> delays = new ArrayList<>();

@@ -26,8 +26,7 @@ final class QuicClosingTest {
     private static final Duration BRIEFLY = Duration.ofMillis(500);
     private static final String PROTOCOL = "/test/1";
 
-    private final SimulatedWorld world =
-            SimulatedWorld.seeded(1).latency(Duration.ofMillis(20), Duration.ofMillis(20));
+    private final SimulatedWorld world = SimulatedWorld.seeded(1).latency(Duration.ofMillis(20), Duration.ofMillis(20));
     private final List<String> closeCodes = new ArrayList<>();
     private final Peer server = peer();
     private final Peer client = peer();

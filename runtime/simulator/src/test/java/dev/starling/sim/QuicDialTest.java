@@ -33,8 +33,7 @@ final class QuicDialTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String LISTEN = "/ip4/0.0.0.0/udp/4001/quic-v1";
 
-    private final SimulatedWorld world =
-            SimulatedWorld.seeded(1).latency(Duration.ofMillis(20), Duration.ofMillis(20));
+    private final SimulatedWorld world = SimulatedWorld.seeded(1).latency(Duration.ofMillis(20), Duration.ofMillis(20));
     private final List<Connection> accepted = new ArrayList<>();
     private final Peer server =
             world.peer(options -> options.srp(false).listen(LISTEN).onConnection(event -> {

@@ -25,8 +25,7 @@ final class WaysOfHostsTest {
     private static final Duration SOON = Duration.ofSeconds(20);
     private static final RelayLimits LIMITS = RelayLimits.DEFAULT.circuit(CircuitLimit.NONE);
 
-    private final SimulatedWorld world =
-            SimulatedWorld.seeded(5).latency(Duration.ofMillis(25), Duration.ofMillis(25));
+    private final SimulatedWorld world = SimulatedWorld.seeded(5).latency(Duration.ofMillis(25), Duration.ofMillis(25));
 
     /** Until they were connected directly. */
     private Duration took = Duration.ZERO;

@@ -73,10 +73,12 @@ class WorldOfPeersTest {
         MemoryStore store = new MemoryStore();
         Peer writer = world.peer(options -> known(options).store(store));
         assertThat(writer.ready().await(SOON)).isPresent();
-        assertThat(writer.cluster("news", "secret").publish("kept").stored().await(SOON)).isPresent();
+        assertThat(writer.cluster("news", "secret").publish("kept").stored().await(SOON))
+                .isPresent();
         Absent absent = world.crash(writer);
         assertThat(world.contains(writer)).isFalse();
-        assertThatThrownBy(() -> writer.cluster("news", "secret").publish("more")).isInstanceOf(PeerException.class);
+        assertThatThrownBy(() -> writer.cluster("news", "secret").publish("more"))
+                .isInstanceOf(PeerException.class);
         world.run(Duration.ofMinutes(1));
         Peer again = world.restart(absent);
         assertThat(again.id()).isEqualTo(writer.id());
@@ -93,7 +95,8 @@ class WorldOfPeersTest {
         MemoryStore store = new MemoryStore();
         Peer writer = world.peer(options -> known(options).store(store));
         assertThat(writer.ready().await(SOON)).isPresent();
-        assertThat(writer.cluster("news", "secret").publish("kept").stored().await(SOON)).isPresent();
+        assertThat(writer.cluster("news", "secret").publish("kept").stored().await(SOON))
+                .isPresent();
         assertThat(store.load().packets()).hasSize(1);
         Absent absent = world.leave(writer);
         Peer again = world.restartWithoutState(absent);

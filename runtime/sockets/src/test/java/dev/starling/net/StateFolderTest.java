@@ -68,8 +68,8 @@ class StateFolderTest {
         assertThat(mode(path().resolve("identity"))).isEqualTo("rw-------");
         assertThat(mode(path())).isEqualTo("rwx------");
         try (Stream<Path> files = Files.list(path())) {
-            assertThat(files.map(file -> file.getFileName().toString())).containsExactlyInAnyOrder(
-                    "identity", "peer-id", "lock");
+            assertThat(files.map(file -> file.getFileName().toString()))
+                    .containsExactlyInAnyOrder("identity", "peer-id", "lock");
         }
         assertThat(warnings).isEmpty();
     }

@@ -71,7 +71,8 @@ final class CollectorClient implements AutoCloseable {
                 if (accepted && !isWebPage(answer)) {
                     return answer.body();
                 }
-                why = name + " answered " + (accepted ? "with a web page, so it is not a collector" : answer.statusCode());
+                why = name + " answered "
+                        + (accepted ? "with a web page, so it is not a collector" : answer.statusCode());
                 retryable = RETRYABLE.contains(answer.statusCode());
                 askedMs = 1000
                         * answer.headers()
@@ -104,7 +105,11 @@ final class CollectorClient implements AutoCloseable {
     /** A login portal or a web server may respond to any request with 200. */
     private static boolean isWebPage(HttpResponse<byte[]> answer) {
         return answer.body().length > 0
-                && (answer.headers().firstValue("Content-Type").orElse("").toLowerCase(Locale.ROOT).contains("html")
+                && (answer.headers()
+                                .firstValue("Content-Type")
+                                .orElse("")
+                                .toLowerCase(Locale.ROOT)
+                                .contains("html")
                         || new String(answer.body(), StandardCharsets.ISO_8859_1).startsWith("<"));
     }
 

@@ -26,7 +26,9 @@ record OtlpResponse(long rejectedSpans, String message) {
             return answer;
         } catch (IllegalArgumentException notOtlp) {
             // Some collectors send the empty response in OTLP's JSON encoding.
-            if (new String(body, StandardCharsets.UTF_8).replaceAll("\\s", "").matches("\\{(\"partialSuccess\":(\\{}|null))?}")) {
+            if (new String(body, StandardCharsets.UTF_8)
+                    .replaceAll("\\s", "")
+                    .matches("\\{(\"partialSuccess\":(\\{}|null))?}")) {
                 return ALL_ACCEPTED;
             }
             throw new IOException("the response is not one of OTLP, so the server may not be a collector", notOtlp);

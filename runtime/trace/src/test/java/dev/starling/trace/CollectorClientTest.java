@@ -94,7 +94,8 @@ final class CollectorClientTest {
 
     @Test
     void a_web_page_is_no_delivery() throws IOException {
-        try (Receiver portal = new Receiver(new Receiver.Answer(200, 0, "<html>Log in</html>".getBytes(StandardCharsets.UTF_8)));
+        try (Receiver portal = new Receiver(
+                        new Receiver.Answer(200, 0, "<html>Log in</html>".getBytes(StandardCharsets.UTF_8)));
                 CollectorClient client = new CollectorClient(portal.uri(), "application/json", Map.of())) {
             assertThatThrownBy(() -> client.send(BODY)).hasMessageContaining("web page");
         }

@@ -286,7 +286,9 @@ public final class SrpExperiment {
     private void start(boolean subscriber) {
         Peer peer = world.peer(options -> seeded(options.listen("0.0.0.0:0")));
         // Non-subscribers relay in the same cluster, but cannot read the group.
-        PeerGroup cluster = subscriber ? peer.joinGroup(ClusterKeys.reference(APP, "subscribers")) : peer.joinGroup(ClusterKeys.reference(APP, "others"));
+        PeerGroup cluster = subscriber
+                ? peer.joinGroup(ClusterKeys.reference(APP, "subscribers"))
+                : peer.joinGroup(ClusterKeys.reference(APP, "others"));
         Member member = new Member(peer, cluster, subscriber, world.elapsed().toNanos());
         if (subscriber) {
             cluster.subscribe(message -> member.received.putIfAbsent(

@@ -24,7 +24,8 @@ final class ConstructorsTest {
     @Test
     void no_new_exported_constructor_has_more_than_six_parameters() {
         Set<String> exported = ModulesTest.exported();
-        List<String> exempt = Sources.read(Sources.repositoryFile(EXEMPT)).lines().toList();
+        List<String> exempt =
+                Sources.read(Sources.repositoryFile(EXEMPT)).lines().toList();
         assertThat(House.MAIN.stream()
                         .filter(type -> exported.contains(type.getPackageName()) && isPublic(type))
                         .flatMap(ConstructorsTest::longConstructors))

@@ -160,7 +160,8 @@ final class Rules {
                 || type.getPackageName().equals(root + ".net.disk")
                 || type.getPackageName().equals(root + ".net.errno")
                 || type.getPackageName().startsWith(root + ".net.torrent")
-                || Set.of(root + ".net.files.IpfsFiles", root + ".net.files.FolderWalk").contains(type.getName())
+                || Set.of(root + ".net.files.IpfsFiles", root + ".net.files.FolderWalk")
+                        .contains(type.getName())
                 || Set.of(root + ".net.FileProblems", root + ".net.OutputFile").contains(type.getName());
     }
 

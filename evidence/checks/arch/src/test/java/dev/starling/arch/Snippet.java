@@ -138,7 +138,8 @@ record Snippet(
 
     private static boolean isPublicType(String name) {
         try {
-            return Modifier.isPublic(Class.forName(name, false, Snippet.class.getClassLoader()).getModifiers());
+            return Modifier.isPublic(
+                    Class.forName(name, false, Snippet.class.getClassLoader()).getModifiers());
         } catch (ClassNotFoundException | NoClassDefFoundError absent) {
             return false;
         }
@@ -186,7 +187,9 @@ record Snippet(
 
     private static List<Path> files(Path folder, String suffix) {
         try (Stream<Path> files = Files.list(folder)) {
-            return files.filter(file -> file.toString().endsWith(suffix)).sorted().toList();
+            return files.filter(file -> file.toString().endsWith(suffix))
+                    .sorted()
+                    .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

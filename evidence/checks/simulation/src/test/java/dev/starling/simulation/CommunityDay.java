@@ -25,8 +25,7 @@ class CommunityDay {
     /** The measurements at the end of one round. */
     private record Level(long heapBytes, long stateBytes, long idleBytesPerMinute) {}
 
-    private final SimulatedWorld world =
-            SimulatedWorld.seeded(Long.getLong("community.seed", 1));
+    private final SimulatedWorld world = SimulatedWorld.seeded(Long.getLong("community.seed", 1));
 
     @AfterEach
     void close() {

@@ -187,7 +187,8 @@ class DocumentCostTest {
         assertThat(copy.awaitStored(ofSeconds(1))).isTrue();
         OpenDocument restarted = open(world.restart(world.crash(ben)));
 
-        assertThat(restarted.<Integer>withLock(open -> open.text("text").length())).isZero();
+        assertThat(restarted.<Integer>withLock(open -> open.text("text").length()))
+                .isZero();
         awaitEqual(original, restarted, ofMinutes(2));
     }
 

@@ -223,7 +223,9 @@ class DurableDocumentsTest {
         visit.onMessage(Bytes.concat(Bytes.of((byte) 0), Bytes.wrap(SyncMessages.syncStep1(own))));
 
         world.run(ofSeconds(50));
-        assertThat(page.kinds).as("SyncStep1, and the room's content as an update").containsExactly(0, 2);
+        assertThat(page.kinds)
+                .as("SyncStep1, and the room's content as an update")
+                .containsExactly(0, 2);
         assertThat(world.runUntil(() -> page.kinds.contains(1), ofMinutes(5))).isTrue();
         assertThat(count(open(start()))).isEqualTo(1);
     }

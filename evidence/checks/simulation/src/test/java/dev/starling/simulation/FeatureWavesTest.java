@@ -358,7 +358,8 @@ class FeatureWavesTest {
         Peer owner = waves.peer();
         Peer worker = waves.peer();
         Copying work = new Copying(world);
-        Volunteer volunteer = Volunteer.on(worker, JobAccess.OPEN, work, new VolunteerOptions(2, 1 << 30, ofHours(1)), job -> {});
+        Volunteer volunteer =
+                Volunteer.on(worker, JobAccess.OPEN, work, new VolunteerOptions(2, 1 << 30, ofHours(1)), job -> {});
         worker.connect(owner.addresses(), TIMEOUT);
         waves.run(
                 wave -> {

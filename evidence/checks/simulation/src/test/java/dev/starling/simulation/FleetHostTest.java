@@ -170,7 +170,9 @@ final class FleetHostTest {
         again.state = stored;
         String address = again.peer.addresses().getFirst().toString();
         laptop.peer.connect(Multiaddr.parse(address), ofSeconds(10));
-        assertThatThrownBy(() -> Tunnels.on(laptop.peer).service(Multiaddr.parse(address), "ssh").open())
+        assertThatThrownBy(() -> Tunnels.on(laptop.peer)
+                        .service(Multiaddr.parse(address), "ssh")
+                        .open())
                 .hasMessageNotContaining("timed out");
         assertThat(again.peer.status().counters()).doesNotContainKey("host.tunnel-opened");
         world.run(ofSeconds(2));
@@ -186,8 +188,15 @@ final class FleetHostTest {
         world.crash(desktop.peer);
         // The removed machine can neither replace that notice nor read it.
         Connection toSeed = laptop.peer.connect(seed.peer().peerId(), ofSeconds(10));
-        NoticeBoard.post(toSeed, laptop.peer.peerId(), laptop.peer.identity(), List.of(identity.peerId()), SealedState.seal(laptop.fleet()));
-        assertThat(NoticeBoard.fetch(toSeed, laptop.peer.peerId(), laptop.peer.identity(), List.of(desktop.peer.peerId()))).isEmpty();
+        NoticeBoard.post(
+                toSeed,
+                laptop.peer.peerId(),
+                laptop.peer.identity(),
+                List.of(identity.peerId()),
+                SealedState.seal(laptop.fleet()));
+        assertThat(NoticeBoard.fetch(
+                        toSeed, laptop.peer.peerId(), laptop.peer.identity(), List.of(desktop.peer.peerId())))
+                .isEmpty();
 
         assertRefusedByRestarted(identity, nas.state);
     }
@@ -198,7 +207,8 @@ final class FleetHostTest {
         Peer friend = world.peer(options -> options.listen("/ip4/0.0.0.0/tcp/4001"));
         ProfileHost host = new ProfileHost(friend, contacts::get, _ -> {});
         host.serve("web", List.of(laptop.peer.peerId().toString()), (_, stream) -> stream.read());
-        RemoteService service = Tunnels.on(laptop.peer).service(friend.addresses().getFirst(), "web");
+        RemoteService service =
+                Tunnels.on(laptop.peer).service(friend.addresses().getFirst(), "web");
         Stream open = service.open();
         world.run(ofSeconds(1));
 

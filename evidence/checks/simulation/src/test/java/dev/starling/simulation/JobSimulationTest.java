@@ -85,8 +85,12 @@ class JobSimulationTest {
             Peer peer = scenario.openAlone(
                     node,
                     options -> options.bootstrap("/ip4/" + owner.host().ip() + "/tcp/4001/p2p/" + owner.peerId()));
-            Volunteer volunteer =
-                    Volunteer.on(peer, JobAccess.withSecret("nest"), programs, new VolunteerOptions(UNITS, 1 << 30, Duration.ofHours(1)), _ -> {});
+            Volunteer volunteer = Volunteer.on(
+                    peer,
+                    JobAccess.withSecret("nest"),
+                    programs,
+                    new VolunteerOptions(UNITS, 1 << 30, Duration.ofHours(1)),
+                    _ -> {});
             node.cancelWith("return the units", () -> {
                 volunteer.cores(0);
                 scenario.work();
@@ -144,8 +148,12 @@ class JobSimulationTest {
         Consumer<PeerOptions> state = variety.chooses("state of " + node) ? Operations.withState(node) : options -> {};
         Peer peer = node.register(
                 simulation.world().peer(node.identity(), options -> state.accept(options.bootstrap(address))));
-        Volunteer volunteer =
-                Volunteer.on(peer, JobAccess.withSecret("nest"), programs, new VolunteerOptions(cores, 1 << 30, Duration.ofHours(1)), job -> {});
+        Volunteer volunteer = Volunteer.on(
+                peer,
+                JobAccess.withSecret("nest"),
+                programs,
+                new VolunteerOptions(cores, 1 << 30, Duration.ofHours(1)),
+                job -> {});
         volunteers.put(node, volunteer);
         boolean returnsUnits = variety.chooses(node + " returns units");
         Operations operations = new Operations(simulation, node);

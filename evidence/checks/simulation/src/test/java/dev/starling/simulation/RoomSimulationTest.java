@@ -43,7 +43,8 @@ class RoomSimulationTest {
     @SimulationTest(seeds = 2)
     void all_pages_get_each_edit_once_and_show_exactly_the_visitors_that_are_present(Simulation simulation) {
         Variety variety = new Variety(simulation);
-        Node.Program program = node -> serve(simulation, node, BrowserRooms.on(variety.openPeer(node), BrowserRoomsOptions::openRooms));
+        Node.Program program = node ->
+                serve(simulation, node, BrowserRooms.on(variety.openPeer(node), BrowserRoomsOptions::openRooms));
         List<Node> nodes = new ArrayList<>(variety.nodes("peer", 2, 3, program));
         // One run in ten has more peers than the degree of a topic's mesh.
         int further = variety.between("crowding", 1, 10) == 1 ? 6 : 0;

@@ -105,7 +105,11 @@ class ServiceWavesTest {
     void browser_rooms_regain_their_rooms_their_visitors_and_their_memory() throws Exception {
         Peer peer = waves.peer();
         BrowserRooms rooms = BrowserRooms.on(
-                peer, options -> options.openRooms().roomsMax(2).memoryBytesMax(50_000).limits(RoomConfig.DEFAULT.visitorsMax(2)));
+                peer,
+                options -> options.openRooms()
+                        .roomsMax(2)
+                        .memoryBytesMax(50_000)
+                        .limits(RoomConfig.DEFAULT.visitorsMax(2)));
         waves.run(
                 wave -> {
                     List<Page> pages = new ArrayList<>();

@@ -40,8 +40,7 @@ final class Waves {
         void run(int number) throws Exception;
     }
 
-    final SimulatedWorld world =
-            SimulatedWorld.seeded(Long.getLong("starling.seed", 1));
+    final SimulatedWorld world = SimulatedWorld.seeded(Long.getLong("starling.seed", 1));
 
     private final List<Peer> peers = new ArrayList<>();
 

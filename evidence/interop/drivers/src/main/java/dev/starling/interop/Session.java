@@ -39,7 +39,9 @@ final class Session {
     Session(Settings settings, Reports reports, Peer peer) {
         this.reports = reports;
         this.peer = peer;
-        cluster = settings.indexed() ? null : peer.joinGroup(ClusterKeys.reference(settings.cluster(), settings.secret()));
+        cluster = settings.indexed()
+                ? null
+                : peer.joinGroup(ClusterKeys.reference(settings.cluster(), settings.secret()));
         if (cluster != null) {
             cluster.subscribe(this::received);
             cluster.onUnicast(this::streamed);

@@ -15,7 +15,16 @@ import org.junit.jupiter.api.Test;
 final class RoomNetworkTest extends RoomFixture {
     @Test
     void y_webrtc_uses_the_turn_server_that_the_peers_offer() throws IOException {
-        starling(Host.LOCAL, "seed", "--listen", "127.0.0.1:0", "--stun-listen", "127.0.0.1:3478", "--turn", "--turn-user", "ann:secret")
+        starling(
+                        Host.LOCAL,
+                        "seed",
+                        "--listen",
+                        "127.0.0.1:0",
+                        "--stun-listen",
+                        "127.0.0.1:3478",
+                        "--turn",
+                        "--turn-user",
+                        "ann:secret")
                 .report("listening");
         String ice = "turn:ann:secret@127.0.0.1:3478";
         Site site = site();

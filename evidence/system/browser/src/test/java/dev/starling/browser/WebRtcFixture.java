@@ -47,7 +47,14 @@ abstract class WebRtcFixture extends ProcessFixture {
     /** Starts the public bootstrap node, relay and TURN server at the first call, and returns its addresses. */
     final JsonNode seed() {
         if (seed == null) {
-            seed = starling(new Host("seed"), "seed", "--listen", "11.0.0.1:9001", "--all", "--turn-credentials-file", turnCredentials().toString())
+            seed = starling(
+                            new Host("seed"),
+                            "seed",
+                            "--listen",
+                            "11.0.0.1:9001",
+                            "--all",
+                            "--turn-credentials-file",
+                            turnCredentials().toString())
                     .report("listening");
         }
         return seed;

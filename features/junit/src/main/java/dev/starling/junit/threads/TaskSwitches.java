@@ -57,7 +57,7 @@ public final class TaskSwitches {
         }
         if (hasOverdueWork.getAsBoolean() && switchLocation() != null) {
             Simulator simulator = scope.world().simulator();
-            simulator.at(simulator.nowNs(), overdueWork::run);
+            simulator.at(simulator.nowNs(), overdueWork);
             tasks.self().awaitUninterruptibly(() -> false, YIELD_PAUSE, Thread.State.RUNNABLE);
         }
         beginCounting();

@@ -138,11 +138,15 @@ public final class FolderContents implements Contents {
     }
 
     private static FolderContents list(
-            List<Path> paths, FolderWalk rules, FileChannelCache files, @Nullable Supplier<FolderContents> visiblePart) {
+            List<Path> paths,
+            FolderWalk rules,
+            FileChannelCache files,
+            @Nullable Supplier<FolderContents> visiblePart) {
         Path root = UserPaths.absolute(paths.getFirst());
         try {
             if (paths.size() > 1) {
-                Set<Path> all = new LinkedHashSet<>(paths.stream().map(UserPaths::absolute).toList());
+                Set<Path> all = new LinkedHashSet<>(
+                        paths.stream().map(UserPaths::absolute).toList());
                 return new FolderContents(commonParent(all), true, 0, rules.beside(all), files, visiblePart);
             }
             String name = FolderWalk.name(root);
@@ -153,7 +157,8 @@ public final class FolderContents implements Contents {
             if (!attributes.isRegularFile()) {
                 throw new PeerException(
                         PeerException.Code.STORAGE,
-                        paths.getFirst() + " is neither a file nor a folder; give the path of a regular file or a folder");
+                        paths.getFirst()
+                                + " is neither a file nor a folder; give the path of a regular file or a folder");
             }
             if (!Files.isReadable(root)) {
                 throw unreadable(root);

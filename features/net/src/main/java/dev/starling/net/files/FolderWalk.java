@@ -164,7 +164,9 @@ public final class FolderWalk {
                     Files.readAttributes(local, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
             // Windows reports a junction as a folder that is also "other".
             if (attributes.isSymbolicLink()
-                    || (attributes.isDirectory() && attributes.isOther() && !local.toRealPath().equals(local))) {
+                    || (attributes.isDirectory()
+                            && attributes.isOther()
+                            && !local.toRealPath().equals(local))) {
                 links.add(new PendingLink(parent, named, local));
             } else if (attributes.isDirectory()) {
                 if (excluded == null || !Files.isSameFile(local, excluded)) {
@@ -222,7 +224,9 @@ public final class FolderWalk {
             }
             Path next = link.resolveSibling(Files.readSymbolicLink(link));
             Path folder = next.getParent();
-            return folder == null ? last : listed.getOrDefault(folder.toRealPath().resolve(next.getFileName()), last);
+            return folder == null
+                    ? last
+                    : listed.getOrDefault(folder.toRealPath().resolve(next.getFileName()), last);
         }
 
         Tree finish() throws IOException {
@@ -239,7 +243,12 @@ public final class FolderWalk {
                 all.add(
                         link == null
                                 ? item
-                                : new Item(item.path(), item.named(), item.real(), item.attributes(), target(link, item.real())));
+                                : new Item(
+                                        item.path(),
+                                        item.named(),
+                                        item.real(),
+                                        item.attributes(),
+                                        target(link, item.real())));
             }
             return new Tree(List.copyOf(all), List.copyOf(hidden), List.copyOf(omissions));
         }

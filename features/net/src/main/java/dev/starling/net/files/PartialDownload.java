@@ -67,7 +67,9 @@ final class PartialDownload implements Store.Part {
         this.listing = listing;
         Path folder = target.resolveSibling(".");
         Map<String, String> allLinks = new HashMap<>(links);
-        listing.entries().stream().filter(Listing.Entry::isLink).forEach(link -> allLinks.put(link.path(), link.link()));
+        listing.entries().stream()
+                .filter(Listing.Entry::isLink)
+                .forEach(link -> allLinks.put(link.path(), link.link()));
         layout = LocalPaths.in(folder, listing, allLinks);
         this.notes = new ArrayList<>(notes);
         this.notes.addAll(layout.renames());

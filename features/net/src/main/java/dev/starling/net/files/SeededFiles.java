@@ -84,7 +84,8 @@ public class SeededFiles implements Store.Part {
     public static List<Path> locate(Path root, Listing listing) {
         Map<String, Path> undecodable = Map.of();
         if (listing.folder() && listing.entries().stream().anyMatch(FolderContents::isRenamed)) {
-            FolderWalk everything = FolderWalk.DEFAULT.hidden(true).followLinks(true).skipUnreadable();
+            FolderWalk everything =
+                    FolderWalk.DEFAULT.hidden(true).followLinks(true).skipUnreadable();
             try (FolderContents there = FolderContents.of(List.of(root), everything)) {
                 undecodable = there.renamed();
             }

@@ -242,7 +242,8 @@ public final class FilePage implements AutoCloseable {
     static boolean isInLocalNetwork(IpAddress client, List<IpAddress> own) {
         return client.isLoopback()
                 || client.isPrivate()
-                || own.stream().anyMatch(ip -> ip.v4() ? ip.equals(client) : new Subnet(ip, IPV6_LINK_BITS).contains(client));
+                || own.stream()
+                        .anyMatch(ip -> ip.v4() ? ip.equals(client) : new Subnet(ip, IPV6_LINK_BITS).contains(client));
     }
 
     /** The browser keeps the URL's fragment, which holds the code. */
@@ -252,7 +253,10 @@ public final class FilePage implements AutoCloseable {
         if (redirects) {
             headers.put("Location", "https://" + host + "/");
         }
-        exchange.respond(redirects ? 302 : 403, headers, Bytes.utf8("Open this page with https.").toArray());
+        exchange.respond(
+                redirects ? 302 : 403,
+                headers,
+                Bytes.utf8("Open this page with https.").toArray());
     }
 
     static void respondText(HttpExchange exchange, int status, String text) throws IOException {

@@ -190,7 +190,8 @@ public final class TorrentOptions {
         new ProxySettings(environment).socksVariable().ifPresent(variable -> {
             throw Subcode.PROXY_BYPASSED.exception(
                     PeerException.Code.UNSUPPORTED,
-                    variable + " names a SOCKS proxy, but torrent peers would be contacted directly and learn your address;"
+                    variable
+                            + " names a SOCKS proxy, but torrent peers would be contacted directly and learn your address;"
                             + " unset it, or accept that");
         });
     }

@@ -42,7 +42,8 @@ final class AccessClient {
             throw PeerException.withSubcode(
                     PeerException.Code.RESET,
                     PeerException.ACCESS_DENIED,
-                    "the peer refuses access to its service " + name + ", or has none of that name; its owner must allow the peer id "
+                    "the peer refuses access to its service " + name
+                            + ", or has none of that name; its owner must allow the peer id "
                             + principal.orElse(peer.identity()).peerId());
         }
         // The addresses come from the other peer, so they pass the same filters again.

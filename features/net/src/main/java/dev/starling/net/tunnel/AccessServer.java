@@ -64,7 +64,8 @@ final class AccessServer implements HostProtocol {
     /** Returns whether no service has a name that the caller must not guess. Hidden names have a rule of their own. */
     private boolean knowsAllNames(PeerId caller) {
         return services.entrySet().stream()
-                .allMatch(one -> one.getValue().allows(caller) || hidden.keySet().stream().anyMatch(one.getKey()::startsWith));
+                .allMatch(one -> one.getValue().allows(caller)
+                        || hidden.keySet().stream().anyMatch(one.getKey()::startsWith));
     }
 
     /** Returns whether a service exists and allows a connected caller. */
@@ -154,7 +155,9 @@ final class AccessServer implements HostProtocol {
         }
         Exposure service = services.get(request.name());
         if (service == null) {
-            return principal.filter(this::knowsAllNames).isPresent() ? AccessResponse.UNKNOWN_SERVICE : AccessResponse.DENIED;
+            return principal.filter(this::knowsAllNames).isPresent()
+                    ? AccessResponse.UNKNOWN_SERVICE
+                    : AccessResponse.DENIED;
         }
         if (principal.isEmpty()) {
             service.reportRefusal(caller, "its delegation is invalid");

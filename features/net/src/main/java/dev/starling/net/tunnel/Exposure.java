@@ -93,7 +93,8 @@ public final class Exposure implements AutoCloseable {
             String protocol = Tunnels.protocol(name);
             Predicate<PeerId> audience = remote -> allows(access.principalOf(remote));
             restrictions.add(((HiddenProtocols) host).restrict(protocol, audience, this::onRefusedNegotiation));
-            restrictions.add(((HiddenProtocols) host).restrict(ResumeCodec.openProtocol(protocol), audience, remote -> {}));
+            restrictions.add(
+                    ((HiddenProtocols) host).restrict(ResumeCodec.openProtocol(protocol), audience, remote -> {}));
             handler = ResumableStreams.on(peer)
                     .handle(protocol, context.resumeTimeout(), stream -> serve(stream, target));
         } catch (RuntimeException e) {

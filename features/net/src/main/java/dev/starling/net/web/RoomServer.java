@@ -172,8 +172,7 @@ public final class RoomServer implements AutoCloseable {
     }
 
     private static RoomServer start(
-            BrowserRooms rooms, Settings settings, Site site, MemoryBudget backlog, Identity tls)
-            throws IOException {
+            BrowserRooms rooms, Settings settings, Site site, MemoryBudget backlog, Identity tls) throws IOException {
         ServerSocket socket = ListeningSocket.open(settings.host(), settings.port());
         RoomServer opened = new RoomServer(socket, settings, rooms, site, backlog);
         opened.server.acceptTls(tls);
@@ -257,8 +256,7 @@ public final class RoomServer implements AutoCloseable {
             return WebAnswer.error(405, "only GET and HEAD are served");
         }
         if (target.path().equals("/-/server.json")) {
-            return WebAnswer.json(
-                    Bytes.utf8("{\"httpsPort\":" + port() + "}").toArray());
+            return WebAnswer.json(Bytes.utf8("{\"httpsPort\":" + port() + "}").toArray());
         }
         try {
             return site.answer(new WebRequest("GET", target.path(), target.query(), ""));

@@ -187,10 +187,14 @@ class FolderContentsTest {
         file("top/b", "2");
         link("top/out", "../other");
         link("other/back", "../top");
-        try (FolderContents contents = FolderContents.of(List.of(folder.resolve("top")), FolderWalk.DEFAULT.followLinks(true))) {
+        try (FolderContents contents =
+                FolderContents.of(List.of(folder.resolve("top")), FolderWalk.DEFAULT.followLinks(true))) {
             assertThat(described(contents)).containsExactly("b", "out", "out/a", "out/back -> .");
             assertThat(all(contents)).isEqualTo("21");
-            assertThat(contents.withoutLinks().omissions()).singleElement().asString().startsWith("out/back (");
+            assertThat(contents.withoutLinks().omissions())
+                    .singleElement()
+                    .asString()
+                    .startsWith("out/back (");
         }
     }
 

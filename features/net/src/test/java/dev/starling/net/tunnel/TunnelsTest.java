@@ -272,14 +272,21 @@ class TunnelsTest {
         assertThat(protocolsSeenBy(stranger)).noneMatch(id -> id.contains("/x/"));
         for (String guess : List.of("app", "other")) {
             assertThatExceptionOfType(PeerException.class)
-                    .isThrownBy(() -> Tunnels.on(stranger).service(Ticket.of(server), guess).open())
+                    .isThrownBy(() -> Tunnels.on(stranger)
+                            .service(Ticket.of(server), guess)
+                            .open())
                     .withMessageContaining("refuses access");
         }
     }
 
     private List<String> protocolsSeenBy(Peer other) {
         Duration timeout = Duration.ofSeconds(10);
-        return other.connect(server.addresses().getFirst(), timeout).identified().await(timeout).orElseThrow().message().protocols();
+        return other.connect(server.addresses().getFirst(), timeout)
+                .identified()
+                .await(timeout)
+                .orElseThrow()
+                .message()
+                .protocols();
     }
 
     @Test

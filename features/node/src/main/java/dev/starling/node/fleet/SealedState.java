@@ -44,7 +44,8 @@ public final class SealedState {
     }
 
     private static AesGcm cipher(Bytes fleet, byte[] sealed) {
-        byte[] info = Bytes.concat(Bytes.wrap(DOMAIN), Bytes.of(sealed, 0, SALT_BYTES)).toArray();
+        byte[] info = Bytes.concat(Bytes.wrap(DOMAIN), Bytes.of(sealed, 0, SALT_BYTES))
+                .toArray();
         return new AesGcm(Hashes.hkdfSha256(fleet.toArray(), info, AesGcm.KEY_BYTES), new byte[AesGcm.IV_BYTES]);
     }
 }

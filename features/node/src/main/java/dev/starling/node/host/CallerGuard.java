@@ -35,7 +35,9 @@ final class CallerGuard {
         List<HostConnection> connections = host.connections();
         boolean hasSeed = connections.stream().anyMatch(one -> host.isBootstrapPeer(one.remote()));
         long epochMs = host.eventLoop().epochMs();
-        if ((hasSeed && !hadSeed) || (!connections.isEmpty() && !hadConnection) || epochMs - observedEpochMs > SLEEP_MS) {
+        if ((hasSeed && !hadSeed)
+                || (!connections.isEmpty() && !hadConnection)
+                || epochMs - observedEpochMs > SLEEP_MS) {
             catchUpEndNs = host.eventLoop().nowNs() + CATCH_UP.toNanos();
             inquiries.forget();
         }
@@ -51,6 +53,7 @@ final class CallerGuard {
 
     private synchronized Duration dialWait() {
         observe();
-        return Duration.ofNanos(Math.max(USUAL_WAIT.toNanos(), catchUpEndNs - host.eventLoop().nowNs()));
+        return Duration.ofNanos(
+                Math.max(USUAL_WAIT.toNanos(), catchUpEndNs - host.eventLoop().nowNs()));
     }
 }

@@ -51,7 +51,12 @@ final class DialGuard {
      * @param readNotices does the same with a seed
      * @param decisive selects the members whose response shortens the wait for the others
      */
-    DialGuard(ProfileHost profile, PeerId member, Predicate<Connection> exchange, Predicate<Connection> readNotices, Predicate<Member> decisive) {
+    DialGuard(
+            ProfileHost profile,
+            PeerId member,
+            Predicate<Connection> exchange,
+            Predicate<Connection> readNotices,
+            Predicate<Member> decisive) {
         this.profile = profile;
         this.member = member;
         this.exchange = exchange;
@@ -146,7 +151,10 @@ final class DialGuard {
                         .thenComparingInt(one -> Integer.reverse((one.id() + caller).hashCode())))
                 .limit(ASKED_MAX)
                 .map(one -> new FleetInquiry.Source(
-                        one.id().toString(), timeout -> one.ticket().connect(profile.peer(), timeout), exchange, decisive.test(one)))
+                        one.id().toString(),
+                        timeout -> one.ticket().connect(profile.peer(), timeout),
+                        exchange,
+                        decisive.test(one)))
                 .toList();
         FleetInquiry inquiry = new FleetInquiry(profile.peer(), seeds(target), asked, silent);
         inquiry.start();
@@ -165,13 +173,16 @@ final class DialGuard {
                 .filter(one -> !one.identified().isDone() || one.supportsProtocol(NoticeBoard.PROTOCOL))
                 .forEach(one -> dials.put("seed " + one.remote(), _ -> one));
         if (connected.isEmpty()) {
-            host.bootstrap().forEach(address -> dials.put(address.toString(), timeout -> profile.peer().connect(address, timeout)));
+            host.bootstrap()
+                    .forEach(address -> dials.put(
+                            address.toString(), timeout -> profile.peer().connect(address, timeout)));
         } else {
             silent.removeAll(dials.keySet());
         }
         return dials.entrySet().stream()
                 .limit(SEEDS_MAX)
-                .map(seed -> new FleetInquiry.Source(seed.getKey(), seed.getValue(), readNotices, /* decisive= */ false))
+                .map(seed ->
+                        new FleetInquiry.Source(seed.getKey(), seed.getValue(), readNotices, /* decisive= */ false))
                 .toList();
     }
 }

@@ -55,7 +55,8 @@ final class FleetInquiry {
     }
 
     synchronized void start() {
-        peer.connections().forEach(connection -> silent.remove(connection.remote().toString()));
+        peer.connections()
+                .forEach(connection -> silent.remove(connection.remote().toString()));
         seeds.forEach(this::begin);
         for (int asked = 0; asked < ASKED_AT_ONCE; asked++) {
             askNext();

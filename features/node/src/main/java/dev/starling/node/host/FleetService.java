@@ -70,6 +70,7 @@ public final class FleetService {
     private final CallerGuard callers;
     /** The visits to the seeds, by connection. */
     private final Map<Long, Progress> bySeed = new HashMap<>();
+
     private final Map<Long, Progress> byConnection = new HashMap<>();
     private final Set<PeerId> excluded = new HashSet<>();
 
@@ -94,7 +95,8 @@ public final class FleetService {
         this.notes = notes;
         host = ProtocolHost.of(profile.peer());
         guard = new DialGuard(profile, member.peerId(), this::exchangeNow, this::readNotices, _ -> true);
-        callers = new CallerGuard(host, new DialGuard(profile, member.peerId(), this::exchangeNow, this::readNotices, Member::heldKey));
+        callers = new CallerGuard(
+                host, new DialGuard(profile, member.peerId(), this::exchangeNow, this::readNotices, Member::heldKey));
         profile.guardCallers(callers);
     }
 
@@ -231,11 +233,14 @@ public final class FleetService {
                 .filter(one -> host.isBootstrapPeer(one.remote()) && one.supportsProtocol(NoticeBoard.PROTOCOL))
                 .toList();
         bySeed.keySet().retainAll(seeds.stream().map(Connection::number).collect(Collectors.toSet()));
-        boolean posts = !known.removed().isEmpty() && known.entry(member.peerId()).filter(Member::heldKey).isPresent();
+        boolean posts = !known.removed().isEmpty()
+                && known.entry(member.peerId()).filter(Member::heldKey).isPresent();
         for (Connection seed : seeds) {
             Progress progress = bySeed.computeIfAbsent(seed.number(), _ -> new Progress());
             boolean due = progress.failures == 0 || host.eventLoop().nowNs() >= progress.retryNs;
-            boolean current = progress.delivered.filter(last -> !posts || last.hasSameLists(known)).isPresent();
+            boolean current = progress.delivered
+                    .filter(last -> !posts || last.hasSameLists(known))
+                    .isPresent();
             if (due && !progress.running && !current) {
                 progress.running = true;
                 host.spawn("fleet notices", () -> {
@@ -257,7 +262,10 @@ public final class FleetService {
     }
 
     private static List<PeerId> idsOf(Membership known) {
-        return known.members().stream().map(Member::id).limit(Membership.MEMBERS_MAX).toList();
+        return known.members().stream()
+                .map(Member::id)
+                .limit(Membership.MEMBERS_MAX)
+                .toList();
     }
 
     /** Applies the lists that key holders have left at a seed, and returns whether the seed has responded. */

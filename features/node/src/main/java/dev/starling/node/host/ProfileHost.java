@@ -188,7 +188,9 @@ public final class ProfileHost implements TunnelHost {
 
     synchronized Tunnels tunnels() {
         if (tunnels == null) {
-            tunnels = Tunnels.on(peer).onEvent(event -> report(TunnelNotice.of(event))).beforeAccess(this::holdCaller);
+            tunnels = Tunnels.on(peer)
+                    .onEvent(event -> report(TunnelNotice.of(event)))
+                    .beforeAccess(this::holdCaller);
             tunnels.hideServices(
                     ContactNetwork.INTERNAL_PREFIX,
                     caller -> refresh().nameOf(caller).isPresent());
@@ -254,7 +256,8 @@ public final class ProfileHost implements TunnelHost {
     public synchronized Subscription expose(
             TunnelDeclaration tunnel, Optional<Duration> resumeTimeout, Consumer<TunnelNotice> notices) {
         Rule rule = UntilRemoved.of(tunnel);
-        Exposure exposure = tunnelsThatWait(resumeTimeout).expose(tunnel.name(), tunnel.target(), rule.under(refresh()));
+        Exposure exposure =
+                tunnelsThatWait(resumeTimeout).expose(tunnel.name(), tunnel.target(), rule.under(refresh()));
         Registration service = add(tunnel.name(), new Offered(exposure, Optional.of(tunnel.target()), rule));
         Registration listener =
                 listen(notice -> notice.exposed() && notice.name().equals(tunnel.name()), notices);

@@ -379,7 +379,12 @@ public final class Inbox {
         if (!name.equals(fixedName.orElse(offered))) {
             listener.note("\"" + offered + "\" is saved as \"" + name + "\"");
         }
-        listener.saved(new Arrival(attempt.sender(), attempt.listing(), path, kept, attempt.transfer().omissions()));
+        listener.saved(new Arrival(
+                attempt.sender(),
+                attempt.listing(),
+                path,
+                kept,
+                attempt.transfer().omissions()));
         discard(attempt.staged());
         return true;
     }

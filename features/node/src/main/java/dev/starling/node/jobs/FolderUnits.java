@@ -72,7 +72,8 @@ public record FolderUnits(
                 String name = relative.toString();
                 if (name.indexOf(UNDECODABLE) >= 0) {
                     // The leading "./" keeps this name apart from a file whose name really has percent signs.
-                    name = "./" + inputs.toUri().relativize(item.named().toUri()).getRawPath();
+                    name = "./"
+                            + inputs.toUri().relativize(item.named().toUri()).getRawPath();
                     undecodable.put(name, relative);
                 }
                 names.add(name);

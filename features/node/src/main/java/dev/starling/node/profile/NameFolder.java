@@ -65,7 +65,8 @@ public record NameFolder(UserFolders profile, Kind kind, String name) {
         Path parent = kind.folderIn(profile);
         List<NameFolder> found = new ArrayList<>();
         try (Stream<Path> entries = FileTrees.exists(parent) ? Files.list(parent) : Stream.empty()) {
-            for (Path file : entries.sorted().map(entry -> entry.resolve("name")).toList()) {
+            for (Path file :
+                    entries.sorted().map(entry -> entry.resolve("name")).toList()) {
                 if (Files.isRegularFile(file)) {
                     found.add(new NameFolder(profile, kind, new String(Files.readAllBytes(file), UTF_8)));
                 }

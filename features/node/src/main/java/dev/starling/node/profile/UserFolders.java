@@ -131,7 +131,8 @@ public record UserFolders(Path config, Path data) {
     public void recordIdentity(PeerId id) {
         try {
             if (!recordedIdentity().equals(Optional.of(id.toString()))) {
-                StagedFile.replace(peerIdFile(), (id + "\n").getBytes(StandardCharsets.UTF_8), StagedFile.Access.OWNER_ONLY);
+                StagedFile.replace(
+                        peerIdFile(), (id + "\n").getBytes(StandardCharsets.UTF_8), StagedFile.Access.OWNER_ONLY);
             }
         } catch (IOException readOnly) {
             // The key itself is usable, and the next command tries again.
@@ -140,7 +141,8 @@ public record UserFolders(Path config, Path data) {
 
     private Optional<String> recordedIdentity() {
         try {
-            return Optional.of(Files.readString(peerIdFile(), StandardCharsets.ISO_8859_1).strip());
+            return Optional.of(
+                    Files.readString(peerIdFile(), StandardCharsets.ISO_8859_1).strip());
         } catch (IOException missing) {
             return Optional.empty();
         }
@@ -151,7 +153,10 @@ public record UserFolders(Path config, Path data) {
         return new PeerException(
                 PeerException.Code.STORAGE,
                 "the key " + identityFile() + " is lost, but other peers may know this machine"
-                        + recordedIdentity().filter(id -> id.matches("\\w{1,100}")).map(id -> " as " + id).orElse("")
+                        + recordedIdentity()
+                                .filter(id -> id.matches("\\w{1,100}"))
+                                .map(id -> " as " + id)
+                                .orElse("")
                         + "; restore it from a backup, or run 'starling init --new-identity' and then pair or join again");
     }
 

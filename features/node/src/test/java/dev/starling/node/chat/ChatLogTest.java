@@ -86,7 +86,9 @@ class ChatLogTest {
         List.of("first", "second").forEach(log::write);
         Files.writeString(file, Files.readString(file).stripTrailing());
         anotherProcess().write("third");
-        assertThat(anotherProcess().messages()).extracting(ChatMessage::text).containsExactly("first", "second", "third");
+        assertThat(anotherProcess().messages())
+                .extracting(ChatMessage::text)
+                .containsExactly("first", "second", "third");
     }
 
     @Test
@@ -98,7 +100,9 @@ class ChatLogTest {
             next.settle(next.receive(incoming(first, first + 100, "read")), false);
         }
         assertThat(file).content().doesNotContain("frist");
-        assertThat(file.resolveSibling(file.getFileName() + ".damaged")).content().contains("frist");
+        assertThat(file.resolveSibling(file.getFileName() + ".damaged"))
+                .content()
+                .contains("frist");
     }
 
     @Test

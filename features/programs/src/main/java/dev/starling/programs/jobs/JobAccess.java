@@ -38,7 +38,8 @@ public final class JobAccess {
      */
     public static JobAccess withSecret(String secret) {
         if (secret.isEmpty()) {
-            throw new IllegalArgumentException("the secret of a job is empty; give one, or use JobAccess.OPEN to admit every peer");
+            throw new IllegalArgumentException(
+                    "the secret of a job is empty; give one, or use JobAccess.OPEN to admit every peer");
         }
         return new JobAccess(Bytes.utf8(secret));
     }

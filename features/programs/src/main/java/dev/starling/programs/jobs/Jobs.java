@@ -63,7 +63,8 @@ public final class Jobs implements AutoCloseable {
         Optional<Registration> present = host.findProtocol(Registration.class);
         if (present.isPresent()) {
             if (!present.get().jobs().access.isSame(access)) {
-                throw new IllegalArgumentException("this peer's jobs have another access; close them first, or use a second peer");
+                throw new IllegalArgumentException(
+                        "this peer's jobs have another access; close them first, or use a second peer");
             }
             return present.get().jobs();
         }

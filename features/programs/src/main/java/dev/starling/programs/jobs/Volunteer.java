@@ -57,7 +57,12 @@ public final class Volunteer implements AutoCloseable {
     /** The jobs by submitter and program. Guarded by itself. */
     private final Map<String, RemoteJob> jobs = new TreeMap<>();
 
-    private Volunteer(Peer peer, JobAccess access, Programs programs, VolunteerOptions options, Consumer<? super Employment> listener) {
+    private Volunteer(
+            Peer peer,
+            JobAccess access,
+            Programs programs,
+            VolunteerOptions options,
+            Consumer<? super Employment> listener) {
         this.peer = peer;
         this.access = access;
         this.programs = programs;
@@ -73,13 +78,18 @@ public final class Volunteer implements AutoCloseable {
      *
      * @param listener receives each change of a job, one at a time; it must not block
      */
-    public static Volunteer on(Peer peer, JobAccess access, VolunteerOptions options, Consumer<? super Employment> listener) {
+    public static Volunteer on(
+            Peer peer, JobAccess access, VolunteerOptions options, Consumer<? super Employment> listener) {
         return on(peer, access, Programs.IN_PROCESSES, options, listener);
     }
 
     /** Starts to compute, with another runtime for programs. */
     public static Volunteer on(
-            Peer peer, JobAccess access, Programs programs, VolunteerOptions options, Consumer<? super Employment> listener) {
+            Peer peer,
+            JobAccess access,
+            Programs programs,
+            VolunteerOptions options,
+            Consumer<? super Employment> listener) {
         Volunteer made = new Volunteer(peer, access, programs, options, listener);
         made.executor.cores(options.cores());
         made.calls = made.topic.subscribe(made::onAnnouncement);

@@ -178,7 +178,11 @@ class JobsTest {
         for (int i = 0; i < 3; i++) {
             Squares honest = line.honest("volunteer " + i);
             volunteers.add(Volunteer.on(
-                    lent.get(i), JobAccess.withSecret("nest"), honest, new VolunteerOptions(2, 1 << 30, Duration.ofHours(1)), news -> {}));
+                    lent.get(i),
+                    JobAccess.withSecret("nest"),
+                    honest,
+                    new VolunteerOptions(2, 1 << 30, Duration.ofHours(1)),
+                    news -> {}));
         }
         Volunteer liar = Volunteer.on(
                 lent.getLast(),
@@ -331,7 +335,8 @@ class JobsTest {
 
     private static Volunteer volunteer(World world, Peer boss, AtomicInteger runs) {
         VolunteerOptions lent = new VolunteerOptions(1, 1 << 30, Duration.ofHours(1));
-        return Volunteer.on(peer(world, List.of(boss)), JobAccess.withSecret("nest"), counted(world, runs), lent, news -> {});
+        return Volunteer.on(
+                peer(world, List.of(boss)), JobAccess.withSecret("nest"), counted(world, runs), lent, news -> {});
     }
 
     private static void finish(Jobs jobs, Numbers numbers, JobOptions options) {
@@ -350,7 +355,8 @@ class JobsTest {
             JobOptions options = JobOptions.of("squares").cores(0).copies(1);
             VolunteerOptions lent = new VolunteerOptions(1, 1 << 30, Duration.ofHours(1));
             try (Jobs jobs = Jobs.on(boss, JobAccess.withSecret("nest"), squares);
-                    Volunteer _ = Volunteer.on(peer(world, List.of(boss)), JobAccess.withSecret("nest"), squares, lent, news -> {})) {
+                    Volunteer _ = Volunteer.on(
+                            peer(world, List.of(boss)), JobAccess.withSecret("nest"), squares, lent, news -> {})) {
                 jobs.submit(PROGRAM, new Numbers(5), options).close();
                 for (int i = 0; i < 2; i++) {
                     Numbers numbers = new Numbers(5);
@@ -369,13 +375,17 @@ class JobsTest {
             Squares squares = new Squares(world, Duration.ofMillis(20), number -> number * number);
             VolunteerOptions options = new VolunteerOptions(1, 1 << 30, Duration.ofHours(1));
             try (Jobs jobs = Jobs.on(submitter, JobAccess.withSecret("nest"), squares)) {
-                Job job = jobs.submit(PROGRAM, new Numbers(5), JobOptions.of("squares").cores(0).quorum(1));
+                Job job = jobs.submit(
+                        PROGRAM,
+                        new Numbers(5),
+                        JobOptions.of("squares").cores(0).quorum(1));
                 for (JobAccess other : List.of(JobAccess.OPEN, JobAccess.withSecret("guess"))) {
                     Peer worker = peer(world, List.of(submitter));
                     try (Volunteer stranger = Volunteer.on(worker, other, squares, options, news -> {})) {
                         assertThat(job.await(Duration.ofMinutes(1))).isFalse();
                         assertThat(stranger.jobs()).isEmpty();
-                        assertThat(worker.status().counters().containsKey("host.work-wrong-secret")).isEqualTo(!other.isSame(JobAccess.OPEN));
+                        assertThat(worker.status().counters().containsKey("host.work-wrong-secret"))
+                                .isEqualTo(!other.isSame(JobAccess.OPEN));
                     }
                 }
                 Peer invited = peer(world, List.of(submitter));

@@ -167,8 +167,8 @@ class StrangersAtWorkTest {
                             ""));
             stream.readAll(1000);
         });
-        try (Volunteer volunteer =
-                Volunteer.on(peer(boss), JobAccess.OPEN, new Echo(), new VolunteerOptions(1, 1 << 30, LONG), news::add)) {
+        try (Volunteer volunteer = Volunteer.on(
+                peer(boss), JobAccess.OPEN, new Echo(), new VolunteerOptions(1, 1 << 30, LONG), news::add)) {
             world.sleep(Duration.ofMinutes(2));
             assertThat(volunteer.running()).isZero();
             assertThat(news).hasSize(1);
@@ -196,8 +196,8 @@ class StrangersAtWorkTest {
                 }
             }
         });
-        try (Volunteer volunteer =
-                Volunteer.on(peer(boss), JobAccess.OPEN, new Echo(), new VolunteerOptions(1, 1 << 30, LONG), news -> {})) {
+        try (Volunteer volunteer = Volunteer.on(
+                peer(boss), JobAccess.OPEN, new Echo(), new VolunteerOptions(1, 1 << 30, LONG), news -> {})) {
             world.sleep(Duration.ofSeconds(30));
             assertThat(volunteer.employments()).hasSize(1);
             assertThat(heard.stream().filter(WorkMessage.Return.class::isInstance))
@@ -211,7 +211,8 @@ class StrangersAtWorkTest {
     void after_a_job_no_process_of_it_is_left_and_the_next_one_is_not_taken_for_it() {
         Peer boss = peer();
         List<Employment> news = new ArrayList<>();
-        Volunteer volunteer = Volunteer.on(peer(boss), JobAccess.OPEN, new Echo(), new VolunteerOptions(2, 1 << 30, LONG), news::add);
+        Volunteer volunteer =
+                Volunteer.on(peer(boss), JobAccess.OPEN, new Echo(), new VolunteerOptions(2, 1 << 30, LONG), news::add);
         try (Jobs jobs = Jobs.on(boss, JobAccess.OPEN, new Echo())) {
             for (String edition : List.of("first ", "second ")) {
                 Numbers numbers = new Numbers(20, edition, new ConcurrentHashMap<>());

@@ -71,7 +71,9 @@ public final class IceServers {
                 stun.stream().flatMap(address -> endpoint(address).stream()).toList(),
                 turn.stream()
                         .flatMap(server -> endpoint(server.address())
-                                .flatMap(at -> server.credentials().get().map(now -> new IceConfig.TurnServer(at, now.user(), now.password())))
+                                .flatMap(at -> server.credentials()
+                                        .get()
+                                        .map(now -> new IceConfig.TurnServer(at, now.user(), now.password())))
                                 .stream())
                         .toList(),
                 relayOnly,

@@ -99,9 +99,7 @@ public final class StrictGroupCipher {
      */
     public @Nullable Bytes replayKey(Bytes sealed) {
         byte[] plain = box.open(sealed.backingArray());
-        return plain == null || plain.length < PAYLOAD_AT
-                ? null
-                : replayKey(Bytes.of(plain, 0, KEY_BYTES), sealed);
+        return plain == null || plain.length < PAYLOAD_AT ? null : replayKey(Bytes.of(plain, 0, KEY_BYTES), sealed);
     }
 
     /** Returns the replay key of a message whose author is known. */

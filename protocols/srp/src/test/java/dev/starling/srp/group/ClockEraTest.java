@@ -24,7 +24,11 @@ class ClockEraTest {
                 Bytes.utf8("nonce " + nonces++),
                 new StrictGroupCipher.Content(
                         StrictGroupCipher.Kind.PUBLICATION,
-                        atMs + lifetimeMs, lifetimeMs, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY));
+                        atMs + lifetimeMs,
+                        lifetimeMs,
+                        Bytes.EMPTY,
+                        Bytes.EMPTY,
+                        Bytes.EMPTY));
     }
 
     @Test

@@ -14,7 +14,11 @@ class ReplayWindowTest {
                 Bytes.utf8(writtenMs + "/" + lifeMs),
                 new StrictGroupCipher.Content(
                         StrictGroupCipher.Kind.PUBLICATION,
-                        writtenMs + lifeMs, lifeMs, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY));
+                        writtenMs + lifeMs,
+                        lifeMs,
+                        Bytes.EMPTY,
+                        Bytes.EMPTY,
+                        Bytes.EMPTY));
     }
 
     @Test

@@ -79,7 +79,8 @@ public final class NoticeBoard {
             }
         } catch (IllegalArgumentException e) {
             // The authors post their notices again whenever they connect.
-            System.getLogger("dev.starling.seed").log(System.Logger.Level.WARNING, "some stored notices are damaged: " + e.getMessage());
+            System.getLogger("dev.starling.seed")
+                    .log(System.Logger.Level.WARNING, "some stored notices are damaged: " + e.getMessage());
         }
     }
 
@@ -94,7 +95,8 @@ public final class NoticeBoard {
      * @param caller the identity of the connection, which may be a temporary one of the author
      * @throws PeerException if the seed refuses it, or the connection fails
      */
-    public static void post(Connection seed, PeerId caller, Identity author, Collection<PeerId> readers, Bytes content) {
+    public static void post(
+            Connection seed, PeerId caller, Identity author, Collection<PeerId> readers, Bytes content) {
         if (!Arrays.equals(call(seed, caller, author, readers, content), new byte[] {STORED})) {
             throw new PeerException(PeerException.Code.BUSY, "the seed has not stored the notice");
         }
@@ -108,7 +110,8 @@ public final class NoticeBoard {
     public static List<Bytes> fetch(Connection seed, PeerId caller, Identity reader, Collection<PeerId> authors) {
         List<Bytes> contents = new ArrayList<>();
         try {
-            for (ProtoReader in = ProtoReader.of(call(seed, caller, reader, authors, Bytes.EMPTY)); contents.size() < RETURNED_MAX && in.next(); ) {
+            for (ProtoReader in = ProtoReader.of(call(seed, caller, reader, authors, Bytes.EMPTY));
+                    contents.size() < RETURNED_MAX && in.next(); ) {
                 contents.add(in.bytes(NOTICE_BYTES_MAX));
             }
         } catch (IllegalArgumentException e) {
@@ -117,7 +120,8 @@ public final class NoticeBoard {
         return contents;
     }
 
-    private static byte[] call(Connection seed, PeerId caller, Identity principal, Collection<PeerId> others, Bytes content) {
+    private static byte[] call(
+            Connection seed, PeerId caller, Identity principal, Collection<PeerId> others, Bytes content) {
         ProtoWriter request = new ProtoWriter()
                 .bytes(1, principal.publicKey())
                 .bytes(2, Bytes.wrap(principal.sign(statement(seed.remote(), caller))));
@@ -136,7 +140,9 @@ public final class NoticeBoard {
     }
 
     private static Bytes tag(PeerId peer) {
-        return Bytes.wrap(Hashes.sha256(Bytes.utf8(DOMAIN).toArray(), peer.bytes().toArray())).slice(0, TAG_BYTES);
+        return Bytes.wrap(
+                        Hashes.sha256(Bytes.utf8(DOMAIN).toArray(), peer.bytes().toArray()))
+                .slice(0, TAG_BYTES);
     }
 
     private void respond(Stream stream) {
@@ -174,7 +180,11 @@ public final class NoticeBoard {
                 || !principal.verify(statement(host.identity().peerId(), connection.remote()), signature.toArray())) {
             throw new IllegalArgumentException("the request is not signed by its principal, or names too many peers");
         }
-        IpAddress network = connection.remoteAddress().endpoint().map(at -> at.ip().prefix()).orElse(IpAddress.ANY);
+        IpAddress network = connection
+                .remoteAddress()
+                .endpoint()
+                .map(at -> at.ip().prefix())
+                .orElse(IpAddress.ANY);
         return new Notice(tag(principal.peerId()), network, List.copyOf(others), content);
     }
 
@@ -191,7 +201,9 @@ public final class NoticeBoard {
     /** Returns whether the board holds the notice afterwards. */
     private synchronized boolean put(Notice notice) {
         Notice before = notices.get(notice.author());
-        if (before != null && before.content().equals(notice.content()) && before.readers().equals(notice.readers())) {
+        if (before != null
+                && before.content().equals(notice.content())
+                && before.readers().equals(notice.readers())) {
             return true;
         }
         posts.expire(host.eventLoop().nowNs());
@@ -217,7 +229,8 @@ public final class NoticeBoard {
         Map<IpAddress, Long> held = new TreeMap<>();
         board.values().forEach(one -> held.merge(one.network(), one.bytes(), Long::sum));
         for (long total = held.values().stream().mapToLong(Long::longValue).sum(); total > TOTAL_BYTES_MAX; ) {
-            IpAddress largest = Collections.max(held.entrySet(), Map.Entry.comparingByValue()).getKey();
+            IpAddress largest = Collections.max(held.entrySet(), Map.Entry.comparingByValue())
+                    .getKey();
             Notice newest = board.sequencedValues().reversed().stream()
                     .filter(one -> one.network().equals(largest))
                     .findFirst()
@@ -235,7 +248,9 @@ public final class NoticeBoard {
     }
 
     private static ProtoWriter encode(Notice notice) {
-        ProtoWriter out = new ProtoWriter().bytes(1, notice.author()).bytes(2, Bytes.wrap(notice.network().toArray()));
+        ProtoWriter out = new ProtoWriter()
+                .bytes(1, notice.author())
+                .bytes(2, Bytes.wrap(notice.network().toArray()));
         notice.readers().forEach(reader -> out.bytes(3, reader));
         return out.bytes(4, notice.content());
     }

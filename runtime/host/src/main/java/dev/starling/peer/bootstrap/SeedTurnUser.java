@@ -66,7 +66,8 @@ public final class SeedTurnUser implements HostProtocol {
             return;
         }
         List<HostConnection> seeds = on.connections().stream()
-                .filter(one -> one.supportsProtocol(ServiceDirectory.PROTOCOL) && (isAtServer(one) || on.isBootstrapPeer(one.remote())))
+                .filter(one -> one.supportsProtocol(ServiceDirectory.PROTOCOL)
+                        && (isAtServer(one) || on.isBootstrapPeer(one.remote())))
                 // The host may also reach the seed over the other IP family.
                 .sorted(Comparator.comparing(one -> !isAtServer(one)))
                 .toList();
@@ -87,7 +88,11 @@ public final class SeedTurnUser implements HostProtocol {
 
     private boolean isAtServer(HostConnection connection) {
         return !connection.relayed()
-                && connection.remoteAddress().endpoint().filter(at -> at.ip().equals(server.ip())).isPresent();
+                && connection
+                        .remoteAddress()
+                        .endpoint()
+                        .filter(at -> at.ip().equals(server.ip()))
+                        .isPresent();
     }
 
     private boolean renew(ProtocolHost on, HostConnection seed) {
@@ -101,7 +106,7 @@ public final class SeedTurnUser implements HostProtocol {
             }
         } catch (PeerException e) {
             // The earlier credentials last for hours, and the next poll asks again.
-            }
+        }
         return false;
     }
 

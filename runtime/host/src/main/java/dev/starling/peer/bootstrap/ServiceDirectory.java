@@ -27,7 +27,10 @@ public record ServiceDirectory(int mailboxPort, int transitPort, int stunPort, S
 
     /** Answers each query of another peer with the current services. */
     public static Subscription serve(Peer peer, Function<PeerId, ServiceDirectory> services) {
-        return peer.handle(PROTOCOL, stream -> stream.write(services.apply(stream.connection().remote()).encode()));
+        return peer.handle(
+                PROTOCOL,
+                stream -> stream.write(
+                        services.apply(stream.connection().remote()).encode()));
     }
 
     private byte[] encode() {

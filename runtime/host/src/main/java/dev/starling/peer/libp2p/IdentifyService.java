@@ -62,7 +62,9 @@ final class IdentifyService implements HostProtocol {
     }
 
     private IdentifyMessage message(HostConnection connection) {
-        return self.message(connection.remoteAddress(), hosted(connection).host().protocols().restrictedIds(connection.remote()));
+        return self.message(
+                connection.remoteAddress(),
+                hosted(connection).host().protocols().restrictedIds(connection.remote()));
     }
 
     private StreamUse<?> respond(HostConnection connection) {
@@ -141,8 +143,7 @@ final class IdentifyService implements HostProtocol {
         pushState.pushing = true;
         connection.open(
                 List.of(IdentifyMessage.PUSH_PROTOCOL),
-                new StreamUse<>(
-                        new IdentifySender(message(connection)), new PushResult(connection, now)));
+                new StreamUse<>(new IdentifySender(message(connection)), new PushResult(connection, now)));
     }
 
     /** Handles the result of a push. */

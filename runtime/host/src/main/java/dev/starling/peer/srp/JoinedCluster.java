@@ -323,8 +323,8 @@ final class JoinedCluster implements Cluster {
             open = List.copyOf(fetches.values());
             fetches.clear();
         }
-        open.forEach(wanted -> wanted.fail(new PeerException(
-                PeerException.Code.CLOSED, "the group has been left; join it again with joinGroup")));
+        open.forEach(wanted -> wanted.fail(
+                new PeerException(PeerException.Code.CLOSED, "the group has been left; join it again with joinGroup")));
     }
 
     static Message messageOf(SrpEvent.Delivered event) {

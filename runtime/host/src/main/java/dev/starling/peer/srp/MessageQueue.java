@@ -76,7 +76,8 @@ final class MessageQueue implements Subscription {
         PeerException cause = new PeerException(
                 PeerException.Code.BUSY,
                 "the subscription to " + name + " has lost messages and is closed, because its handler fell more than "
-                        + capacityBytes + " bytes behind; handle messages faster, or raise SrpConfig.Limits.cacheBytes");
+                        + capacityBytes
+                        + " bytes behind; handle messages faster, or raise SrpConfig.Limits.cacheBytes");
         Consumer<PeerException> listener;
         synchronized (this) {
             failure = cause;

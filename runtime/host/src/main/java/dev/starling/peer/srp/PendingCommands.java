@@ -92,9 +92,10 @@ final class PendingCommands {
             if (durable) {
                 stored.complete(packetId);
             } else {
-                stored.fail(new PeerException(
-                        PeerException.Code.STORAGE,
-                        "the message is published but could not be saved to disk; see the warning about the state folder"));
+                stored.fail(
+                        new PeerException(
+                                PeerException.Code.STORAGE,
+                                "the message is published but could not be saved to disk; see the warning about the state folder"));
             }
         }
 

@@ -54,8 +54,8 @@ final class PublicationBacklog implements Linger.Backlog {
         }
         throw new PeerException(
                 PeerException.Code.BUSY,
-                pending + " packets of earlier group messages wait to be sent, and the limit is "
-                        + packetsMax + "; publish again later");
+                pending + " packets of earlier group messages wait to be sent, and the limit is " + packetsMax
+                        + "; publish again later");
     }
 
     /** Stops counting a publication that has left the command queue, or has not entered it. */

@@ -122,7 +122,8 @@ public final class SrpHost {
         store = options.store();
         this.linger = linger;
         backlog = new PublicationBacklog(this::srp, this::run, SrpMachine.unsentPacketsMax(options.srp()));
-        dispatcher = new MessageDispatcher(driver, deliveryLog, options.srp().limits().cacheBytes(), this::handlerIsSlow);
+        dispatcher = new MessageDispatcher(
+                driver, deliveryLog, options.srp().limits().cacheBytes(), this::handlerIsSlow);
         linger.add(backlog, "group message", "", backlog);
         persister = new SrpStatePersister(this::srp, store);
         spans = options.tracing().on() ? new PacketTracer(options.tracing(), label, identity.srpId()) : null;

@@ -206,7 +206,8 @@ public final class SimLinkDriver implements LinkDriver, TxtResolver, ListenerEnv
         TransportAddress wanted = TransportAddress.of(address)
                 .orElseThrow(() -> new PeerException(
                         PeerException.Code.BAD_ADDRESS,
-                        "cannot listen on " + address + ": expected /ip4/…/tcp/PORT with or without /ws, or /ip4/…/udp/PORT/quic-v1"));
+                        "cannot listen on " + address
+                                + ": expected /ip4/…/tcp/PORT with or without /ws, or /ip4/…/udp/PORT/quic-v1"));
         IpAddress ip = wanted.endpoint().ip();
         boolean all = ip.isWildcard() || ip.equals(IpAddress.parse("::"));
         if (!all && !ip.isLoopback() && !ip.equals(environment.ip())) {

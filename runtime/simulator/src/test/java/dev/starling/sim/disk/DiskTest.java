@@ -227,15 +227,17 @@ class DiskTest {
         try (SimulatedWorld world = SimulatedWorld.seeded(1)) {
             SimulatedHost host = world.newHost("host");
             Path file = force(Files.writeString(host.folder().resolve("file"), "old"));
-            host.spawn("program", () -> assertThatNoException().isThrownBy(() -> {
-                Files.writeString(file, "er", StandardOpenOption.APPEND);
-                try (FileChannel channel = FileChannel.open(file)) {
-                    host.failDisk(1, Duration.ofMillis(1));
-                    assertThatIOException().isThrownBy(() -> channel.force(true));
-                    world.sleep(Duration.ofMillis(2));
-                    channel.force(true);
-                }
-            }));
+            host.spawn(
+                    "program",
+                    () -> assertThatNoException().isThrownBy(() -> {
+                        Files.writeString(file, "er", StandardOpenOption.APPEND);
+                        try (FileChannel channel = FileChannel.open(file)) {
+                            host.failDisk(1, Duration.ofMillis(1));
+                            assertThatIOException().isThrownBy(() -> channel.force(true));
+                            world.sleep(Duration.ofMillis(2));
+                            channel.force(true);
+                        }
+                    }));
             world.run(SECOND);
             assertThat(Files.readString(file)).isEqualTo("older");
             host.crash();

@@ -57,7 +57,9 @@ public final class ProxySettings {
     public Optional<String> socksVariable() {
         return Stream.concat(FOR_HTTPS.stream(), FOR_HTTP.stream())
                 .filter(name -> value(name).toLowerCase(Locale.ROOT).startsWith("socks"))
-                .filter(name -> !firstSet(List.of("no_proxy", "NO_PROXY")).map(this::value).equals(Optional.of("*")))
+                .filter(name -> !firstSet(List.of("no_proxy", "NO_PROXY"))
+                        .map(this::value)
+                        .equals(Optional.of("*")))
                 .findFirst();
     }
 

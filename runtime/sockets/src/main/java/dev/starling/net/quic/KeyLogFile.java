@@ -38,9 +38,11 @@ final class KeyLogFile implements Consumer<String>, AutoCloseable {
             if (OwnerOnly.isPosix(path)
                     && Files.exists(path)
                     && Files.getPosixFilePermissions(path).stream()
-                            .anyMatch(Set.of(PosixFilePermission.GROUP_READ, PosixFilePermission.OTHERS_READ)::contains)) {
-                warnings.accept("no secrets are logged, because other users can read \"" + name + "\"; run chmod 600 on it, or set "
-                        + VARIABLE + " to a new file");
+                            .anyMatch(
+                                    Set.of(PosixFilePermission.GROUP_READ, PosixFilePermission.OTHERS_READ)
+                                            ::contains)) {
+                warnings.accept("no secrets are logged, because other users can read \"" + name
+                        + "\"; run chmod 600 on it, or set " + VARIABLE + " to a new file");
                 return Optional.empty();
             }
             FileChannel file = FileChannel.open(

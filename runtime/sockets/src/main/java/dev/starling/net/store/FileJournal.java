@@ -164,7 +164,8 @@ final class FileJournal implements Journal {
                         layout.damaged()
                                 ? "some entries in " + path() + " are damaged or cut off, and were skipped; "
                                         + layout.entries() + " are intact. A copy of the file is kept beside it."
-                                : path() + " was damaged or cut off, and all its entries have been repaired. Check the disk.");
+                                : path()
+                                        + " was damaged or cut off, and all its entries have been repaired. Check the disk.");
             }
             damage = file.repairs();
             if (reader != null) {

@@ -224,7 +224,8 @@ final class FolderLock implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        // An interrupt would close the channel with the claim in place, which would exclude others until this process ends.
+        // An interrupt would close the channel with the claim in place, which would exclude others until this process
+        // ends.
         boolean interrupted = Thread.interrupted();
         try (FileChannel locked = channel) {
             if (!claim.isEmpty() && claim.equals(read(locked))) {

@@ -97,8 +97,9 @@ public final class FolderState implements AutoCloseable {
         }
         Identity result = stored.orElseGet(() -> create(file));
         if (!recorded.equals(Optional.of(result.peerId().toString()))) {
-            recorded.ifPresent(before -> warnings.accept("the secret key in " + folder.root()
-                    + " has been replaced, so the peer id has changed from " + before + " to " + result.peerId() + "."));
+            recorded.ifPresent(before -> warnings.accept(
+                    "the secret key in " + folder.root() + " has been replaced, so the peer id has changed from "
+                            + before + " to " + result.peerId() + "."));
             file.record(result);
         }
         return result;

@@ -100,7 +100,8 @@ final class JournalFormat {
             ByteBuffer header = ByteBuffer.wrap(file.read(at, HEADER_BYTES));
             int length = header.getInt(0) & ~CONTINUED;
             long start = at + HEADER_BYTES;
-            if (length == 0 || header.getInt(CHECKED_HEADER_BYTES) != checksum(header.array(), 0, CHECKED_HEADER_BYTES)) {
+            if (length == 0
+                    || header.getInt(CHECKED_HEADER_BYTES) != checksum(header.array(), 0, CHECKED_HEADER_BYTES)) {
                 // A file system may fill the unwritten end of an interrupted append with zeros.
                 damaged |= header.getLong(0) != 0;
                 at++;

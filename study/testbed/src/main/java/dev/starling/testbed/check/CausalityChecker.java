@@ -41,6 +41,8 @@ final class CausalityChecker implements Checker {
         if (!broken.isEmpty()) {
             return Verdict.broken(broken);
         }
-        return arrivals == 0 ? Verdict.broken("no message arrived") : Verdict.held(arrivals + " arrivals, " + open.size() + " in flight");
+        return arrivals == 0
+                ? Verdict.broken("no message arrived")
+                : Verdict.held(arrivals + " arrivals, " + open.size() + " in flight");
     }
 }

@@ -37,6 +37,8 @@ final class DeliveryTimeChecker implements Checker {
         if (!broken.isEmpty()) {
             return Verdict.broken(broken);
         }
-        return !anyDelivered ? Verdict.broken("nothing was delivered") : Verdict.held("at most " + slowestNs / 1_000_000 + " ms");
+        return !anyDelivered
+                ? Verdict.broken("nothing was delivered")
+                : Verdict.held("at most " + slowestNs / 1_000_000 + " ms");
     }
 }

@@ -28,7 +28,8 @@ class EmptyScenariosTest {
 
     @Test
     void conditions_of_links_make_a_scenario_simulated() {
-        assertThat(ScenarioFile.parse("name: a\nlinks: {loss: 100%}").simulated()).isTrue();
+        assertThat(ScenarioFile.parse("name: a\nlinks: {loss: 100%}").simulated())
+                .isTrue();
         assertThat(ScenarioFile.parse("name: a").simulated()).isFalse();
     }
 
@@ -49,7 +50,8 @@ class EmptyScenariosTest {
         Scenario scenario = ScenarioFile.parse(
                 "name: a\npeers: 3\nchecks: {delivered-within: 1us, once-only: true, cuts-hold: true, coverage: 1}");
         try (World world = ScenarioRun.world(scenario)) {
-            ScenarioRun.Result result = ScenarioRun.run(scenario, world, Progress.NONE, () -> {}, (_, _) -> {}, _ -> {});
+            ScenarioRun.Result result =
+                    ScenarioRun.run(scenario, world, Progress.NONE, () -> {}, (_, _) -> {}, _ -> {});
             assertThat(result.verdicts().values()).hasSize(4).noneMatch(Verdict::held);
         }
     }

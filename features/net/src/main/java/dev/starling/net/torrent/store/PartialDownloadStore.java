@@ -310,8 +310,10 @@ public final class PartialDownloadStore implements Store.Part {
     @Override
     public List<String> unsavedEntries() {
         return IntStream.range(0, paths.size())
-                .filter(entry -> files.isLink(listing.entries().get(entry)) && !Files.exists(paths.get(entry), LinkOption.NOFOLLOW_LINKS))
-                .mapToObj(entry -> "the link \"" + listing.entries().get(entry).path() + "\" (no link is created in an existing folder)")
+                .filter(entry -> files.isLink(listing.entries().get(entry))
+                        && !Files.exists(paths.get(entry), LinkOption.NOFOLLOW_LINKS))
+                .mapToObj(entry -> "the link \"" + listing.entries().get(entry).path()
+                        + "\" (no link is created in an existing folder)")
                 .toList();
     }
 

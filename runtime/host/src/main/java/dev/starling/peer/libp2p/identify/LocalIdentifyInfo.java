@@ -105,7 +105,9 @@ public final class LocalIdentifyInfo {
         return new IdentifyMessage(
                 Optional.of(PublicKey.ed25519(identity.publicKey())),
                 advertisement.addresses(),
-                restricted.isEmpty() ? protocols : Stream.concat(protocols.stream(), restricted.stream()).toList(),
+                restricted.isEmpty()
+                        ? protocols
+                        : Stream.concat(protocols.stream(), restricted.stream()).toList(),
                 Optional.of(observed),
                 Optional.of(PROTOCOL_VERSION),
                 Optional.of(agent),
