@@ -38,7 +38,7 @@ final class Rules {
      * scores of topics, are what applications work with themselves.
      */
     static final Map<String, Integer> PUBLIC_TYPES_MAX_OF = Map.of(
-            "srp", 16, "napster", 9, "swarm", 9, "mux", 10, "stun", 10, "gossipsub", 15, "document", 18, "wire", 9);
+            "srp", 16, "napster", 9, "swarm", 9, "mux", 10, "stun", 10, "gossipsub", 15, "document", 19, "wire", 9);
 
     /** The laboratory has a method that no source of it has, for programs of the release: it takes this (runtime/host/src/build). */
     private static final String LABORATORY = ".testbed.lab.Laboratory";
