@@ -148,8 +148,9 @@ final class GroupReplicator {
         PublishOptions options = PublishOptions.DEFAULT.event(event);
         outbox = new GroupOutbox(host, keys, index, batch -> group.publish(options, sealed(UPDATE, batch)), problems);
         tasks = host.inbox("group of " + keys.name(), this::run, task -> 0, ended -> {});
+        // A published message counts as read when its handler returns, so it must not wait in a queue that may drop it.
         subscriptions = List.of(
-                group.subscribe(event, message -> tasks.put(() -> received(message.payload(), Optional.empty()))),
+                group.subscribe(event, message -> run(() -> received(message.payload(), Optional.empty()))),
                 group.onUnicast(this::streamed));
     }
 
@@ -297,6 +298,7 @@ final class GroupReplicator {
         }
     }
 
+    /** Handles a unicast as a task, and a published message on the thread of its subscription. */
     private void received(Bytes sealed, Optional<Bytes> from) {
         byte[] opened = keys.decrypt(sealed.backingArray()).orElse(null);
         if (opened == null) {
@@ -310,8 +312,10 @@ final class GroupReplicator {
             if (kind == RESPONSE && from.isPresent()) {
                 answered = true;
             } else if (kind == RESPONSE) {
-                publishedNs = nowNs;
-                scheduledVector = null;
+                tasks.put(() -> {
+                    publishedNs = nowNs;
+                    scheduledVector = null;
+                });
             }
             if (content.length > 0) {
                 document.applyDifference(content);

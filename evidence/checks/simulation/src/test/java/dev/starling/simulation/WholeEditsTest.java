@@ -11,6 +11,7 @@ import dev.starling.documents.Documents;
 import dev.starling.documents.History;
 import dev.starling.documents.OpenDocument;
 import dev.starling.peer.Peer;
+import dev.starling.peer.PeerGroup;
 import dev.starling.seed.Seed;
 import dev.starling.sim.Absent;
 import dev.starling.sim.MemoryStore;
@@ -107,6 +108,26 @@ class WholeEditsTest {
         OpenDocument read = openInGroup(peer());
         world.sleep(ofMinutes(5));
         assertThat(trip(read)).containsOnlyKeys("bread", "milk");
+    }
+
+    @Test
+    void a_reader_gets_more_cached_batches_than_a_queue_of_tasks_holds() {
+        Peer author = peer();
+        OpenDocument written = openInGroup(author);
+        Peer reader = peer();
+        PeerGroup group = reader.joinGroup("trip", "secret");
+        world.sleep(ofSeconds(10));
+        for (int i = 1; i <= 4_200; i++) {
+            int step = i;
+            written.edit(document -> document.map("trip").set("step", step));
+            world.sleep(ofMillis(110));
+        }
+        world.sleep(ofSeconds(20));
+        world.leave(author);
+
+        OpenDocument read = open(reader).replicateThrough(group);
+        world.sleep(ofSeconds(20));
+        assertThat(trip(read).get("step")).hasToString("4200");
     }
 
     @Test
