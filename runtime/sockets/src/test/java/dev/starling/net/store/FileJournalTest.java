@@ -99,6 +99,23 @@ class FileJournalTest {
     }
 
     @Test
+    void a_file_that_is_cut_while_it_is_open_counts_as_lost_until_it_gets_a_snapshot() throws IOException {
+        FileJournal journal = open(folder);
+        journal.append(FIRST);
+        journal.write();
+        folder.plant("journal", folder.read("journal", 5));
+        journal.append(SECOND);
+        journal.write();
+        assertThat(journal.losses()).isEqualTo(1);
+        assertThat(journal.isLost()).isTrue();
+
+        journal.replace(SNAPSHOT);
+        journal.write();
+        assertThat(journal.isLost()).isFalse();
+        assertThat(open(folder).entries()).containsExactly(SNAPSHOT);
+    }
+
+    @Test
     void an_interrupted_group_is_discarded_as_a_whole() throws IOException {
         FileJournal journal = open(folder);
         journal.append(FIRST);
