@@ -22,6 +22,7 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -297,5 +298,25 @@ class GroupLossTest {
             away = world.leave(back);
             ownerAway = world.leave(ownerBack);
         }
+    }
+
+    @Test
+    void a_member_that_knows_of_a_rotation_no_longer_responds_to_the_excluded_one() {
+        Peer owner = peer();
+        Peer member = peer();
+        PeerGroup owned = owner.joinGroup(KEYS);
+        PeerGroup club = member.joinGroup(KEYS);
+        PeerGroup excluded = peer().joinGroup(KEYS);
+        club.onRotation(owner.identity().publicKey(), next -> {});
+        club.onQuery(question -> Optional.of(Bytes.utf8("the plan").toArray()));
+        world.run(MOMENT);
+        excluded.query("{}", answer -> read.add("before"));
+        world.run(MOMENT);
+
+        owned.rotate(NEXT, List.of(member.identity().publicKey()));
+        world.run(MOMENT);
+        excluded.query("{}", answer -> read.add("after"));
+        world.run(MOMENT);
+        assertThat(read).containsExactly("before");
     }
 }
