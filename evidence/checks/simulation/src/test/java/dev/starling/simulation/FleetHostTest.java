@@ -202,6 +202,29 @@ final class FleetHostTest {
     }
 
     @Test
+    void a_stream_without_an_access_request_also_waits_for_the_news_of_a_removal() {
+        Identity identity = nas.peer.identity();
+        world.crash(nas.peer);
+        removeLaptop();
+        world.run(ofSeconds(2));
+        world.crash(desktop.peer);
+        // The connection to the previous run must time out, or the stream would use it.
+        world.run(ofMinutes(2));
+        // The removed machine is faster than the seed.
+        world.host(seed.peer()).disconnect(ofMillis(500));
+        Machine again = new Machine(identity);
+        again.state = nas.state;
+        again.host.refresh();
+
+        assertThatThrownBy(() -> laptop.peer
+                        .open(again.peer.addresses().getFirst(), Tunnels.protocol("ssh"))
+                        .readExactly(1))
+                .hasMessageContaining("reset");
+        world.run(ofSeconds(2));
+        assertThat(again.state.revoked()).containsExactly(laptop.peer.peerId());
+    }
+
+    @Test
     void a_removed_contact_loses_a_running_service_that_allows_its_peer_id() {
         AtomicReference<Contacts> contacts = new AtomicReference<>(Contacts.of(Map.of("laptop", laptop.ticket)));
         Peer friend = world.peer(options -> options.listen("/ip4/0.0.0.0/tcp/4001"));
