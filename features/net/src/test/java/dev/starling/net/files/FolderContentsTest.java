@@ -200,6 +200,21 @@ class FolderContentsTest {
 
     @Test
     @EnabledOnOs({OS.LINUX, OS.MAC})
+    void following_links_does_not_publish_a_hidden_entry_of_the_folder() throws IOException {
+        file("top/song", "a");
+        file("top/.env", "token");
+        file("top/.git/config", "password");
+        link("top/alias", ".env");
+        link("top/history", ".git");
+        FolderWalk rules = FolderWalk.DEFAULT.followLinks(true);
+        try (FolderContents contents = FolderContents.of(List.of(folder.resolve("top")), rules)) {
+            assertThat(described(contents)).containsExactly("song");
+            assertThat(contents.omissions()).hasSize(2);
+        }
+    }
+
+    @Test
+    @EnabledOnOs({OS.LINUX, OS.MAC})
     void links_inside_the_folder_stay_links_or_become_copies() throws IOException {
         file("releases/v2/app", "new");
         file("z", "end");
