@@ -34,6 +34,9 @@ final class GroupOutbox {
     /** The delay and the interval of writes to the store. A connected peer has its confirmation sooner. */
     private static final long SAVE_MS = 3_000;
 
+    /** An empty outbox is like one that never existed, so a deletion looks at this many in any case. */
+    private static final int USUAL_GROUPS_MAX = 16;
+
     private record Queued(byte[] update, Runnable published) {}
 
     private record Batch(byte[] update, Publication publication, long publishedMs) {}
@@ -85,7 +88,7 @@ final class GroupOutbox {
     /** Deletes the stored updates of a document that is not open. */
     static void delete(PeerStore store, String documentShelf) {
         boolean found = true;
-        for (int index = 0; found; index++) {
+        for (int index = 0; found || index < USUAL_GROUPS_MAX; index++) {
             String name = shelfName(documentShelf, index);
             ProtocolStore stored = store.protocolStore(name);
             found = !stored.readBlob().isEmpty();
@@ -185,6 +188,13 @@ final class GroupOutbox {
             savedMs = nowMs;
         } else if (Math.abs(nowMs - savedMs) >= SAVE_MS) {
             savedMs = nowMs;
+            save();
+        }
+    }
+
+    /** Writes the changes at once, so that the store's next flush covers them. */
+    synchronized void saveNow() {
+        if (unsaved) {
             save();
         }
     }

@@ -183,6 +183,11 @@ final class GroupReplicator {
         }
     }
 
+    /** Passes the updates that no other peer holds to the store. It may be called from any thread. */
+    void saveOutbox() {
+        outbox.saveNow();
+    }
+
     private void after(long delayNs, Runnable task) {
         host.eventLoop()
                 .execute(() -> host.eventLoop()

@@ -254,6 +254,7 @@ public final class OpenDocument implements AutoCloseable {
      *     why), or the time runs out
      */
     public boolean awaitStored(Duration timeout) {
+        groups.forEach(GroupReplicator::saveOutbox);
         return store != null && awaitStored(store, timeout);
     }
 

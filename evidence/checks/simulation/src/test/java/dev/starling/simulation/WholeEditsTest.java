@@ -221,4 +221,27 @@ class WholeEditsTest {
                 .map(entry -> entry.fields().get("text"))
                 .toList();
     }
+
+    @Test
+    void an_edit_that_was_stored_offline_reaches_the_group_after_a_crash() {
+        Peer author = peer();
+        OpenDocument written = openInGroup(author);
+        world.sleep(ofSeconds(10));
+        world.host(author).disconnect(ofMinutes(1));
+        written.edit(document -> document.map("trip").set("bread", 1));
+        assertThat(written.awaitStored(ofSeconds(5))).isTrue();
+        Absent away = world.crash(author);
+        world.sleep(ofMinutes(2));
+        author = world.restart(away);
+        written = openInGroup(author);
+        world.sleep(ofMinutes(10));
+        written.edit(document -> document.map("trip").set("milk", 2));
+        world.sleep(ofSeconds(20));
+        assertThat(trip(written)).containsOnlyKeys("bread", "milk");
+        world.leave(author);
+
+        OpenDocument read = openInGroup(peer());
+        world.sleep(ofMinutes(5));
+        assertThat(trip(read)).as("reader").containsOnlyKeys("bread", "milk");
+    }
 }
