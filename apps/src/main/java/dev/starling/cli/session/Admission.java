@@ -15,10 +15,16 @@ public record Admission(Optional<String> secret, Source source) {
         OPEN,
         /** This run has generated the secret. */
         NEW,
-        /** The secret was generated earlier, on this machine or by the author of an invitation. */
+        /** The profile holds the secret from an earlier run. */
+        STORED,
+        /** The secret has the form of a generated one, and comes from elsewhere, such as an invitation. */
         GENERATED,
         /** The user chose the secret, which may therefore protect other things too and is never printed as an invitation. */
         CHOSEN
+    }
+
+    public boolean isFromProfile() {
+        return source == Source.NEW || source == Source.STORED;
     }
 
     public boolean isOpen() {
@@ -35,7 +41,7 @@ public record Admission(Optional<String> secret, Source source) {
         String command = "starling " + arguments;
         return switch (source) {
             case OPEN -> command + " --open";
-            case NEW, GENERATED -> SecretFile.VARIABLE + "=" + secret.orElseThrow() + " " + command;
+            case NEW, STORED, GENERATED -> SecretFile.VARIABLE + "=" + secret.orElseThrow() + " " + command;
             case CHOSEN -> command + " --secret-file FILE";
         };
     }

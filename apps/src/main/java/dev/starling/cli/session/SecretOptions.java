@@ -58,7 +58,7 @@ public final class SecretOptions {
 
     /**
      * Returns the admission for a name. Unless one is {@linkplain #given given}, that is the name's secret in the profile, which the
-     * first use generates. An invitation's secret becomes that of the name if the name has none yet.
+     * first use generates. The profile also remembers the secret of an invitation.
      *
      * @throws CommandFailed if the profile is needed but cannot be used
      */
@@ -74,22 +74,19 @@ public final class SecretOptions {
             String fresh = NameFolder.newSecret(new SecureRandom());
             String secret = folder(command, kind, name).secretOr(fresh);
             return new Admission(
-                    Optional.of(secret), secret.equals(fresh) ? Admission.Source.NEW : Admission.Source.GENERATED);
+                    Optional.of(secret), secret.equals(fresh) ? Admission.Source.NEW : Admission.Source.STORED);
         } catch (PeerException e) {
-            throw new CommandFailed("the " + kind.noun() + " needs a secret, which the profile cannot provide: "
-                    + e.getMessage() + "; or give one with --secret-file");
+            throw new CommandFailed("the profile has no usable secret for the " + kind.noun() + " "
+                    + TerminalText.word(name) + ": " + e.getMessage() + ", or name a secret with --secret-file");
         }
     }
 
-    /** An invitation never replaces a stored secret, because the user would then write to its author when meaning other people. */
     private static void remember(
             String secret, CliCommand command, Console console, NameFolder.Kind kind, String name) {
         try {
-            NameFolder folder = folder(command, kind, name);
-            if (!folder.secretOr(secret).equals(secret)) {
-                console.note("you already have another " + kind.noun() + " named " + TerminalText.word(name)
-                        + ", so joining this one needs the invitation each time; that secret is in "
-                        + folder.secretFile());
+            if (!folder(command, kind, name).remember(secret)) {
+                console.note("you also know another " + kind.noun() + " named " + TerminalText.word(name)
+                        + ", so the name alone no longer selects one; the command without a secret says how to choose");
             }
         } catch (PeerException e) {
             console.note("joining again will need the invitation, because its secret is not stored: " + e.getMessage());

@@ -35,12 +35,13 @@ final class LocalRoom implements AutoCloseable {
         this.admission = admission;
         this.state = state;
         copies = state == null && !ephemeral ? openCopies(shell, console) : null;
-        if (state != null && admission.source() == Admission.Source.NEW && Files.isDirectory(state)) {
+        if (state != null && admission.isFromProfile() && Files.isDirectory(state)) {
             try (CommandEnvironment.State folder = shell.worlds().state(state, console::note);
                     World world = shell.worlds().open(console::note)) {
                 // A folder gets its key before any other content.
                 folder.identity();
-                inherited = RoomCopies.read(world, folder.store(), name, name, console::note);
+                inherited = RoomCopies.predecessor(world, folder::store, name, secret(), console::note)
+                        .orElse(null);
             }
         }
     }

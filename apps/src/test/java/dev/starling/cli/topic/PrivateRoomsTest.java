@@ -66,16 +66,15 @@ class PrivateRoomsTest {
     }
 
     @Test
-    void an_invitation_does_not_replace_the_secret_of_a_room_of_the_same_name() throws InterruptedException {
+    void after_an_invitation_to_another_room_of_the_same_name_the_name_alone_selects_neither() throws InterruptedException {
         writeAlone(as("ben"), "only for me");
         Member ann = join(as("ann"));
         assertThat(write(invited("ben", ann), "for ann", ann, "30s").err()).contains("another room named kitchen");
         assertThat(ann.chat().stop().out()).doesNotContain("only for me");
 
-        Member ben = join(as("ben"));
-        assertThat(ben.secret()).isNotEqualTo(ann.secret());
-        assertThat(ben.chat().until("only for me")).doesNotContain("for ann");
-        ben.chat().stop();
+        Result ambiguous = write(as("ben"), "for whom?", ann, "1s");
+        assertThat(ambiguous.exitCode()).isOne();
+        assertThat(ambiguous.err()).contains("there are 2 rooms of this name");
     }
 
     @Test
@@ -130,6 +129,7 @@ class PrivateRoomsTest {
     @Test
     void the_first_private_room_in_a_state_folder_starts_with_the_open_room_of_its_name() throws InterruptedException {
         String state = folder.resolve("state").toString();
+        writeAlone(as("ann"), "the name already has a secret");
         as("ann").reads("soup\n").call("chat", "kitchen", "--open", "--state", state, "--timeout", "100ms");
         Running chat = as("ann").start("chat", "kitchen", "--state", state, "--json");
         assertThat(chat.until("soup")).contains("STARLING_SECRET=");

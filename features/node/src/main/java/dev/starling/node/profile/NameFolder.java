@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.Multibase;
 import dev.starling.identity.Hashes;
+import dev.starling.identity.StretchedKeys;
 import dev.starling.net.FileProblems;
 import dev.starling.net.disk.FileTrees;
 import dev.starling.net.disk.StagedFile;
@@ -14,17 +15,17 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The folder in a user's profile for one name of a room, a group or a job. Its file {@code name} holds the name, and its file
- * {@code secret} holds the secret that the name stands for, in the form that {@code --secret-file} reads. Neither file is ever replaced,
+ * The folder in a user's profile for one name of a room, a group or a job. Its file {@code name} holds the name. Each file
+ * whose name begins with {@code secret} holds a generated secret, in the form that {@code --secret-file} reads. No file is ever replaced,
  * so several processes may use the folder at once. Every failure is a {@link PeerException} with {@code STORAGE}.
  */
 public record NameFolder(UserFolders profile, Kind kind, String name) {
@@ -45,6 +46,7 @@ public record NameFolder(UserFolders profile, Kind kind, String name) {
 
     private static final int SECRET_BYTES = 16;
     private static final Pattern GENERATED = Pattern.compile("[a-z2-7]{26}");
+    private static final Pattern SECRET_FILE = Pattern.compile("secret(-[0-9a-f]+)?");
     private static final int READABLE_CHARS_MAX = 24;
     private static final int HASH_BYTES = 12;
 
@@ -89,37 +91,79 @@ public record NameFolder(UserFolders profile, Kind kind, String name) {
         return HexFormat.of().formatHex(Hashes.sha256(text.getBytes(UTF_8)), 0, HASH_BYTES);
     }
 
-    public Path secretFile() {
-        return path().resolve("secret");
+    /** Returns a file name that identifies a name with its secret, and does not help to guess that. */
+    static String secretName(String name, String secret) {
+        return hash(StretchedKeys.derive(secret, "starling file name\n" + name).hex());
     }
 
-    /** Returns the stored secret. A damaged one is refused, because any other secret would select another room, group or job. */
-    public Optional<String> secret() {
-        if (!ProfileFiles.mayExist(secretFile())) {
-            return Optional.empty();
+    /** Returns the files of the secrets, oldest first. There are several if the user has accepted an invitation for a name in use. */
+    public List<Path> secretFiles() {
+        try (Stream<Path> entries = FileTrees.exists(path()) ? Files.list(path()) : Stream.empty()) {
+            return entries.filter(file ->
+                            SECRET_FILE.matcher(String.valueOf(file.getFileName())).matches())
+                    .sorted(Comparator.comparingLong(
+                                    (Path file) -> file.toFile().lastModified())
+                            .thenComparing(Comparator.naturalOrder()))
+                    .toList();
+        } catch (IOException e) {
+            throw failure("read", path(), e);
         }
+    }
+
+    /** A damaged secret is refused, because any other would select another room, group or job. */
+    private String read(Path file) {
         String secret;
         try {
-            secret = new String(Files.readAllBytes(secretFile()), UTF_8).strip();
+            secret = new String(Files.readAllBytes(file), UTF_8).strip();
         } catch (IOException e) {
-            throw failure("read", secretFile(), e);
+            throw failure("read", file, e);
         }
         if (!isGenerated(secret)) {
-            throw new PeerException(
-                    PeerException.Code.STORAGE,
-                    "the secret of the " + kind.noun() + " in " + secretFile() + " is damaged; restore it from a backup"
-                            + " or an invitation, or delete the file to start a new " + kind.noun());
+            throw refusal("the secret in " + file + " is damaged; restore it from a backup or an invitation");
         }
-        return Optional.of(secret);
+        return secret;
     }
 
-    /** Stores a generated secret durably unless the name has one, and returns the one that the name has afterwards. */
+    /**
+     * Returns the secret of the name. The first call stores the offered one durably. It fails if the secret is lost, and also if there are
+     * several, because a wrong guess would send the user's messages to other people.
+     */
     public String secretOr(String offered) {
-        return secret().orElseGet(() -> {
-            create();
-            createFile(secretFile(), offered + "\n");
-            return secret().orElseThrow();
-        });
+        if (secretFiles().isEmpty() && !ProfileFiles.mayExist(marker())) {
+            store(path().resolve("secret"), offered);
+        }
+        List<Path> files = secretFiles();
+        if (files.isEmpty()) {
+            throw refusal("the secret in " + path() + " is missing; restore it, join with an invitation, or delete that"
+                    + " folder to start a new " + kind.noun());
+        } else if (files.size() > 1) {
+            throw refusal("there are " + files.size() + " " + kind.noun() + "s of this name, whose secrets are, from the"
+                    + " oldest to the newest, in " + files + "; delete the files of those that you have left");
+        }
+        return read(files.getFirst());
+    }
+
+    /** Stores the secret of an invitation, and returns whether it is the name's only one. */
+    public boolean remember(String secret) {
+        if (secretFiles().stream().map(this::read).noneMatch(secret::equals)) {
+            store(path().resolve("secret-" + hash(secret)), secret);
+        }
+        return secretFiles().size() == 1;
+    }
+
+    private void store(Path file, String secret) {
+        create();
+        createFile(file, secret + "\n");
+        createFile(marker(), "");
+    }
+
+    /** Returns the file that tells a lost secret from one that was never generated. */
+    private Path marker() {
+        return path().resolve("private");
+    }
+
+    private static PeerException refusal(String message) {
+        return new PeerException(PeerException.Code.STORAGE, message);
     }
 
     /** Creates the folder unless it exists. */

@@ -24,7 +24,7 @@ public final class ReadMarks {
 
     /** Reads the marks of a room in a folder, or throws with {@code STORAGE}. */
     public ReadMarks(Path folder, String room, String secret) {
-        file = folder.resolve("read-" + NameFolder.hash(room + "\0" + secret));
+        file = folder.resolve("read-" + NameFolder.secretName(room, secret));
         try {
             if (ProfileFiles.mayExist(file)) {
                 new String(Files.readAllBytes(file), UTF_8).lines().forEach(earlier::add);

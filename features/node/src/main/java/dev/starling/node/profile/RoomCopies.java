@@ -18,8 +18,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -28,7 +31,7 @@ import java.util.stream.Stream;
  * {@code chat} in the same room. Each process therefore locks the first copy that is free, and merges the other free ones into it.
  *
  * <p>The copies are the state folders {@code HASH/0}, {@code HASH/1} and so on in the room's {@link NameFolder}. The hash is that of the
- * secret, because rooms with different secrets may have the same name. Every failure is a {@link PeerException} with {@code STORAGE}.
+ * stretched secret, because rooms with different secrets may have the same name. Every failure is a {@link PeerException} with {@code STORAGE}.
  */
 public final class RoomCopies implements AutoCloseable {
     private static final int COPIES_MAX = 256;
@@ -48,7 +51,7 @@ public final class RoomCopies implements AutoCloseable {
     /** Locks a copy for this process, and creates one if all are in use. */
     public static RoomCopies open(NameFolder room, String secret, Consumer<String> warnings) {
         room.create();
-        Path folder = room.path().resolve(NameFolder.hash(secret));
+        Path folder = room.path().resolve(NameFolder.secretName(room.name(), secret));
         room.profile().create(folder);
         for (int index = 0; ; index++) {
             try {
@@ -111,8 +114,17 @@ public final class RoomCopies implements AutoCloseable {
         }
     }
 
+    /** Returns the open room of a name as an update, if a store has that but nothing of the private room. */
+    public static Optional<byte[]> predecessor(
+            World world, Supplier<PeerStore> store, String name, String secret, Consumer<String> warnings) {
+        byte[] empty = new Document(0).encodeState();
+        return Optional.of(read(world, store.get(), name, name, warnings))
+                .filter(open -> !Arrays.equals(open, empty))
+                .filter(_ -> Arrays.equals(read(world, store.get(), name, secret, warnings), empty));
+    }
+
     /** Returns a stored document as an update. A peer without any address reads it, and closes the store. */
-    public static byte[] read(World world, PeerStore store, String name, String secret, Consumer<String> warnings) {
+    private static byte[] read(World world, PeerStore store, String name, String secret, Consumer<String> warnings) {
         try (Peer reader = world.peer(
                         options -> options.srp(false).listenByDefault(false).store(store));
                 OpenDocument stored = Documents.on(reader).onProblem(warnings).open(name, secret)) {

@@ -28,11 +28,11 @@ class NameFolderTest {
     @Test
     void a_name_keeps_its_first_secret() {
         String first = NameFolder.newSecret(random);
-        assertThat(folder(NameFolder.Kind.ROOM, "kitchen").secret()).isEmpty();
+        assertThat(folder(NameFolder.Kind.ROOM, "kitchen").secretFiles()).isEmpty();
         assertThat(folder(NameFolder.Kind.ROOM, "kitchen").secretOr(first)).isEqualTo(first);
         assertThat(folder(NameFolder.Kind.ROOM, "kitchen").secretOr(NameFolder.newSecret(random)))
                 .isEqualTo(first);
-        assertThat(folder(NameFolder.Kind.GROUP, "kitchen").secret()).isEmpty();
+        assertThat(folder(NameFolder.Kind.GROUP, "kitchen").secretFiles()).isEmpty();
     }
 
     @Test
@@ -49,11 +49,32 @@ class NameFolderTest {
     void a_damaged_secret_is_refused_and_not_replaced() throws IOException {
         NameFolder kitchen = folder(NameFolder.Kind.ROOM, "kitchen");
         String cut = kitchen.secretOr(NameFolder.newSecret(random)).substring(1);
-        Files.writeString(kitchen.secretFile(), cut);
+        Files.writeString(kitchen.secretFiles().getFirst(), cut);
         assertThatThrownBy(() -> kitchen.secretOr(NameFolder.newSecret(random)))
                 .isInstanceOf(PeerException.class)
                 .hasMessageContaining("is damaged");
-        assertThat(kitchen.secretFile()).hasContent(cut);
+        assertThat(kitchen.secretFiles().getFirst()).hasContent(cut);
+    }
+
+    @Test
+    void a_lost_secret_is_not_replaced_but_an_invitation_restores_it() throws IOException {
+        NameFolder kitchen = folder(NameFolder.Kind.ROOM, "kitchen");
+        String secret = kitchen.secretOr(NameFolder.newSecret(random));
+        Files.delete(kitchen.secretFiles().getFirst());
+        assertThatThrownBy(() -> kitchen.secretOr(NameFolder.newSecret(random))).hasMessageContaining("is missing");
+        assertThat(kitchen.remember(secret)).isTrue();
+        assertThat(kitchen.secretOr(NameFolder.newSecret(random))).isEqualTo(secret);
+    }
+
+    @Test
+    void a_name_with_two_secrets_selects_neither_until_one_is_deleted() throws IOException {
+        NameFolder kitchen = folder(NameFolder.Kind.ROOM, "kitchen");
+        assertThat(kitchen.remember(kitchen.secretOr(NameFolder.newSecret(random)))).isTrue();
+        String invited = NameFolder.newSecret(random);
+        assertThat(kitchen.remember(invited)).isFalse();
+        assertThatThrownBy(() -> kitchen.secretOr(invited)).hasMessageContaining("there are 2 rooms");
+        Files.delete(kitchen.path().resolve("secret"));
+        assertThat(kitchen.secretOr(NameFolder.newSecret(random))).isEqualTo(invited);
     }
 
     @Test
@@ -61,7 +82,7 @@ class NameFolderTest {
     void only_the_owner_can_read_a_secret() throws IOException {
         NameFolder kitchen = folder(NameFolder.Kind.ROOM, "kitchen");
         kitchen.secretOr(NameFolder.newSecret(random));
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(kitchen.secretFile())))
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(kitchen.secretFiles().getFirst())))
                 .isEqualTo("rw-------");
     }
 }
