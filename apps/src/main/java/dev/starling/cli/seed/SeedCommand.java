@@ -114,7 +114,7 @@ public final class SeedCommand extends CliCommand {
             names = "--all",
             order = 0,
             description =
-                    "Enable all services: --relay, --stun, --turn, --mailbox, --transit and a Kademlia DHT server. Each peer that asks gets TURN credentials for 12 hours.")
+                    "Enable all services: --relay, --stun, --turn, --mailbox, --transit and a Kademlia DHT server. After 'starling init', a peer gets TURN credentials for 12 hours.")
     private boolean all;
 
     /** The number of reservations for which the connection limits were sized at the start. */
