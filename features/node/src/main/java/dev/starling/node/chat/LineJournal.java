@@ -59,6 +59,8 @@ final class LineJournal {
     private boolean folderSynced;
     /** The end of the last complete line. */
     private long end;
+    /** The end of what this instance has written and synced. A sync that failed, also in another process, may have dropped the rest. */
+    private long syncedEnd;
 
     private String version = "";
     /** Whether the file has damaged lines, which a copy must preserve before it is rewritten. */
@@ -187,6 +189,7 @@ final class LineJournal {
 
     private void restart(byte[] first) throws IOException {
         end = headLength(first);
+        syncedEnd = 0;
         head = first;
         damaged = end == 0 && first.length > 0;
         reader.reset();
@@ -249,9 +252,13 @@ final class LineJournal {
             replace(List.of());
         }
         ByteBuffer bytes = ByteBuffer.wrap(encode("", lines));
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             try {
                 channel.truncate(end);
+                ByteBuffer doubtful = ByteBuffer.wrap(read(channel, syncedEnd, end - syncedEnd));
+                while (doubtful.hasRemaining()) {
+                    channel.write(doubtful, syncedEnd + doubtful.position());
+                }
                 while (bytes.hasRemaining()) {
                     channel.write(bytes, end + bytes.position());
                 }
@@ -266,6 +273,7 @@ final class LineJournal {
             }
         }
         applyLines(bytes.array());
+        syncedEnd = end;
     }
 
     /**
@@ -294,5 +302,6 @@ final class LineJournal {
         String first = VERSION + HexFormat.of().toHexDigits(world.random().nextLong()) + "\n";
         StagedFile.replace(file, encode(first, lines), StagedFile.Access.OWNER_ONLY);
         follow();
+        syncedEnd = end;
     }
 }
