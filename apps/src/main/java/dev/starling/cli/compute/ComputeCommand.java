@@ -340,7 +340,7 @@ public final class ComputeCommand extends CliCommand {
     private Admission admit(Peer peer, Console console, Path folder) throws IOException {
         admission = UserFolders.of(shell().environment()).isPresent()
                 ? secrets.resolve(
-                        this, console, NameFolder.Kind.JOB, folder.toRealPath().toString())
+                        this, console, NameFolder.Kind.JOB, folder.toRealPath().toString(), null)
                 : secrets.given(this).orElseGet(() -> derivedAdmission(peer.identity()));
         return admission;
     }

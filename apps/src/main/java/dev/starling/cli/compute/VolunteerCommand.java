@@ -125,7 +125,7 @@ public final class VolunteerCommand extends CliCommand {
         Optional<Admission> given = secrets.given(this);
         Admission admission =
                 given.orElseGet(() -> UserFolders.of(shell().environment()).isPresent()
-                        ? secrets.resolve(this, console, NameFolder.Kind.JOB, "volunteer")
+                        ? secrets.resolve(this, console, NameFolder.Kind.JOB, "volunteer", null)
                         : new Admission(Optional.of(NameFolder.newSecret(new SecureRandom())), Admission.Source.NEW));
         try (HostSession session = HostSession.open(shell(), console, settings, company::apply);
                 Volunteer volunteer = Volunteer.on(session.peer(), accessOf(admission), options, printer::onJob)) {

@@ -9,6 +9,7 @@ import dev.starling.cli.session.SecretOptions;
 import dev.starling.cli.session.SrpNetworkOptions;
 import dev.starling.node.profile.NameFolder;
 import dev.starling.srp.ClusterKeys;
+import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -67,9 +68,9 @@ final class GroupOptions {
     }
 
     /** Derives the group's keys. The first use of a name generates its secret, unless the options give one. */
-    Group resolve(CliCommand command, Console console) {
+    Group resolve(CliCommand command, Console console, @Nullable Path state) {
         String name = name(command);
-        Admission admission = secret.resolve(command, console, NameFolder.Kind.GROUP, name);
+        Admission admission = secret.resolve(command, console, NameFolder.Kind.GROUP, name, state);
         String text = admission.secret().orElse(name);
         ClusterKeys keys =
                 reference || admission.isOpen() ? ClusterKeys.reference(name, text) : ClusterKeys.derive(name, text);

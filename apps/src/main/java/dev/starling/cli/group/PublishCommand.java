@@ -137,7 +137,7 @@ public final class PublishCommand extends CliCommand {
         checkValues();
         PublishOptions options = options();
         byte[] message = message();
-        GroupOptions.Group selected = group.resolve(this, console);
+        GroupOptions.Group selected = group.resolve(this, console, network.state);
         ClusterKeys keys = selected.keys();
         if (selected.admission().source() == Admission.Source.NEW) {
             console.note("this is a new private group; others can join with  " + selected.invitation(network));

@@ -105,7 +105,7 @@ public final class SubscribeCommand extends CliCommand {
         group.name(this);
         network.requireBootstrap(this);
         checkValues();
-        GroupOptions.Group selected = group.resolve(this, console);
+        GroupOptions.Group selected = group.resolve(this, console, network.state);
         ClusterKeys keys = selected.keys();
         Endpoint listen = PeerSession.listen(network, shell().worlds());
         try (PeerSession session =

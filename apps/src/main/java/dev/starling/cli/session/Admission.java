@@ -15,7 +15,7 @@ public record Admission(Optional<String> secret, Source source) {
         OPEN,
         /** This run has generated the secret. */
         NEW,
-        /** The profile holds the secret from an earlier run. */
+        /** The profile or the state folder holds the secret from an earlier run. */
         STORED,
         /** The secret has the form of a generated one, and comes from elsewhere, such as an invitation. */
         GENERATED,
@@ -23,7 +23,7 @@ public record Admission(Optional<String> secret, Source source) {
         CHOSEN
     }
 
-    public boolean isFromProfile() {
+    public boolean isOwn() {
         return source == Source.NEW || source == Source.STORED;
     }
 

@@ -13,6 +13,7 @@ import dev.starling.peer.PeerException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -58,42 +59,44 @@ public final class SecretOptions {
 
     /**
      * Returns the admission for a name. Unless one is {@linkplain #given given}, that is the name's secret in the profile, which the
-     * first use generates. The profile also remembers the secret of an invitation.
+     * first use generates. An invitation's secret is stored too.
      *
-     * @throws CommandFailed if the profile is needed but cannot be used
+     * @param state a state folder, which gets its own copy of the secret, because its data cannot be opened without that
+     * @throws CommandFailed if a stored secret is needed but cannot be used
      */
-    public Admission resolve(CliCommand command, Console console, NameFolder.Kind kind, String name) {
+    public Admission resolve(
+            CliCommand command, Console console, NameFolder.Kind kind, String name, @Nullable Path state) {
+        Supplier<NameFolder> profile =
+                () -> new NameFolder(UserFolders.required(command.shell().environment()), kind, name);
+        NameFolder own = state == null ? null : new NameFolder(new UserFolders(state, state), kind, name);
         Optional<Admission> given = given(command);
         if (given.isPresent()) {
             if (given.get().source() == Admission.Source.GENERATED) {
-                remember(given.get().secret().orElseThrow(), command, console, kind, name);
+                remember(given.get().secret().orElseThrow(), own == null ? profile : () -> own, console);
             }
             return given.get();
         }
         try {
             String fresh = NameFolder.newSecret(new SecureRandom());
-            String secret = folder(command, kind, name).secretOr(fresh);
+            String offered = own != null && own.hasHadSecret() ? fresh : profile.get().secretOr(fresh);
+            String secret = own == null ? offered : own.secretOr(offered);
             return new Admission(
                     Optional.of(secret), secret.equals(fresh) ? Admission.Source.NEW : Admission.Source.STORED);
         } catch (PeerException e) {
-            throw new CommandFailed("the profile has no usable secret for the " + kind.noun() + " "
-                    + TerminalText.word(name) + ": " + e.getMessage() + ", or name a secret with --secret-file");
+            throw new CommandFailed("there is no usable secret for the " + kind.noun() + " " + TerminalText.word(name)
+                    + ": " + e.getMessage() + ", or name a secret with --secret-file");
         }
     }
 
-    private static void remember(
-            String secret, CliCommand command, Console console, NameFolder.Kind kind, String name) {
+    private static void remember(String secret, Supplier<NameFolder> place, Console console) {
         try {
-            if (!folder(command, kind, name).remember(secret)) {
-                console.note("you also know another " + kind.noun() + " named " + TerminalText.word(name)
+            NameFolder folder = place.get();
+            if (!folder.remember(secret)) {
+                console.note("you also know another " + folder.kind().noun() + " named " + TerminalText.word(folder.name())
                         + ", so the name alone no longer selects one; the command without a secret says how to choose");
             }
         } catch (PeerException e) {
             console.note("joining again will need the invitation, because its secret is not stored: " + e.getMessage());
         }
-    }
-
-    private static NameFolder folder(CliCommand command, NameFolder.Kind kind, String name) {
-        return new NameFolder(UserFolders.required(command.shell().environment()), kind, name);
     }
 }

@@ -16,7 +16,6 @@ import dev.starling.node.profile.UserFolders;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.World;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +34,7 @@ final class LocalRoom implements AutoCloseable {
         this.admission = admission;
         this.state = state;
         copies = state == null && !ephemeral ? openCopies(shell, console) : null;
-        if (state != null && admission.isFromProfile() && Files.isDirectory(state)) {
+        if (state != null && admission.isOwn()) {
             try (CommandEnvironment.State folder = shell.worlds().state(state, console::note);
                     World world = shell.worlds().open(console::note)) {
                 // A folder gets its key before any other content.

@@ -36,7 +36,7 @@ final class RoomOptions {
                 command.shell(),
                 console,
                 name,
-                secret.resolve(command, console, NameFolder.Kind.ROOM, name),
+                secret.resolve(command, console, NameFolder.Kind.ROOM, name, settings.state()),
                 settings.state(),
                 ephemeral);
     }

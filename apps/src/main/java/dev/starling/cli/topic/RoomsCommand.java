@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
         header = "List or delete the rooms that this machine stores.",
         description = {
             "'chat' and 'cursors' store each room in your profile, with its generated secret. Deleting a room removes both from"
-                    + " this machine; other members keep their copies. Rooms in a folder of --state are not listed.",
+                    + " this machine; other members keep their copies. A folder of --state has its own copy of both, which stays.",
             "",
             "With --json {\"event\":\"room\",\"room\",\"bytes\",\"folder\"} for each room, or {\"event\":\"deleted\",\"room\"}."
         },

@@ -66,7 +66,7 @@ class SecretTest {
         line.registerConverter(Path.class, new PathConverter(shell));
         line.parseArgs(arguments);
         return command.group
-                .resolve(command, new Console(shell, "starling", false, ColorMode.NEVER, Set.of()))
+                .resolve(command, new Console(shell, "starling", false, ColorMode.NEVER, Set.of()), null)
                 .keys();
     }
 

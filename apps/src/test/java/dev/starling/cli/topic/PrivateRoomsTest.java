@@ -137,6 +137,15 @@ class PrivateRoomsTest {
     }
 
     @Test
+    void a_state_folder_opens_its_room_without_the_profile() throws InterruptedException {
+        String state = folder.resolve("state").toString();
+        as("ann").reads("soup\n").call("chat", "kitchen", "--state", state, "--timeout", "100ms");
+        Running chat = as("restored").start("chat", "kitchen", "--state", state, "--json");
+        assertThat(chat.until("soup")).contains("\"text\":\"soup\"");
+        chat.stop();
+    }
+
+    @Test
     void options_that_contradict_each_other_or_would_expose_the_secret_are_refused() {
         assertThat(new Cli()
                         .variable("STARLING_SECRET", "s")

@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The folder in a user's profile for one name of a room, a group or a job. Its file {@code name} holds the name. Each file
+ * The folder in a profile or a state folder for one name of a room, a group or a job. Its file {@code name} holds the name. Each file
  * whose name begins with {@code secret} holds a generated secret, in the form that {@code --secret-file} reads. No file is ever replaced,
  * so several processes may use the folder at once. Every failure is a {@link PeerException} with {@code STORAGE}.
  */
@@ -129,7 +129,7 @@ public record NameFolder(UserFolders profile, Kind kind, String name) {
      * several, because a wrong guess would send the user's messages to other people.
      */
     public String secretOr(String offered) {
-        if (secretFiles().isEmpty() && !ProfileFiles.mayExist(marker())) {
+        if (!hasHadSecret()) {
             store(path().resolve("secret"), offered);
         }
         List<Path> files = secretFiles();
@@ -141,6 +141,10 @@ public record NameFolder(UserFolders profile, Kind kind, String name) {
                     + " oldest to the newest, in " + files + "; delete the files of those that you have left");
         }
         return read(files.getFirst());
+    }
+
+    public boolean hasHadSecret() {
+        return !secretFiles().isEmpty() || ProfileFiles.mayExist(marker());
     }
 
     /** Stores the secret of an invitation, and returns whether it is the name's only one. */
