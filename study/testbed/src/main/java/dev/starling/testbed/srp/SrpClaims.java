@@ -284,7 +284,7 @@ public final class SrpClaims {
                 1);
         report(
                 name + "-outlived",
-                at + "copies stored past their expiry",
+                at + "copies cached past their expiry",
                 DOCUMENT,
                 (double) day.outlived(),
                 "",

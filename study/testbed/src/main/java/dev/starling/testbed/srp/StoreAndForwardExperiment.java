@@ -53,7 +53,7 @@ final class StoreAndForwardExperiment {
      * @param found the number of packets with a TTL of 36 h that Alice received within two minutes
      * @param replication the mean fraction of online peers that hold such a packet at the end
      * @param transmissions the PUBLISH datagrams of the day, per packet and peer
-     * @param outlived the number of copies of expired packets at the end
+     * @param outlived the number of cached copies of expired packets at the end
      * @param fullness the mean cache utilization at the end
      * @param copies the replication at the end of each hour
      */
@@ -143,10 +143,9 @@ final class StoreAndForwardExperiment {
             network.run(HOUR_S);
             copies.add(replication());
         }
-        List<PersistentPeer> there = onlinePeers();
-        long outlived = there.stream()
-                .mapToLong(person ->
-                        ending.stream().filter(person.folder::containsKey).count())
+        // A store withholds expired packets for a while, in case its clock is wrong, but only a cache serves them.
+        long outlived = network.residents.stream()
+                .mapToLong(each -> ending.stream().filter(each.machine::isCached).count())
                 .sum();
         double fullness = network.residents.stream()
                 .mapToDouble(each ->
