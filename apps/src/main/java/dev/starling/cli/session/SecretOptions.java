@@ -78,7 +78,8 @@ public final class SecretOptions {
         }
         try {
             String fresh = NameFolder.newSecret(new SecureRandom());
-            String offered = own != null && own.hasHadSecret() ? fresh : profile.get().secretOr(fresh);
+            String offered =
+                    own != null && own.hasHadSecret() ? fresh : profile.get().secretOr(fresh);
             String secret = own == null ? offered : own.secretOr(offered);
             return new Admission(
                     Optional.of(secret), secret.equals(fresh) ? Admission.Source.NEW : Admission.Source.STORED);
@@ -92,8 +93,9 @@ public final class SecretOptions {
         try {
             NameFolder folder = place.get();
             if (!folder.remember(secret)) {
-                console.note("you also know another " + folder.kind().noun() + " named " + TerminalText.word(folder.name())
-                        + ", so the name alone no longer selects one; the command without a secret says how to choose");
+                console.note(
+                        "you also know another " + folder.kind().noun() + " named " + TerminalText.word(folder.name())
+                                + ", so the name alone no longer selects one; the command without a secret says how to choose");
             }
         } catch (PeerException e) {
             console.note("joining again will need the invitation, because its secret is not stored: " + e.getMessage());

@@ -66,7 +66,8 @@ class PrivateRoomsTest {
     }
 
     @Test
-    void after_an_invitation_to_another_room_of_the_same_name_the_name_alone_selects_neither() throws InterruptedException {
+    void after_an_invitation_to_another_room_of_the_same_name_the_name_alone_selects_neither()
+            throws InterruptedException {
         writeAlone(as("ben"), "only for me");
         Member ann = join(as("ann"));
         assertThat(write(invited("ben", ann), "for ann", ann, "30s").err()).contains("another room named kitchen");

@@ -99,8 +99,9 @@ public record NameFolder(UserFolders profile, Kind kind, String name) {
     /** Returns the files of the secrets, oldest first. There are several if the user has accepted an invitation for a name in use. */
     public List<Path> secretFiles() {
         try (Stream<Path> entries = FileTrees.exists(path()) ? Files.list(path()) : Stream.empty()) {
-            return entries.filter(file ->
-                            SECRET_FILE.matcher(String.valueOf(file.getFileName())).matches())
+            return entries.filter(file -> SECRET_FILE
+                            .matcher(String.valueOf(file.getFileName()))
+                            .matches())
                     .sorted(Comparator.comparingLong(
                                     (Path file) -> file.toFile().lastModified())
                             .thenComparing(Comparator.naturalOrder()))
@@ -137,8 +138,9 @@ public record NameFolder(UserFolders profile, Kind kind, String name) {
             throw refusal("the secret in " + path() + " is missing; restore it, join with an invitation, or delete that"
                     + " folder to start a new " + kind.noun());
         } else if (files.size() > 1) {
-            throw refusal("there are " + files.size() + " " + kind.noun() + "s of this name, whose secrets are, from the"
-                    + " oldest to the newest, in " + files + "; delete the files of those that you have left");
+            throw refusal(
+                    "there are " + files.size() + " " + kind.noun() + "s of this name, whose secrets are, from the"
+                            + " oldest to the newest, in " + files + "; delete the files of those that you have left");
         }
         return read(files.getFirst());
     }

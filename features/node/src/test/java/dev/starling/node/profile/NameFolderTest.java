@@ -69,7 +69,8 @@ class NameFolderTest {
     @Test
     void a_name_with_two_secrets_selects_neither_until_one_is_deleted() throws IOException {
         NameFolder kitchen = folder(NameFolder.Kind.ROOM, "kitchen");
-        assertThat(kitchen.remember(kitchen.secretOr(NameFolder.newSecret(random)))).isTrue();
+        assertThat(kitchen.remember(kitchen.secretOr(NameFolder.newSecret(random))))
+                .isTrue();
         String invited = NameFolder.newSecret(random);
         assertThat(kitchen.remember(invited)).isFalse();
         assertThatThrownBy(() -> kitchen.secretOr(invited)).hasMessageContaining("there are 2 rooms");
@@ -82,7 +83,8 @@ class NameFolderTest {
     void only_the_owner_can_read_a_secret() throws IOException {
         NameFolder kitchen = folder(NameFolder.Kind.ROOM, "kitchen");
         kitchen.secretOr(NameFolder.newSecret(random));
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(kitchen.secretFiles().getFirst())))
+        assertThat(PosixFilePermissions.toString(
+                        Files.getPosixFilePermissions(kitchen.secretFiles().getFirst())))
                 .isEqualTo("rw-------");
     }
 }

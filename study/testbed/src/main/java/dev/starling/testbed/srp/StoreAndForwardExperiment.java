@@ -145,7 +145,8 @@ final class StoreAndForwardExperiment {
         }
         // A store withholds expired packets for a while, in case its clock is wrong, but only a cache serves them.
         long outlived = network.residents.stream()
-                .mapToLong(each -> ending.stream().filter(each.machine::isCached).count())
+                .mapToLong(
+                        each -> ending.stream().filter(each.machine::isCached).count())
                 .sum();
         double fullness = network.residents.stream()
                 .mapToDouble(each ->
