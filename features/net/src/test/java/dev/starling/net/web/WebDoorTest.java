@@ -212,7 +212,11 @@ class WebDoorTest {
                 sayAlive(slow);
                 busy.edit(open -> open.text("t").insert(0, "x".repeat(1 << 20)));
                 calm.edit(open -> open.text("t").insert(0, "x".repeat(100 << 10)));
-                Eventually.holds(() -> reader.messages.stream().anyMatch(message -> message.length > 1 << 10));
+                // A message arrives in parts. After only the first, a starved reader could fall behind the slowest.
+                Eventually.holds(() -> reader.messages.stream()
+                                .mapToLong(message -> message.length)
+                                .sum()
+                        >= 1 << 20);
                 reader.messages.clear();
                 assertThat(backlog.bytes()).isLessThan(24 << 20);
             }
