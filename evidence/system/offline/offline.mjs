@@ -9,7 +9,7 @@ import { faults, seeds, starling } from '../../interop/srp/network.mjs'
 
 const LARGE = 100_000
 const folders = mkdtempSync(join(tmpdir(), 'starling-offline-'))
-const common = { cluster: 'offline', secret: 'kept', keepalive: 4_000 }
+const common = { cluster: 'offline', secret: 'kept', sealed: true, keepalive: 4_000 }
 const errors = []
 
 /** A peer with a state folder of its own name. */

@@ -14,7 +14,6 @@ import dev.starling.peer.PublishOptions;
 import dev.starling.peer.Question;
 import dev.starling.peer.StreamMessage;
 import dev.starling.peer.World;
-import dev.starling.srp.ClusterKeys;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.HashSet;
@@ -39,9 +38,7 @@ final class Session {
     Session(Settings settings, Reports reports, Peer peer) {
         this.reports = reports;
         this.peer = peer;
-        cluster = settings.indexed()
-                ? null
-                : peer.joinGroup(ClusterKeys.reference(settings.cluster(), settings.secret()));
+        cluster = settings.indexed() ? null : peer.joinGroup(settings.keys());
         if (cluster != null) {
             cluster.subscribe(this::received);
             cluster.onUnicast(this::streamed);

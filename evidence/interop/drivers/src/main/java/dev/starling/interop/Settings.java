@@ -1,5 +1,6 @@
 package dev.starling.interop;
 
+import dev.starling.srp.ClusterKeys;
 import dev.starling.srp.SrpConfig;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import tools.jackson.databind.json.JsonMapper;
  * @param port to bind on 127.0.0.1, 0 for any
  * @param cluster the group's name
  * @param secret the group's secret
+ * @param sealed whether the group has Starling's own format instead of the reference's
  * @param keepalive one tick
  * @param seeds HOST:PORT each
  * @param events names to recognise in messages
@@ -27,6 +29,7 @@ record Settings(
         int port,
         String cluster,
         String secret,
+        boolean sealed,
         Duration keepalive,
         List<String> seeds,
         List<String> events,
@@ -53,6 +56,7 @@ record Settings(
                 options.path("port").asInt(0),
                 cluster,
                 options.path("secret").asString(cluster),
+                options.path("sealed").asBoolean(false),
                 Duration.ofMillis(options.path("keepalive").asInt(30_000)),
                 List.copyOf(seeds),
                 List.copyOf(events),
@@ -60,5 +64,9 @@ record Settings(
                 Optional.of(options.path("state").asString(""))
                         .filter(path -> !path.isEmpty())
                         .map(Path::of));
+    }
+
+    ClusterKeys keys() {
+        return sealed ? ClusterKeys.derive(cluster, secret) : ClusterKeys.reference(cluster, secret);
     }
 }
