@@ -132,7 +132,7 @@ def send() -> None:
     sample(LINK_BYTES)
     web_server()
     kernel = download_file('curl', curl(B, output='sample'))
-    starling('b', 'seed', '--listen', f'{B}:9001', '--mailbox', 4000, '--transit', 4001, '--relay-rate', '4GiB')
+    starling('b', 'seed', '--listen', f'{B}:9001', '--ephemeral', '--mailbox', 4000, '--transit', 4001, '--relay-rate', '4GiB')
     Process('b', 'croc', 'relay')
     await_port('b', 9009)
     os.environ.update(WORMHOLE_RELAY_URL=f'ws://{B}:4000/v1', WORMHOLE_TRANSIT_HELPER=f'tcp:{B}:4001', HOME=str(FOLDER),
@@ -181,7 +181,7 @@ def relays(transport: str, ip: str):
             server = Kubo('b', [at], Swarm={'RelayService': limits}, Internal={'Libp2pForceReachability': 'public'})
             relay = f'{at}/p2p/{server.id}'
         else:
-            server = starling('b', 'seed', '--listen', f'{ip}:9001', '--relay', '--relay-quic', 4001, '--relay-rate', '4GiB')
+            server = starling('b', 'seed', '--listen', f'{ip}:9001', '--ephemeral', '--relay', '--relay-quic', 4001, '--relay-rate', '4GiB')
             relay = f'{at if transport == "QUIC" else address(ip, transport, 9001)}/p2p/{peer_id(server)}'
         # The host's only listener is on loopback, which it does not offer for a direct connection.
         with server, starling('b', 'host', '--perf', '--dht', 'off', '--listen', address(LOOPBACK, 'TCP', 0), '--bootstrap', relay) as host:
@@ -297,7 +297,7 @@ def reservations() -> None:
     run('b', 'ip', '-batch', '-', input=''.join(f'addr replace {ip}/32 dev lo\n' for ip in ips))
     rss = {}
     for transport, port in (('TCP', 9001), ('QUIC', 10001)):
-        with starling('b', 'seed', '--listen', '0.0.0.0:9001', '--relay', '--relay-max-reservations', count) as seed:
+        with starling('b', 'seed', '--listen', '0.0.0.0:9001', '--ephemeral', '--relay', '--relay-max-reservations', count) as seed:
             before = seed.rss_mb()
             with Process('b', *java('Reservations.java', count, *[address(ip, transport, port) for ip in ips])) as clients:
                 clients.prints('reserved', 900)

@@ -27,7 +27,7 @@ PY
 }
 
 processes() {
-  local seed=(seed --listen 127.0.0.1:0 --json)
+  local seed=(seed --listen 127.0.0.1:0 --ephemeral --json)
   run --version
   expect '--version' is "$status" 0
   expect '--version names version, JDK and protocol' grep -q '^protocols: srp 6$' "$WORK/out"

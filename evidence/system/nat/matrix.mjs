@@ -13,7 +13,7 @@ const WAIT_MS = { direct: 12_000, relayed: 4_000 }
 const kinds = process.argv.slice(2)
 const simulation = lines(['simulate', 'nat-matrix', '--kinds', kinds.join(','), '--transport', 'quic', '--runs', '3'])
 
-const mirror = new Running('mirror', 'seed', '--listen', '11.0.0.4:443', '--relay',
+const mirror = new Running('mirror', 'seed', '--listen', '11.0.0.4:443', '--relay', '--ephemeral',
   '--stun-listen', '11.0.0.4:3478', '--stun-listen', '11.0.0.5:3478')
 const probe = (await mirror.heard('listening')).relay[0]
 // This takes two minutes, so it runs during the other checks.
@@ -60,7 +60,7 @@ for (let diagonal = 0; diagonal < kinds.length; diagonal++) {
 await homes.quit()
 
 await check('prc → prc over QUIC by DCUtR alone', async () => {
-  const relay = new Running('strict', 'seed', '--listen', '11.0.0.2:9001', '--relay')
+  const relay = new Running('strict', 'seed', '--listen', '11.0.0.2:9001', '--relay', '--ephemeral')
   const seer = new Running('seer', 'host', '--listen', '/ip4/11.0.0.3/udp/4001/quic-v1')
   const known = ['--bootstrap', (await relay.heard('listening')).relay[0],
     '--bootstrap', (await seer.heard('listening')).addrs[0]]

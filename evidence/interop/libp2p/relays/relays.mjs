@@ -24,7 +24,7 @@ async function relay (kind, home) {
     const { peerId } = await js('relay', { relays: true, listen: [listen], announce }).heard('ready')
     return `${listen}/p2p/${peerId}`
   }
-  return (await new Running('relay', 'seed', '--listen', `${ADDRESS.relay}:9001`, '--relay').heard('listening')).relay[0]
+  return (await new Running('relay', 'seed', '--listen', `${ADDRESS.relay}:9001`, '--relay', '--ephemeral').heard('listening')).relay[0]
 }
 
 /** Behind a NAT, with a place at the relay. */

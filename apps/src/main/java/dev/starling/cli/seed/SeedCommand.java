@@ -13,13 +13,17 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.operations.LogLevel;
 import dev.starling.cli.operations.NodeLog;
 import dev.starling.cli.profile.OptionTrait;
+import dev.starling.cli.profile.OptionTraits;
 import dev.starling.cli.session.DrainOptions;
 import dev.starling.cli.session.PeerSession;
 import dev.starling.cli.session.PeerStatusLine;
 import dev.starling.cli.session.SrpNetworkOptions;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
+import dev.starling.net.StateFolder;
 import dev.starling.netcheck.AddressScope;
+import dev.starling.node.profile.SeedFolders;
+import dev.starling.node.profile.UserFolders;
 import dev.starling.peer.PeerException;
 import dev.starling.seed.Seed;
 import dev.starling.seed.SeedOptions;
@@ -55,7 +59,7 @@ import picocli.CommandLine.Spec;
                     + " Otherwise SIGHUP ends the seed. Under systemd, the seed reports its state through NOTIFY_SOCKET."
         },
         footer = {
-            "  starling seed --listen 192.0.2.8:9001 --state /var/lib/starling/seed --all",
+            "  starling seed --listen 192.0.2.8:9001 --all",
             "  starling seed --listen 0.0.0.0:9001 --announce 192.0.2.8 --all",
             "  starling seed --listen 127.0.0.1:9001",
             "  starling seed --listen 0.0.0.0:9001 --state /var/lib/starling/seed --bootstrap 192.0.2.7:9001",
@@ -117,6 +121,14 @@ public final class SeedCommand extends CliCommand {
                     "Enable all services: --relay, --stun, --turn, --mailbox, --transit and a Kademlia DHT server. After 'starling init', a peer gets TURN credentials for 12 hours.")
     private boolean all;
 
+    @OptionTraits({})
+    @Option(
+            names = "--ephemeral",
+            order = 12,
+            description = "Keep the state only in memory, so that a restart loses the messages and the removals from"
+                    + " fleets that this seed has confirmed. Default: it is stored; see --state.")
+    private boolean ephemeral;
+
     /** The number of reservations for which the connection limits were sized at the start. */
     private int reservationCapacity = RelayOptions.PEERS;
 
@@ -152,8 +164,9 @@ public final class SeedCommand extends CliCommand {
         Optional<Endpoint> metrics = operations.metrics(this);
         try (NodeLog log = openLog(console, settings)) {
             warning.ifPresent(console::note);
-            try (SeedSupervisor supervisor = new SeedSupervisor(shell(), log, metrics, settings)) {
-                serve(console, plan, log, supervisor);
+            try (StateFolder folder = openFolderInProfile(console, listen.port());
+                    SeedSupervisor supervisor = new SeedSupervisor(shell(), log, metrics, settings)) {
+                serve(console, plan, log, supervisor, folder);
                 return ExitCode.DONE;
             } catch (CommandFailed | PeerException e) {
                 if (!log.isEnabled()) {
@@ -188,6 +201,9 @@ public final class SeedCommand extends CliCommand {
     /** Validates the options, applies {@code --all}, and returns the settings that a reload can change. */
     private ServiceSettings settings() {
         network.check(this);
+        if (ephemeral && network.state != null) {
+            throw usage("--ephemeral stores nothing, but --state names a folder; leave out one of them");
+        }
         relay.check(this, turn.wanted(all) || wormhole.relays());
         turn.check(this, all);
         browsers.check(this, all || relay.enabled());
@@ -268,9 +284,23 @@ public final class SeedCommand extends CliCommand {
         return log;
     }
 
-    private void serve(Console console, Plan plan, NodeLog log, SeedSupervisor supervisor) {
+    /** Returns null if the options name another place for the state, or none. */
+    private @Nullable StateFolder openFolderInProfile(Console console, int port) {
+        if (ephemeral || network.state != null) {
+            return null;
+        }
+        try {
+            return SeedFolders.open(UserFolders.required(shell().environment()), port, console::note);
+        } catch (PeerException e) {
+            throw new CommandFailed("the seed on port " + port + " cannot store its state: " + e.getMessage()
+                    + ". --state DIR names another folder, and --ephemeral stores nothing");
+        }
+    }
+
+    private void serve(
+            Console console, Plan plan, NodeLog log, SeedSupervisor supervisor, @Nullable StateFolder folder) {
         AtomicReference<Seed> started = new AtomicReference<>();
-        try (PeerSession session = open(console, plan.listen, (world, identity, common, stop) -> {
+        try (PeerSession session = open(console, plan.listen, folder, (world, identity, common, stop) -> {
             shell().worlds().logProblems(world, (level, line) -> logProblem(console, log, level, line));
             Seed seed = Seed.start(world, new SeedConfiguration(options -> {
                 configure(options, plan, supervisor);
@@ -352,9 +382,10 @@ public final class SeedCommand extends CliCommand {
         }
     }
 
-    private PeerSession open(Console console, Endpoint listen, PeerSession.PeerFactory factory) {
+    private PeerSession open(
+            Console console, Endpoint listen, @Nullable StateFolder folder, PeerSession.PeerFactory factory) {
         try {
-            return PeerSession.serving(shell(), console, network, factory);
+            return PeerSession.serving(shell(), console, network, folder, factory);
         } catch (PeerException e) {
             if (e.code() == PeerException.Code.CANNOT_BIND
                     && AddressScope.of(listen.ip()) == AddressScope.INTERNET

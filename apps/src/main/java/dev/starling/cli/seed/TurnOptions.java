@@ -67,7 +67,7 @@ final class TurnOptions {
             paramLabel = "FILE",
             order = 33,
             description =
-                    "Write a generated TURN user to FILE as NAME:PASSWORD, readable only by its owner; --state keeps it across restarts.")
+                    "Write a generated TURN user to FILE as NAME:PASSWORD, readable only by its owner; it lasts as long as the seed's identity.")
     private @Nullable Path credentialsFile;
 
     @OptionTraits({})

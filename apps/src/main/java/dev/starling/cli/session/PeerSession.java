@@ -9,7 +9,9 @@ import dev.starling.cli.frame.TlsFiles;
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Identity;
+import dev.starling.net.StateFolder;
 import dev.starling.node.profile.RunningCommands;
+import dev.starling.node.profile.UserFolders;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.Pending;
@@ -65,6 +67,7 @@ public final class PeerSession implements AutoCloseable {
                 console,
                 network,
                 /* serves= */ false,
+                /* inProfile= */ null,
                 (world, identity, common, _) -> world.peer(
                         identity,
                         common.andThen(options -> options.listen(listen.toString()))
@@ -76,9 +79,18 @@ public final class PeerSession implements AutoCloseable {
         Peer open(World world, Identity identity, Consumer<PeerOptions> common, StopSignal stop);
     }
 
-    /** Opens a peer for a long-running server. A failure with one client is logged and does not stop it. */
-    public static PeerSession serving(Shell shell, Console console, SrpNetworkOptions network, PeerFactory factory) {
-        return open(shell, console, network, /* serves= */ true, factory);
+    /**
+     * Opens a peer for a long-running server. A failure with one client is logged and does not stop it.
+     *
+     * @param inProfile the folder that replaces that of {@code --state}, which the caller must close after the session
+     */
+    public static PeerSession serving(
+            Shell shell,
+            Console console,
+            SrpNetworkOptions network,
+            @Nullable StateFolder inProfile,
+            PeerFactory factory) {
+        return open(shell, console, network, /* serves= */ true, inProfile, factory);
     }
 
     /** Returns the error for a peer that terminated unexpectedly. The cause has already been logged. */
@@ -87,7 +99,12 @@ public final class PeerSession implements AutoCloseable {
     }
 
     private static PeerSession open(
-            Shell shell, Console console, SrpNetworkOptions network, boolean serves, PeerFactory factory) {
+            Shell shell,
+            Console console,
+            SrpNetworkOptions network,
+            boolean serves,
+            @Nullable StateFolder inProfile,
+            PeerFactory factory) {
         StopSignal stop = new StopSignal();
         shell.worlds().signalsTo(stop);
         List<String> bootstrap = network.bootstrap.stream()
@@ -98,15 +115,20 @@ public final class PeerSession implements AutoCloseable {
         Consumer<String> problems = serves ? console::note : problem -> stop.because(new CommandFailed(problem));
         World world = shell.worlds().open(problems, () -> stop.because(broken()), TlsFiles.NONE);
         // Two seeds, or two peers of a group, cannot share an identity.
-        RunningCommands claim = network.key != null || state != null
+        RunningCommands claim = network.key != null || state != null || (inProfile != null && inProfile.hasIdentity())
                 ? null
                 : ProfileIdentity.claim(shell, console, serves ? "seed" : "group");
         try {
-            Identity identity = claim == null
-                    ? shell.worlds().identity(network.key, state, world)
-                    : ProfileIdentity.stored(shell)
-                            .map(own -> serves ? ProfileIdentity.derive(own, "seed") : own)
-                            .orElseGet(world::newIdentity);
+            Identity identity;
+            if (claim != null) {
+                identity = ProfileIdentity.stored(shell)
+                        .map(own -> serves ? ProfileIdentity.derive(own, "seed") : own)
+                        .orElseGet(world::newIdentity);
+            } else if (inProfile != null && network.key == null) {
+                identity = seedIdentity(shell, console, inProfile);
+            } else {
+                identity = shell.worlds().identity(network.key, state, world);
+            }
             Peer peer = factory.open(
                     world,
                     identity,
@@ -116,6 +138,8 @@ public final class PeerSession implements AutoCloseable {
                                 .onPortMapping(console::note);
                         if (state != null) {
                             options.store(state.store());
+                        } else if (inProfile != null) {
+                            options.store(inProfile.store());
                         }
                     },
                     stop);
@@ -128,6 +152,17 @@ public final class PeerSession implements AutoCloseable {
             }
             throw e;
         }
+    }
+
+    /** Returns the identity in a seed's folder. An earlier run without one may have had the identity that derives from the profile's. */
+    private static Identity seedIdentity(Shell shell, Console console, StateFolder folder) {
+        boolean isNew = !folder.hasIdentity();
+        Identity identity = folder.identity();
+        if (isNew && UserFolders.required(shell.environment()).hasIdentity()) {
+            console.note("another seed has the identity that derives from your profile's, so this one is "
+                    + identity.peerId() + " from now on; its key is in " + folder.path());
+        }
+        return identity;
     }
 
     private static CommandEnvironment.State openState(Path folder, Shell shell, Console console) {

@@ -46,7 +46,7 @@ public final class SrpNetworkOptions {
             paramLabel = "DIR",
             order = 12,
             description =
-                    "Folder that stores this peer's identity, known peers and cached packets across runs. Default: nothing is stored.")
+                    "Folder that stores this peer's identity, known peers and cached packets across runs. Default: 'starling seed' has a folder for its port in your profile, and other commands store nothing.")
     @Nullable
     public Path state;
 

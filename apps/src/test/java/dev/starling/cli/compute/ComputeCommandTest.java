@@ -235,7 +235,7 @@ class ComputeCommandTest {
     @Tag("slow")
     @Tag("system")
     void a_job_whose_only_volunteer_pauses_says_so() throws IOException, InterruptedException {
-        Cli.Running seed = new Cli().start("seed", "--listen", "127.0.0.1:0", "--relay", "--json");
+        Cli.Running seed = new Cli().start("seed", "--ephemeral", "--listen", "127.0.0.1:0", "--relay", "--json");
         String at = (String) ((List<?>) Json.object(seed.firstLine()).get("relay")).getFirst();
         LocalTime now = LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.MINUTES);
         String later = now.plusHours(3) + "-" + now.plusHours(4);

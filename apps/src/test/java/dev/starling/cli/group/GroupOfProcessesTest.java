@@ -32,7 +32,7 @@ public class GroupOfProcessesTest {
     void a_message_arrives_quoted_and_the_secret_is_printed_nowhere() throws Exception {
         Path key = Files.writeString(folder.resolve("key"), SECRET + "\n");
         Cli seedCli = new Cli();
-        Running seed = seedCli.start("seed", "--listen", "127.0.0.1:0", "--json");
+        Running seed = seedCli.start("seed", "--ephemeral", "--listen", "127.0.0.1:0", "--json");
         String at = address(seed.until("\n"));
         String[] group = {"--cluster", "team", "--bootstrap", at};
 
@@ -92,9 +92,9 @@ public class GroupOfProcessesTest {
     @Test
     @Tag("system")
     void an_address_in_use_is_named() throws Exception {
-        Running seed = new Cli().start("seed", "--listen", "127.0.0.1:0", "--json");
+        Running seed = new Cli().start("seed", "--ephemeral", "--listen", "127.0.0.1:0", "--json");
         String at = address(seed.until("\n"));
-        Result second = Cli.run("seed", "--listen", at);
+        Result second = Cli.run("seed", "--ephemeral", "--listen", at);
         seed.stop();
         assertThat(second.exitCode()).isEqualTo(ExitCode.FAILED);
         assertThat(second.out()).isEmpty();
@@ -143,7 +143,7 @@ public class GroupOfProcessesTest {
     @Test
     @Tag("system")
     void a_name_alone_admits_nobody_and_the_invitation_does() throws Exception {
-        Running seed = new Cli().start("seed", "--listen", "127.0.0.1:0", "--json");
+        Running seed = new Cli().start("seed", "--ephemeral", "--listen", "127.0.0.1:0", "--json");
         String[] group = {"--cluster", "orders", "--bootstrap", address(seed.until("\n"))};
         Result first = home("shop").call(with(group, "publish", "tea"));
         Matcher invitation = Pattern.compile("STARLING_SECRET=(\\S+) starling (subscribe .*)")

@@ -30,13 +30,13 @@ class NetcheckCommandTest {
     }
 
     private static Running seed() {
-        return new Cli().start("seed", "--listen", "127.0.0.1:0", "--stun-listen", "127.0.0.1:0", "--json");
+        return new Cli().start("seed", "--ephemeral", "--listen", "127.0.0.1:0", "--stun-listen", "127.0.0.1:0", "--json");
     }
 
     @Test
     @Tag("system")
     void a_relay_that_answers_stun_at_ports_of_its_own_is_asked_there() throws Exception {
-        Running seed = new Cli().start("seed", "--listen", "127.0.0.1:0", "--relay", "--json");
+        Running seed = new Cli().start("seed", "--ephemeral", "--listen", "127.0.0.1:0", "--relay", "--json");
         String at = seed.firstLine().replaceAll(".*?(/ip4/127.0.0.1/tcp/[0-9]+).*", "$1");
         Result result = Cli.run("netcheck", "--bootstrap", at, "--json");
         assertThat(result.exitCode()).as(result.err()).isZero();
@@ -142,7 +142,7 @@ class NetcheckCommandTest {
     @Test
     @Tag("system")
     void a_seed_without_the_option_says_nothing_of_stun() throws Exception {
-        Running seed = new Cli().start("seed", "--listen", "127.0.0.1:0", "--json");
+        Running seed = new Cli().start("seed", "--ephemeral", "--listen", "127.0.0.1:0", "--json");
         assertThat(Json.object(seed.firstLine()))
                 .containsOnlyKeys("event", "address", "port", "peerId", "libp2pPeerId", "addrs");
         seed.stop();
@@ -185,7 +185,7 @@ class NetcheckCommandTest {
 
     @Test
     void a_seed_at_the_port_of_its_own_stun_server_is_told_so() {
-        Result result = Cli.run("seed", "--listen", "127.0.0.1:3478", "--stun");
+        Result result = Cli.run("seed", "--ephemeral", "--listen", "127.0.0.1:3478", "--stun");
         assertThat(result.exitCode()).isEqualTo(2);
         assertThat(result.err()).contains("3478 is one of the two ports that its STUN server needs");
     }

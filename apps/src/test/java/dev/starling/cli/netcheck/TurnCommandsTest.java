@@ -28,12 +28,12 @@ class TurnCommandsTest {
     @TempDir
     private Path folder;
 
-    private static Running seed(String... more) {
+    private Running seed(String... more) {
         String[] all = new String[6 + more.length];
         String[] first = {"seed", "--listen", "127.0.0.1:0", "--stun-listen", "127.0.0.1:0", "--json"};
         System.arraycopy(first, 0, all, 0, first.length);
         System.arraycopy(more, 0, all, first.length, more.length);
-        return new Cli().start(all);
+        return new Cli().variable("STARLING_HOME", folder.toString()).start(all);
     }
 
     private static Map<?, ?> trial(String reflector, String user, String password) throws IOException {

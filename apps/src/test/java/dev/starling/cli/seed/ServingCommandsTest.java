@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("system")
 class ServingCommandsTest {
     @ParameterizedTest
-    @ValueSource(strings = {"host --listen /ip4/127.0.0.1/tcp/0", "seed --listen 127.0.0.1:0 --relay"})
+    @ValueSource(strings = {"host --listen /ip4/127.0.0.1/tcp/0", "seed --ephemeral --listen 127.0.0.1:0 --relay"})
     void what_fails_with_one_stranger_is_told_and_the_command_goes_on(String command) throws InterruptedException {
         Running serving = new Cli().start((command + " --json").split(" "));
         serving.firstLine();
@@ -26,7 +26,7 @@ class ServingCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"host --listen /ip4/127.0.0.1/tcp/0", "seed --listen 127.0.0.1:0"})
+    @ValueSource(strings = {"host --listen /ip4/127.0.0.1/tcp/0", "seed --ephemeral --listen 127.0.0.1:0"})
     void a_peer_that_has_ended_by_itself_ends_the_command(String command) throws InterruptedException {
         Running serving = new Cli().start((command + " --json").split(" "));
         serving.firstLine();

@@ -102,7 +102,7 @@ class TopicCommandTest {
     @Test
     @Tag("system")
     void two_who_know_a_seed_find_each_other_there() throws Exception {
-        Running seed = new Cli().start("seed", "--listen", "127.0.0.1:0", "--relay", "--json");
+        Running seed = new Cli().start("seed", "--ephemeral", "--listen", "127.0.0.1:0", "--relay", "--json");
         String point = (String) ((List<?>) Json.object(seed.firstLine()).get("relay")).getFirst();
         Running reader = new Cli().start("topic", "chess", "--bootstrap", point, "--json");
         reader.until("\"joined\"");

@@ -100,6 +100,11 @@ public final class StateFolder implements AutoCloseable {
         return state.identity();
     }
 
+    /** Returns whether the folder has a key or has had one, in which case {@link #identity} creates none. */
+    public boolean hasIdentity() {
+        return state.hasIdentity();
+    }
+
     /**
      * Returns the store to pass to {@code PeerOptions.store}. Only one may be open at a time. It reports warnings to
      * this folder's callback.

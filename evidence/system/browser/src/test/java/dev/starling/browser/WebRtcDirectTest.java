@@ -61,7 +61,7 @@ final class WebRtcDirectTest extends WebRtcFixture {
     @Test
     void commands_that_do_not_use_webrtc_load_none_of_its_classes() throws IOException {
         Child host = closeLater(new Child(loggingClasses("host", "--echo", "--json")));
-        Child relay = closeLater(new Child(loggingClasses("seed", "--relay", "--json")));
+        Child relay = closeLater(new Child(loggingClasses("seed", "--ephemeral", "--relay", "--json")));
         Child cursors = closeLater(new Child(loggingClasses("cursors", "--port", "0", "--json")));
         relay.report("listening");
         cursors.report("page");

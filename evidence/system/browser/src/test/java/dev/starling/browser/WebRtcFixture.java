@@ -53,6 +53,7 @@ abstract class WebRtcFixture extends ProcessFixture {
                             "--listen",
                             "11.0.0.1:9001",
                             "--all",
+                            "--ephemeral",
                             "--turn-credentials-file",
                             turnCredentials().toString())
                     .report("listening");

@@ -5,6 +5,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.platform.Platform;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
@@ -61,6 +62,12 @@ public final class FolderState implements AutoCloseable {
         } finally {
             guard.unlock();
         }
+    }
+
+    /** See {@code StateFolder.hasIdentity()}. */
+    public boolean hasIdentity() {
+        return !Files.notExists(folder.root().resolve(IdentityFile.NAME), LinkOption.NOFOLLOW_LINKS)
+                || !Files.notExists(folder.root().resolve(IdentityFile.PEER_ID), LinkOption.NOFOLLOW_LINKS);
     }
 
     private String advice(IOException problem) {
