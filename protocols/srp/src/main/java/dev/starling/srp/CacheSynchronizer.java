@@ -31,7 +31,10 @@ import org.jspecify.annotations.Nullable;
 final class CacheSynchronizer {
     private static final int DEPTH_MAX = 64;
     /** The prefix length from which a summary counts as a request for a single packet and is answered immediately. */
-    private static final int DEPTH_SINGLE = 12;
+    static final int DEPTH_SINGLE = 12;
+
+    /** The longest prefix with which {@link #checkPossession} can ask. */
+    static final int DEPTH_CHECK_MAX = DEPTH_MAX - 2;
 
     private static final int SUMMARIES_PER_SECOND = 800;
     private static final int SUMMARIES_BURST = 64;
@@ -89,8 +92,8 @@ final class CacheSynchronizer {
         /** Reports a peer's summary together with the local one. */
         void compared(KnownPeer peer, CacheSummary theirs, CacheSummary ours);
 
-        /** Reports that some peer holds all locally cached packets except these. */
-        void holdsAllBut(List<Bytes> lacking);
+        /** Reports that a peer holds all locally cached packets except these. */
+        void holdsAllBut(KnownPeer peer, List<Bytes> lacking);
     }
 
     private final SrpContext context;
@@ -317,7 +320,7 @@ final class CacheSynchronizer {
     void onProbe(KnownPeer peer, SyncNote.Probe probe) {
         peer.packets = probe.packets();
         if (sketches.isEqual(probe)) {
-            listener.holdsAllBut(List.of());
+            listener.holdsAllBut(peer, List.of());
             return;
         }
         if (!wantsHistory() || pushQueue.hasBacklog(peer) || !mayCompareNow(peer, /* drawn= */ false)) {
@@ -359,12 +362,13 @@ final class CacheSynchronizer {
     /**
      * Checks whether a peer holds a locally cached packet. It sends the local summary for that id with a random hash,
      * which the peer answers with its own summary.
+     *
+     * @param depth the length of the prefix, from {@link #DEPTH_SINGLE} to {@link #DEPTH_CHECK_MAX}; that of a holder's response is one more
      */
-    void checkPossession(KnownPeer peer, Bytes packetId) {
-        int last = 2 * packetId.length() - 2;
-        CacheSummary ours = context.cache.summary(packetId.hex().substring(0, last));
+    void checkPossession(KnownPeer peer, Bytes packetId, int depth) {
+        CacheSummary ours = context.cache.summary(packetId.hex().substring(0, depth));
         List<@Nullable Bytes> buckets = new ArrayList<>(ours.buckets());
-        buckets.set(packetId.nibble(last), context.randomBytes(HASH_BYTES));
+        buckets.set(packetId.nibble(depth), context.randomBytes(HASH_BYTES));
         sendSummary(peer, CacheSummary.of(ours.prefix(), buckets), SendClass.CONTROL);
     }
 

@@ -107,6 +107,7 @@ final class PingExtensionHandler {
         KnownPeer known = context.peers.at(to);
         int flags = flags() | (known != null && feeds.isFeeder(known) ? PingExtension.FEED_ME : 0);
         flags |= context.evictions.any(context.now()) ? PingExtension.FULL : 0;
+        flags |= context.hasStore ? PingExtension.STORES : 0;
         PingExtension extension =
                 new PingExtension(flags, tokenFor(to), PingExtension.bits(to.ip()), PingExtension.bits(self()));
         pong.usr1(extension.encode());
@@ -159,6 +160,7 @@ final class PingExtensionHandler {
         PingExtension extension = SrpContext.isFromStarling(pong) ? PingExtension.decode(pong.usr1()) : null;
         peer.proof = proof;
         peer.full = extension != null && extension.has(PingExtension.FULL);
+        peer.stores = extension != null && extension.has(PingExtension.STORES);
         peer.token = extension == null ? 0 : extension.token();
         context.peers.choosesFeeders(
                 peer, extension != null && peer.supportsNotes() && extension.has(PingExtension.CHOOSES_FEEDERS));

@@ -7,9 +7,12 @@ import dev.starling.core.Env;
 import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.peers.PeerTable;
 import dev.starling.srp.summary.CacheSummary;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Deque;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * each. A confirmation therefore costs two requests or one per packet, regardless of what else the caches hold.
  *
  * <p>Without such a request, a publication is confirmed by whatever shows that some peer holds it: an equal cache hash, a comparison or
- * an echo. One that leaves the cache unconfirmed is reported as failed.
+ * an echo. A peer with a store may not have written it by then, so it is also asked for one summary, which it sends only once all its
+ * packets are durable. A publication that leaves the cache unconfirmed is reported as failed.
  */
 final class ReplicationTracker implements CacheSynchronizer.Listener {
     /** The maximum number of remembered ids of published packets, which is more than a typical cache holds. */
@@ -44,6 +48,15 @@ final class ReplicationTracker implements CacheSynchronizer.Listener {
 
     /** The minimum interval between two heartbeats that confirm publications before they expire. */
     private static final long CHECK_INTERVAL_NS = 250 * MS;
+
+    private static final int RECEIPTS_MAX = 8;
+
+    /**
+     * The publications that a peer with a store has in its cache, until a summary shows that it has written them.
+     *
+     * @param prefix that of the awaited summary, whose length tells it from the response to an earlier request
+     */
+    private record Receipt(Bytes peerId, List<Unconfirmed> publications, String prefix, long askedNs) {}
 
     /** A publication that no other peer is known to hold. */
     private record Unconfirmed(long token, List<Bytes> ids, long publishedNs, long lifetimeNs) {
@@ -85,6 +98,10 @@ final class ReplicationTracker implements CacheSynchronizer.Listener {
     /** The unconfirmed publications by the id of their first packet, oldest first. */
     private final Map<Bytes, Unconfirmed> unconfirmed = new LinkedHashMap<>();
 
+    /** Oldest first. */
+    private final Deque<Receipt> receipts = new ArrayDeque<>(0);
+
+    private int receiptDepth = CacheSynchronizer.DEPTH_SINGLE;
     private int publishedIds;
     private long checkNs = Env.NEVER;
 
@@ -138,19 +155,50 @@ final class ReplicationTracker implements CacheSynchronizer.Listener {
 
     /** Handles a copy of a cached packet, which shows that its sender has received it. */
     void echoed(SrpPacket packet, @Nullable KnownPeer sender) {
-        if (packet.index() < 0 && sender != null && sender.direct()) {
-            unconfirmed.remove(packet.packetId());
+        Unconfirmed publication = unconfirmed.get(packet.packetId());
+        if (publication != null && packet.index() < 0 && sender != null && sender.direct()) {
+            cachedBy(sender, List.of(publication));
         }
     }
 
     @Override
-    public void holdsAllBut(List<Bytes> lacking) {
+    public void holdsAllBut(KnownPeer peer, List<Bytes> lacking) {
         if (!unconfirmed.isEmpty()) {
             Set<Bytes> missing = new HashSet<>(lacking);
-            unconfirmed
-                    .values()
-                    .removeIf(publication -> publication.ids().stream().noneMatch(missing::contains));
+            cachedBy(
+                    peer,
+                    unconfirmed.values().stream()
+                            .filter(publication -> publication.ids().stream().noneMatch(missing::contains))
+                            .toList());
         }
+    }
+
+    /** Confirms publications that are in a peer's cache, or first asks that peer for a summary if it has a store. */
+    private void cachedBy(KnownPeer peer, List<Unconfirmed> held) {
+        if (!peer.stores) {
+            confirm(held);
+            return;
+        }
+        CacheSynchronizer current = cacheSync;
+        long recentNs = context.now() - CHECK_INTERVAL_NS;
+        if (current == null
+                || held.isEmpty()
+                || receipts.stream().anyMatch(one -> one.peerId().equals(peer.id) && one.askedNs() > recentNs)) {
+            return;
+        }
+        if (receipts.size() == RECEIPTS_MAX) {
+            receipts.removeFirst();
+        }
+        // Watches ask with the longest prefix.
+        receiptDepth =
+                receiptDepth + 1 < CacheSynchronizer.DEPTH_CHECK_MAX ? receiptDepth + 1 : CacheSynchronizer.DEPTH_SINGLE;
+        Bytes newest = held.getLast().ids().getFirst();
+        receipts.add(new Receipt(peer.id, held, newest.hex().substring(0, receiptDepth + 1), context.now()));
+        current.checkPossession(peer, newest, receiptDepth);
+    }
+
+    private void confirm(List<Unconfirmed> held) {
+        held.forEach(publication -> unconfirmed.remove(publication.ids().getFirst()));
     }
 
     int unconfirmed() {
@@ -173,9 +221,9 @@ final class ReplicationTracker implements CacheSynchronizer.Listener {
     }
 
     /** Handles the hash of a peer's whole cache. If it equals the local one, that peer holds every publication. */
-    void summaryHash(Bytes hash) {
+    void summaryHash(KnownPeer peer, Bytes hash) {
         if (!unconfirmed.isEmpty() && hash.equals(context.cache.hash())) {
-            unconfirmed.clear();
+            holdsAllBut(peer, List.of());
         }
     }
 
@@ -199,6 +247,9 @@ final class ReplicationTracker implements CacheSynchronizer.Listener {
 
     long deadlineNs() {
         long next = unconfirmed.isEmpty() ? Env.NEVER : checkNs;
+        if (!receipts.isEmpty()) {
+            next = Math.min(next, receipts.getFirst().askedNs() + WATCH_NS);
+        }
         for (Watch watch : watches.values()) {
             next = Math.min(next, watch.nextNs);
         }
@@ -207,6 +258,15 @@ final class ReplicationTracker implements CacheSynchronizer.Listener {
 
     @Override
     public void compared(KnownPeer peer, CacheSummary theirs, CacheSummary ours) {
+        for (Iterator<Receipt> open = receipts.iterator(); open.hasNext(); ) {
+            Receipt receipt = open.next();
+            if (receipt.peerId().equals(peer.id)
+                    && receipt.prefix().equals(theirs.prefix())
+                    && provesPossession(receipt.publications().getLast().ids().getFirst(), theirs, ours)) {
+                confirm(receipt.publications());
+                open.remove();
+            }
+        }
         if (theirs.prefix().isEmpty()) {
             unconfirmed
                     .values()
@@ -252,6 +312,7 @@ final class ReplicationTracker implements CacheSynchronizer.Listener {
         if (context.now() >= checkNs) {
             checkBeforeExpiry();
         }
+        receipts.removeIf(receipt -> receipt.askedNs() + WATCH_NS <= context.now());
         watches.values().removeIf(watch -> watch.untilNs <= context.now() || watch.holders >= HOLDERS_MAX);
         for (Watch watch : watches.values()) {
             if (context.now() >= watch.nextNs) {
@@ -303,7 +364,7 @@ final class ReplicationTracker implements CacheSynchronizer.Listener {
     private void checkPacket(KnownPeer peer, Watch watch, BitSet held, int packet) {
         CacheSynchronizer current = cacheSync;
         if (current != null && !held.get(packet)) {
-            current.checkPossession(peer, watch.ids.get(packet));
+            current.checkPossession(peer, watch.ids.get(packet), CacheSynchronizer.DEPTH_CHECK_MAX);
         }
     }
 }

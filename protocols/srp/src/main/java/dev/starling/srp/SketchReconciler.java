@@ -16,6 +16,7 @@ import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -76,7 +77,7 @@ final class SketchReconciler {
     private final SrpContext context;
     private final SyncPushQueue pushQueue;
     private final Consumer<KnownPeer> bySummaries;
-    private final Consumer<List<Bytes>> lacking;
+    private final BiConsumer<KnownPeer, List<Bytes>> lacking;
     private final Map<KnownPeer, ReceivedSymbols> open = new LinkedHashMap<>(0);
     private final TokenBucket work = TokenBucket.perSecond(WORK_PER_SECOND, WORK_PER_SECOND);
     private final RateTable<Bytes> workFor;
@@ -92,7 +93,7 @@ final class SketchReconciler {
             SrpContext context,
             SyncPushQueue pushQueue,
             Consumer<KnownPeer> bySummaries,
-            Consumer<List<Bytes>> lacking) {
+            BiConsumer<KnownPeer, List<Bytes>> lacking) {
         this.lacking = lacking;
         this.context = context;
         this.pushQueue = pushQueue;
@@ -271,7 +272,7 @@ final class SketchReconciler {
     private void resolveDifference(KnownPeer peer, long salt, IbltSketch.Difference difference) {
         List<Long> shortIds = context.evictions.withoutEvicted(difference.theirs(), salt, context.now());
         List<Bytes> ours = difference.ours();
-        lacking.accept(ours);
+        lacking.accept(peer, ours);
         int withheld = peer.full ? Math.max(0, ours.size() - UNSOLICITED_MAX) : 0;
         boolean pushing = pushQueue.enqueue(peer, ours.subList(withheld, ours.size()));
         lastDifference = difference.theirs().size() + (pushing ? withheld : ours.size());

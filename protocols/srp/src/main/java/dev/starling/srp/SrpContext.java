@@ -79,6 +79,9 @@ final class SrpContext {
     final ExpiredMessages expired = new ExpiredMessages();
     final ClockEra clockEra = new ClockEra();
 
+    /** Whether the driver writes the cache to a store. */
+    boolean hasStore;
+
     /** The wire value of the local NAT type, or 0 while it is unknown. */
     int natBits;
 

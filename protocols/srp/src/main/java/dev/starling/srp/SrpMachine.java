@@ -158,7 +158,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         @Override
         public void summaryHash(KnownPeer peer, Bytes hash) {
             cacheSync.summaryHash(peer, hash);
-            replication.summaryHash(hash);
+            replication.summaryHash(peer, hash);
         }
 
         @Override
@@ -572,6 +572,14 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
      */
     public List<Bytes> past() {
         return publishHandler.past();
+    }
+
+    /**
+     * Tells other peers that the driver stores the packets, and holds each summary back until they are durable. Call it before the
+     * first input.
+     */
+    public void announceStore() {
+        context.hasStore = true;
     }
 
     /** Marks restored packets as unread, so that they are delivered when their groups are joined. */

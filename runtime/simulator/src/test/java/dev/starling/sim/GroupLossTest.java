@@ -229,6 +229,32 @@ class GroupLossTest {
     @ValueSource(booleans = {true, false})
     void a_seed_confirms_a_message_only_once_its_store_has_made_it_durable(boolean written) {
         List<Consumer<Boolean>> commits = new ArrayList<>();
+        Publication order = publisherAtSeedWithSlowDisk(commits).publish("tea");
+        assertThat(order.awaitHolders(1, MOMENT)).isFalse();
+        List.copyOf(commits).forEach(commit -> commit.accept(written));
+        assertThat(order.awaitHolders(1, MOMENT)).isEqualTo(written);
+        commits.forEach(commit -> commit.accept(true));
+        assertThat(order.awaitHolders(1, MOMENT)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_group_closes_at_once_only_if_the_seed_that_caches_its_messages_has_written_them(boolean written) {
+        List<Consumer<Boolean>> commits = new ArrayList<>();
+        PeerGroup shop = publisherAtSeedWithSlowDisk(commits);
+        shop.publish("tea");
+        shop.publish("milk");
+        world.run(ofMinutes(2));
+        List.copyOf(commits).forEach(commit -> commit.accept(written));
+        world.run(ofSeconds(1));
+        Duration before = world.elapsed();
+        shop.close();
+        assertThat(world.elapsed().equals(before)).isEqualTo(written);
+        commits.forEach(commit -> commit.accept(true));
+    }
+
+    /** Joins the group through a seed whose store adds each request for a sync to the list. */
+    private PeerGroup publisherAtSeedWithSlowDisk(List<Consumer<Boolean>> commits) {
         MemoryStore memory = new MemoryStore();
         PeerStore slowDisk = (PeerStore) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {PeerStore.class}, (proxy, method, arguments) -> {
@@ -242,15 +268,8 @@ class GroupLossTest {
                 });
         Peer holder = world.peer(
                 options -> options.indexed(true).listen("0.0.0.0:9000").store(slowDisk));
-        Publication order = world.peer(
-                        options -> options.bootstrap(holder.localEndpoint().toString()))
-                .joinGroup(KEYS)
-                .publish("tea");
-        assertThat(order.awaitHolders(1, MOMENT)).isFalse();
-        List.copyOf(commits).forEach(commit -> commit.accept(written));
-        assertThat(order.awaitHolders(1, MOMENT)).isEqualTo(written);
-        commits.forEach(commit -> commit.accept(true));
-        assertThat(order.awaitHolders(1, MOMENT)).isTrue();
+        return world.peer(options -> options.bootstrap(holder.localEndpoint().toString()))
+                .joinGroup(KEYS);
     }
 
     @Test

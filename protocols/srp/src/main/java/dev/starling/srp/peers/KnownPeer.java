@@ -105,6 +105,9 @@ public final class KnownPeer {
     /** Whether the peer's cache has had to evict packets. */
     public boolean full;
 
+    /** Whether the peer writes its cache to a store. */
+    public boolean stores;
+
     /** The state of the cache comparison with the peer. */
     public final ComparisonState comparison = new ComparisonState();
 

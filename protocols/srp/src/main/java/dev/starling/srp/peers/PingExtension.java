@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * See docs/protocol/srp.md §17.
  *
  * @param flags a combination of {@link #CHOOSES_FEEDERS}, {@link #FEED_ME}, {@link #PROVE}, {@link #COUNT},
- *     {@link #FULL} and {@link #GROUP_LIST}
+ *     {@link #FULL}, {@link #GROUP_LIST} and {@link #STORES}
  * @param token in a PONG, the token with which notes to its sender must begin; otherwise 0
  * @param seen in a PONG, the IPv4 address from which the PING came; otherwise 0
  * @param own in a PONG, the sender's public address if it is known; otherwise 0
@@ -41,6 +41,9 @@ public record PingExtension(int flags, long token, int seen, int own) {
 
     /** The sender has a list of its groups, which replaces its Bloom filter (§22). */
     public static final int GROUP_LIST = 32;
+
+    /** In a PONG: the sender has a store, so only its summaries prove that it holds a packet durably (§14). */
+    public static final int STORES = 64;
 
     private static final byte VERSION = 2;
     private static final int PING_BYTES = 2;

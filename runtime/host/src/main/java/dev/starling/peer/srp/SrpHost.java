@@ -155,6 +155,9 @@ public final class SrpHost {
                             options.clusterId().isEmpty() ? SrpPacket.UNSET : options.clusterId(),
                             options.isSrpBootstrapNode()),
                     options.srp());
+            if (store != null) {
+                machine.announceStore();
+            }
         }
         return machine;
     }
