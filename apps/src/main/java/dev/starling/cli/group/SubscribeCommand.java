@@ -14,6 +14,7 @@ import dev.starling.cli.session.SrpNetworkOptions;
 import dev.starling.core.Endpoint;
 import dev.starling.peer.Message;
 import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Subscription;
@@ -21,6 +22,7 @@ import dev.starling.srp.ClusterKeys;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -115,12 +117,23 @@ public final class SubscribeCommand extends CliCommand {
             PeerGroup cluster = session.peer().joinGroup(keys);
             Consumer<Message> printer = printer(session, console, open);
             Subscription subscription = event == null ? cluster.subscribe(printer) : cluster.subscribe(event, printer);
-            subscription.onFailure(_ -> session.stop().because(lost(subscription)));
+            AtomicBoolean reachedGap = new AtomicBoolean();
+            subscription.onFailure(cause -> {
+                reachedGap.set(true);
+                // Any peer can replay an expired message, so that does not end the command.
+                if (cause.code() == PeerException.Code.BUSY) {
+                    session.stop().because(lost(subscription));
+                }
+            });
             Duration until = timeout == null ? LONG : session.world().elapsed().plus(timeout);
             Peer.Reachability reachability = awaitReady(session, console, until);
             announce(reachability, selected.invitation(network), console);
             open.complete(subscription);
-            session.sleepUntil(until);
+            try {
+                session.sleepUntil(until);
+            } catch (StopSignal.Stopped stopped) {
+                throw reachedGap.get() ? lost(subscription) : stopped;
+            }
             return count == null ? finish(subscription) : notEnough(count);
         }
     }
@@ -199,7 +212,8 @@ public final class SubscribeCommand extends CliCommand {
 
     private static CommandFailed lost(Subscription subscription) {
         return new CommandFailed(subscription.dropped()
-                + " messages were lost, because the output fell further behind than the cache reaches; read it faster");
+                + " messages were not printed, because they had expired by this machine's clock, or the output fell further"
+                + " behind than the cache reaches; check the clocks of the members, and read the output faster");
     }
 
     private int notEnough(long wanted) {

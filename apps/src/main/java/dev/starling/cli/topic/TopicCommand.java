@@ -120,13 +120,6 @@ public final class TopicCommand extends CliCommand {
             session.drainOnSigterm(new DrainOptions());
             Topic first = join(session.peer(), topicName);
             BridgedTopic topic = new BridgedTopic(session.peer(), first);
-            session.continueAfterTakeover(successor -> {
-                BridgedTopic.connect(session.peer(), successor);
-                Topic second = join(successor, topicName);
-                topic.extendTo(successor, second);
-                reportFirstPeers(session, second, console);
-            });
-            bootstrap.addresses().forEach(address -> warnIfUnreachable(session, address, console));
             Pending<Boolean> begun = session.world().pending();
             Subscription messages = first.subscribe(message -> {
                 begun.await(FOR_EVER);
@@ -134,6 +127,15 @@ public final class TopicCommand extends CliCommand {
                     print(session, () -> print(message, console));
                 }
             });
+            // The log names the limit, and the exit code follows from the count.
+            messages.onFailure(_ -> {});
+            session.continueAfterTakeover(successor -> {
+                BridgedTopic.connect(session.peer(), successor);
+                Topic second = join(successor, topicName);
+                topic.extendTo(successor, second);
+                reportFirstPeers(session, second, console);
+            });
+            bootstrap.addresses().forEach(address -> warnIfUnreachable(session, address, console));
             SuspensionWatch watch = new SuspensionWatch(session.world(), System::currentTimeMillis, console::note);
             LinePublisher feed = new LinePublisher(session, topic, settings.timeout(), console::note);
             try (watch) {

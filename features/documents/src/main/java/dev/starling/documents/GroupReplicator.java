@@ -152,6 +152,12 @@ final class GroupReplicator {
         subscriptions = List.of(
                 group.subscribe(event, message -> run(() -> received(message.payload(), Optional.empty()))),
                 group.onUnicast(this::streamed));
+        // Replicas compare their states, which repairs a lost update. Only a full queue closes the subscription.
+        subscriptions.getFirst().onFailure(lost -> {
+            if (lost.code() == PeerException.Code.BUSY) {
+                throw lost;
+            }
+        });
     }
 
     private void streamed(StreamMessage message) {

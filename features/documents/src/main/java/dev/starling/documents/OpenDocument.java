@@ -159,6 +159,8 @@ public final class OpenDocument implements AutoCloseable {
         Linger.of(host).remove(topic);
         Linger.of(host).add(this, "document edit", " in \"" + keys.name() + "\"", backlog);
         messages = topic.subscribe(this::received);
+        // Replicas compare their states, which repairs a lost update.
+        messages.onFailure(lost -> {});
         ticker.add(tick);
         if (store != null) {
             store.recover(host);

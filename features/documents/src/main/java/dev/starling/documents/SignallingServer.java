@@ -165,7 +165,8 @@ final class SignallingServer implements AutoCloseable {
             Topic topic = gossip.topic("/starling/signalling/" + name.hex(), options -> options.warnIfAlone(false));
             // Signals have no value after their browsers have left.
             Linger.of(host).remove(topic);
-            topic.subscribe(message -> onRemoteMessage(room, message.text()));
+            // A browser whose signal is lost announces itself again.
+            topic.subscribe(message -> onRemoteMessage(room, message.text())).onFailure(lost -> {});
             if (topics.isEmpty()) {
                 host.eventLoop().execute(this::tick);
             }

@@ -141,15 +141,20 @@ final class DeliveryQueue {
             return null;
         }
         StrictGroupCipher.Content content = signed.content();
-        return once && !strict.admit(context, signed, () -> add(sealed))
-                ? null
-                : event(
-                        sealed,
-                        field(content.about()),
-                        field(content.eventHash()),
-                        signed.author(),
-                        /* verified= */ true,
-                        content.payload());
+        SrpEvent.Delivered event = event(
+                sealed,
+                field(content.about()),
+                field(content.eventHash()),
+                signed.author(),
+                /* verified= */ true,
+                content.payload());
+        if (!once || strict.admit(context, signed, () -> add(sealed))) {
+            return event;
+        }
+        if (strict.isWithheld(context, signed)) {
+            context.emit(new SrpEvent.Withheld(event));
+        }
+        return null;
     }
 
     /** Converts a field of a strict message to packet form, in which an all-zero value is {@link SrpPacket#UNSET}. */

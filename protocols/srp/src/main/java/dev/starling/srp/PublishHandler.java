@@ -193,7 +193,7 @@ final class PublishHandler {
                     // Otherwise a replay of an evicted packet would be delivered again (§16).
                     evicted.forEach(id -> context.seenPackets.remember(id, context.now() + REPLAY_GUARD_NS));
                     evicted.forEach(id -> context.evictions.add(id, context.now() + REPLAY_GUARD_NS));
-                    context.emit(new SrpEvent.Removed(evicted));
+                    context.emit(new SrpEvent.Removed(evicted, /* evicted= */ true));
                     context.counters.reached(
                             SrpLimit.CACHE, context.config.limits().cacheBytes(), evicted.size());
                     listener.removed(evicted, /* expired= */ false);

@@ -56,6 +56,12 @@ public sealed interface SrpEvent {
             Bytes message)
             implements SrpEvent {}
 
+    /**
+     * An authentic message of a strict group is not delivered, because it has expired by the local clock and could be a replay. If that
+     * clock is set back in time, {@link Delivered} follows.
+     */
+    record Withheld(Delivered message) implements SrpEvent {}
+
     /** A message addressed to this peer alone. Its source is only claimed unless {@code verified} is true. */
     record Streamed(
             Bytes clusterId,
@@ -98,8 +104,17 @@ public sealed interface SrpEvent {
     /** The wall clock has jumped forward, so these cached packets must be stored again, like {@link Stored} ones. */
     record Renewed(List<SrpPacket> packets) implements SrpEvent {}
 
-    /** Packets were removed from the cache. */
-    record Removed(List<Bytes> packetIds) implements SrpEvent {}
+    /**
+     * Packets were removed from the cache.
+     *
+     * @param evicted whether they made space for others before their lifetime had ended
+     */
+    record Removed(List<Bytes> packetIds, boolean evicted) implements SrpEvent {
+        /** Creates the event for packets that were not evicted. */
+        public Removed(List<Bytes> packetIds) {
+            this(packetIds, false);
+        }
+    }
 
     /** The last packet of an {@link SrpCommand.AwaitedStream} has been sent. */
     record Sent(long token) implements SrpEvent {}

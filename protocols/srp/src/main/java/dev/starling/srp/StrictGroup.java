@@ -85,6 +85,11 @@ final class StrictGroup implements JoinedGroups.Group {
         return admitOnce(context, signed);
     }
 
+    /** Returns whether a publication that {@link #admit} has refused may be new, because only its time speaks against it. */
+    boolean isWithheld(SrpContext context, SignedContent signed) {
+        return ReplayWindow.isExpired(signed.content(), context.epochMs()) && !published.remembers(signed);
+    }
+
     /** Returns whether a message is not a replay. That suffices for a response, which its query's random id dates. */
     boolean admitOnce(SrpContext context, SignedContent signed) {
         if (!(signed.content().kind() == Kind.PUBLICATION ? published : direct).admit(signed, context.epochMs())) {

@@ -9,16 +9,24 @@ import java.util.function.Consumer;
  */
 public interface Subscription extends AutoCloseable {
     /**
-     * Returns the number of messages that were dropped because the handler's queue was full or draining. This is always 0
-     * for registrations without a queue.
+     * Returns the number of messages that were dropped because the handler's queue was full or draining, or whose loss
+     * {@link #onFailure} reports. This is always 0 for registrations without a queue.
      */
     long dropped();
 
     /**
-     * Sets the listener for the failure of this subscription. A subscription to a {@link PeerGroup}'s messages fails and
-     * closes when its handler reaches a gap that it has caused by falling too far behind. The listener runs on the handler's
-     * thread, or at once if the failure has already happened. Without a listener, the world reports the failure like an
-     * exception of the handler. Other subscriptions never fail.
+     * Sets the listener for the messages that a subscription to a {@link PeerGroup} or a topic loses. It runs on the handler's
+     * thread when the handler reaches the gap, or at once if that has already happened. Without a listener, the world reports the
+     * first loss like an exception of the handler. The exception's code gives the reason:
+     *
+     * <ul>
+     *   <li>{@code BUSY}: the handler, or a topic's validator, has fallen too far behind. A group's subscription is then closed. In
+     *       every other case, the subscription continues after the gap, so that no other peer can end it.
+     *   <li>{@code TOO_LARGE}: a topic's message exceeds its size limit.
+     *   <li>{@code LIMITED}: the cache has evicted unread messages of a group before this subscription began.
+     *   <li>{@code TIMEOUT}: a group's message has expired by this machine's clock, so it could be a replay. It still arrives if
+     *       that clock is set back in time. The listener is told at once, and the world when the message leaves the cache.
+     * </ul>
      */
     default void onFailure(Consumer<PeerException> listener) {}
 

@@ -20,6 +20,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -139,8 +140,8 @@ public final class Topic implements AutoCloseable {
     /**
      * Subscribes to the messages of other peers, in order of arrival. The handler runs on its own thread, one message
      * at a time, and may block. If more than 4,096 messages or 16 MiB are waiting for it, new messages are dropped.
-     * {@link Subscription#dropped()} counts those, the messages that exceed the topic's size limit, and those that did not reach the
-     * validator because it was too slow. The log names the limit.
+     * So are messages that exceed the topic's size limit, and those that do not reach the validator because it is too slow. Each gap
+     * is {@linkplain Subscription#onFailure reported as an exception}, after which the subscription continues.
      */
     public Subscription subscribe(Consumer<? super TopicMessage> handler) {
         Objects.requireNonNull(handler, "handler");
@@ -151,6 +152,11 @@ public final class Topic implements AutoCloseable {
             @Override
             public long dropped() {
                 return inbox.dropped() + lost.get() - lostBefore;
+            }
+
+            @Override
+            public void onFailure(Consumer<PeerException> listener) {
+                inbox.onFailure(listener);
             }
 
             @Override
@@ -258,6 +264,8 @@ public final class Topic implements AutoCloseable {
         for (Inbox<TopicMessage> reader : subscriptions) {
             if (!offer(reader, message) && !draining.contains(reader)) {
                 limits.onSlowSubscriber(label);
+                reader.reportLoss(() -> loss(
+                        PeerException.Code.BUSY, "its handler fell 4096 messages or 16 MiB behind; make it faster"));
             }
         }
     }
@@ -278,11 +286,21 @@ public final class Topic implements AutoCloseable {
 
     void onLost(GossipCount reason, int count) {
         lost.addAndGet(count);
+        Supplier<PeerException> cause;
         if (reason == GossipCount.TOO_LONG) {
             limits.onMessagesTooLong(label, messageBytesMax, count);
+            cause = () -> loss(
+                    PeerException.Code.TOO_LARGE,
+                    "they exceeded " + messageBytesMax + " bytes; set the same limit on all members");
         } else {
             limits.onUnvalidated(label, count);
+            cause = () -> loss(PeerException.Code.BUSY, "the validator was too slow; make it faster");
         }
+        subscriptions.forEach(reader -> reader.reportLoss(cause));
+    }
+
+    private PeerException loss(PeerException.Code code, String reason) {
+        return new PeerException(code, "a subscription to " + label + " has lost messages, because " + reason);
     }
 
     private void validate(Function<? super TopicMessage, Verdict> validator, TopicMessage message) {

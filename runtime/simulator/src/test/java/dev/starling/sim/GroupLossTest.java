@@ -200,6 +200,62 @@ class GroupLossTest {
         assertThat(read).hasSize(19);
     }
 
+    @Test
+    void a_late_subscriber_is_told_how_many_messages_its_cache_has_evicted_unread() {
+        PeerGroup shop = peer().joinGroup(KEYS);
+        PeerGroup office = peer(options -> options.srp(srp -> srp.limits(srp.limits().cacheBytes(20_000))))
+                .joinGroup(KEYS);
+        world.run(MOMENT);
+        for (int i = 0; i < 40; i++) {
+            shop.publish(new byte[800]);
+            world.run(ofMillis(200));
+        }
+        List<PeerException> failures = new ArrayList<>();
+        Subscription other = office.subscribe("another event", message -> {});
+        Subscription orders = office.subscribe(message -> read.add(""));
+        orders.onFailure(failures::add);
+        world.run(MOMENT);
+        assertThat(failures).extracting(PeerException::code).containsExactly(PeerException.Code.LIMITED);
+        assertThat(read.size() + orders.dropped()).isEqualTo(40);
+        assertThat(other.dropped()).isZero();
+    }
+
+    /** Publishes from a peer that is a day behind, and that has no bootstrap peer's time yet. */
+    private void publishWithSlowClock() {
+        Absent stopped = world.leave(seed);
+        Peer writer = peer();
+        world.host(writer).shiftClock(ofDays(-1));
+        Publication late = writer.joinGroup(KEYS).publish("late");
+        world.run(MOMENT);
+        world.restart(stopped);
+        world.run(ofMinutes(1));
+        assertThat(late.awaitHolders(1, MOMENT)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_subscription_is_told_of_a_message_whose_author_is_a_day_behind_and_gets_later_ones(boolean early) {
+        publishWithSlowClock();
+        PeerGroup office = peer().joinGroup(KEYS);
+        world.run(early ? Duration.ZERO : MOMENT);
+        List<PeerException> failures = new ArrayList<>();
+        Subscription orders = office.subscribe(message -> read.add(message.text()));
+        orders.onFailure(failures::add);
+        peer().joinGroup(KEYS).publish("on time");
+        world.run(MOMENT);
+        assertThat(failures).extracting(PeerException::code).containsExactly(PeerException.Code.TIMEOUT);
+        assertThat(orders.dropped()).isOne();
+        assertThat(read).containsExactly("on time");
+    }
+
+    @Test
+    void without_a_listener_a_withheld_message_ends_in_an_exception_once_it_can_no_longer_be_delivered() {
+        publishWithSlowClock();
+        readAll(peer());
+        world.run(ofMinutes(10));
+        assertThatThrownBy(() -> world.run(Duration.ofHours(13))).hasStackTraceContaining("could be a replay");
+    }
+
     @ParameterizedTest
     @CsvSource({"2, 0", "0, 2"})
     void a_seed_whose_clock_is_wrong_for_a_while_keeps_its_stored_messages(int daysBehind, int daysAhead) {

@@ -10,6 +10,7 @@ import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
+import dev.starling.peer.Pending;
 import dev.starling.peer.Subscription;
 import dev.starling.reach.RelayService;
 import dev.starling.relay.CircuitLimit;
@@ -143,6 +144,33 @@ class TopicsTest {
         world.run(Duration.ofSeconds(2));
 
         assertThat(slow.dropped()).isBetween(900L, 904L);
+    }
+
+    @Test
+    @Tag("large")
+    void a_subscriber_that_falls_behind_gets_an_exception_at_the_gap_and_then_the_later_messages() {
+        Peer one = open();
+        Peer two = open(one);
+        Topic source = Gossip.on(one).topic("news");
+        Pending<Boolean> resumed = world.pending();
+        List<String> heard = new ArrayList<>();
+        Gossip.on(two)
+                .topic("news")
+                .subscribe(message -> {
+                    resumed.await(Duration.ofHours(1));
+                    heard.add(message.content().length() > 100 ? "large" : message.text());
+                })
+                .onFailure(lost -> heard.add(lost.code().name()));
+        assertThat(source.awaitPeers(1, SOON)).isTrue();
+        for (int i = 0; i < 300; i++) {
+            source.publish(new byte[60_000]).await(SOON);
+        }
+        world.run(SOON);
+        resumed.complete(true);
+        source.publish("later");
+        world.run(SOON);
+
+        assertThat(heard).endsWith("large", "BUSY", "later").containsOnlyOnce("BUSY");
     }
 
     @Test

@@ -214,7 +214,7 @@ final class FuzzedPeer implements Env<DatagramOutput<SrpEvent>> {
                 assertThat(packet.packetId().length()).isPositive();
                 assertThat(cached.add(packet.packetId())).as("stored twice").isTrue();
             }
-            case SrpEvent.Removed(List<Bytes> ids) ->
+            case SrpEvent.Removed(List<Bytes> ids, boolean evicted) ->
                 assertThat(cached.removeAll(ids)).isTrue();
             case SrpEvent.Asked(Bytes id, Bytes cluster, Bytes subcluster, boolean verified, Bytes json) -> {
                 queries.add(id);

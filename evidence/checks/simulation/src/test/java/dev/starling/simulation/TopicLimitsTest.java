@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.gossipsub.Verdict;
 import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.problems.ProblemLog;
@@ -40,6 +41,7 @@ class TopicLimitsTest {
     private final Seed seed = Seed.start(world);
     private final List<String> log = new ArrayList<>();
     private final List<TopicMessage> received = new ArrayList<>();
+    private final List<PeerException.Code> failures = new ArrayList<>();
 
     @AfterEach
     void close() {
@@ -191,6 +193,7 @@ class TopicLimitsTest {
     private Subscription burst(int count, int bytes, Consumer<TopicOptions> options) {
         Topic from = Gossip.on(member()).topic("news");
         Subscription subscription = Gossip.on(member()).topic("news", options).subscribe(received::add);
+        subscription.onFailure(lost -> failures.add(lost.code()));
         from.awaitPeers(1, ofSeconds(10));
         for (int i = 0; i < count; i++) {
             from.publish(new byte[bytes]).await(ofSeconds(30));
@@ -219,6 +222,7 @@ class TopicLimitsTest {
         Subscription subscription = burst(20, 10, validatorThatRuns(() -> world.sleep(ofMinutes(10))));
 
         assertThat(subscription.dropped()).isEqualTo(20);
+        assertThat(failures).containsOnly(PeerException.Code.BUSY);
         assertThat(log).anyMatch(line -> line.contains("the topic \"news\" without validating it"));
     }
 
@@ -234,6 +238,7 @@ class TopicLimitsTest {
         Subscription subscription = burst(3, 200, options -> options.messageBytesMax(100));
 
         assertThat(subscription.dropped()).isEqualTo(3);
+        assertThat(failures).containsOnly(PeerException.Code.TOO_LARGE);
         assertThat(log).anyMatch(line -> line.contains("100 bytes") && line.contains("TopicOptions.messageBytesMax"));
     }
 

@@ -92,7 +92,10 @@ public final class Volunteer implements AutoCloseable {
             Consumer<? super Employment> listener) {
         Volunteer made = new Volunteer(peer, access, programs, options, listener);
         made.executor.cores(options.cores());
-        made.calls = made.topic.subscribe(made::onAnnouncement);
+        Subscription announcements = made.topic.subscribe(made::onAnnouncement);
+        // A job repeats its announcement.
+        announcements.onFailure(lost -> {});
+        made.calls = announcements;
         made.membership = made.host.add(made.new SubmitterDetector());
         return made;
     }

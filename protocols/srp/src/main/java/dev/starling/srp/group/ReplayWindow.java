@@ -51,6 +51,12 @@ public final class ReplayWindow {
         return content.expiresMs() < nowMs - CLOCK_SKEW_MS;
     }
 
+    /** Returns whether a message is among those that are remembered individually. */
+    public boolean remembers(StrictGroupCipher.SignedContent signed) {
+        Bytes key = Bytes.concat(signed.author(), signed.nonce());
+        return messages.containsKey(key) || postdated.containsKey(key);
+    }
+
     /** Records a message, and returns whether it had not been admitted before. */
     public boolean admit(StrictGroupCipher.SignedContent signed, long nowMs) {
         StrictGroupCipher.Content content = signed.content();

@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,12 @@ public final class Mailbox<T> implements Inbox<T> {
 
     private static final Duration FOREVER = Duration.ofDays(3650);
 
+    /** The time for which a loss waits for the listener, which its caller can set only after subscribing. */
+    private static final Duration LISTENER_WAIT = Duration.ofSeconds(1);
+
+    /** @param certain whether it is reported even without a listener */
+    private record Loss(PeerException cause, boolean certain) {}
+
     private final WorldDriver driver;
     private final String name;
     private final Consumer<? super T> handler;
@@ -42,6 +49,17 @@ public final class Mailbox<T> implements Inbox<T> {
     private boolean closed;
     /** The thread that is running the handler. */
     private @Nullable Thread handling;
+
+    // The queue's monitor guards the following fields.
+    /** The loss that the handler's thread reports next. */
+    private @Nullable Loss loss;
+
+    private int messagesBeforeLoss;
+    private @Nullable Consumer<PeerException> failureListener;
+    /** The latest failure that the handler's thread has reported. */
+    private @Nullable PeerException failure;
+
+    private boolean hasThrown;
 
     /** Creates a queue that is limited only by the number of messages, and starts its thread. */
     public Mailbox(WorldDriver driver, String name, Consumer<? super T> handler, Consumer<? super Mailbox<T>> onClose) {
@@ -118,21 +136,112 @@ public final class Mailbox<T> implements Inbox<T> {
         return draining || closed;
     }
 
+    @Override
+    public void reportLoss(Supplier<PeerException> cause) {
+        queueLoss(cause, /* certain= */ true);
+    }
+
+    /** Like {@link #reportLoss} for a message that may still arrive, so only a listener is told. */
+    public void reportPossibleLoss(Supplier<PeerException> cause) {
+        queueLoss(cause, /* certain= */ false);
+    }
+
+    private void queueLoss(Supplier<PeerException> cause, boolean certain) {
+        synchronized (queue) {
+            if (draining || closed || (loss != null && (loss.certain() || !certain))) {
+                return;
+            }
+            loss = new Loss(cause.get(), certain);
+            messagesBeforeLoss = queue.size();
+        }
+        waitPoint.signal();
+    }
+
+    @Override
+    public void onFailure(Consumer<PeerException> listener) {
+        PeerException earlier;
+        synchronized (queue) {
+            failureListener = listener;
+            earlier = failure;
+        }
+        if (earlier != null) {
+            waitPoint.signal();
+            listener.accept(earlier);
+        }
+    }
+
+    /** Closes this queue, and passes the cause to the listener or throws it. Only the handler may call this. */
+    public void fail(PeerException cause) {
+        close();
+        if (!tellListener(cause)) {
+            throw cause;
+        }
+    }
+
+    private boolean tellListener(PeerException cause) {
+        Consumer<PeerException> listener;
+        synchronized (queue) {
+            failure = cause;
+            listener = failureListener;
+        }
+        if (listener != null) {
+            listener.accept(cause);
+        }
+        return listener != null;
+    }
+
+    private void report(Loss due) {
+        if (tellListener(due.cause()) || !due.certain()) {
+            return;
+        }
+        synchronized (queue) {
+            if (hasThrown) {
+                return;
+            }
+            hasThrown = true;
+        }
+        if (!waitPoint.await(this::hasListener, LISTENER_WAIT)) {
+            throw due.cause();
+        }
+    }
+
+    private boolean hasListener() {
+        synchronized (queue) {
+            return failureListener != null;
+        }
+    }
+
+    private @Nullable Loss takeLoss() {
+        synchronized (queue) {
+            Loss due = closed || messagesBeforeLoss > 0 ? null : loss;
+            if (due != null) {
+                loss = null;
+                handling = Thread.currentThread();
+            }
+            return due;
+        }
+    }
+
     private void run() {
         while (true) {
             waitPoint.await(this::hasWork, FOREVER);
+            Loss due = takeLoss();
+            if (due != null) {
+                handle(this::report, due);
+                continue;
+            }
             T message = take();
             if (message == null) {
                 return;
             }
-            handle(message);
+            handle(handler, message);
         }
     }
 
-    private void handle(T message) {
+    private <V> void handle(Consumer<? super V> action, V value) {
         boolean returned = false;
         try {
-            handler.accept(message);
+            action.accept(value);
             returned = true;
         } finally {
             boolean awaited;
@@ -153,7 +262,7 @@ public final class Mailbox<T> implements Inbox<T> {
 
     private boolean hasWork() {
         synchronized (queue) {
-            return closed || !queue.isEmpty();
+            return closed || !queue.isEmpty() || loss != null;
         }
     }
 
@@ -161,6 +270,7 @@ public final class Mailbox<T> implements Inbox<T> {
         synchronized (queue) {
             T next = closed ? null : queue.poll();
             queuedBytes -= next == null ? 0 : bytesOf.applyAsInt(next);
+            messagesBeforeLoss = Math.max(0, messagesBeforeLoss - 1);
             extraCapacity = queue.isEmpty() ? 0 : extraCapacity;
             handling = next == null ? null : Thread.currentThread();
             return next;
@@ -182,7 +292,7 @@ public final class Mailbox<T> implements Inbox<T> {
             isHandler = Thread.currentThread().equals(handling);
         }
         try {
-            waitPoint.await(() -> isHandler || unfinished() == 0, timeout);
+            waitPoint.await(() -> isHandler || isFinished(), timeout);
         } catch (PeerException e) {
             if (e.code() != PeerException.Code.INTERRUPTED) {
                 throw e;
@@ -192,6 +302,12 @@ public final class Mailbox<T> implements Inbox<T> {
         close();
         return new DrainReport(
                 Collections.nCopies(unfinished, new DrainReport.CutOff(name, Optional.empty(), false)), 0);
+    }
+
+    private boolean isFinished() {
+        synchronized (queue) {
+            return unfinished() == 0 && (closed || loss == null);
+        }
     }
 
     private int unfinished() {

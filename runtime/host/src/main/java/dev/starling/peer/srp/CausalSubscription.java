@@ -102,6 +102,16 @@ final class CausalSubscription implements Subscription, MessageDispatcher.Receiv
     }
 
     @Override
+    public boolean wants(Message message) {
+        return !JoinedCluster.isRotation(message);
+    }
+
+    @Override
+    public MessageQueue queue() {
+        return tasks;
+    }
+
+    @Override
     public Subscription subscription() {
         return this;
     }

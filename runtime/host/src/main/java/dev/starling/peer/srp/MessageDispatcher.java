@@ -5,19 +5,23 @@ import dev.starling.peer.Message;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.host.WorldDriver;
 import dev.starling.srp.ClusterKeys;
+import dev.starling.util.BoundedMap;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Passes the messages of a peer's groups to their subscriptions. A message that no handler has read is retained for as
- * long as the cache holds it, and each new subscription begins with those (docs/protocol/srp.md §14). This class is
- * thread-safe.
+ * long as the cache holds it, and each new subscription begins with those (docs/protocol/srp.md §14). A subscription is
+ * told of each message that it would have got, but that was withheld or evicted unread. This class is thread-safe.
  */
 final class MessageDispatcher {
     /** The key under which a subscription receives the messages of all groups. */
@@ -26,8 +30,19 @@ final class MessageDispatcher {
     /** The amount by which a handler may fall behind beyond what the cache holds. */
     private static final long HEADROOM_BYTES = 16 << 20;
 
+    /** The number of pairs of a group and an event name whose evicted messages are counted. */
+    private static final int EVICTED_KINDS_MAX = 4096;
+
+    /** The unread messages of one group and event name that were evicted. The sample has no payload. */
+    private record Evicted(Message sample, long count) {}
+
     /** A subscription, as the dispatcher sees it. */
     interface Receiver {
+        /** Returns whether the handler would get this message, whatever its payload. */
+        boolean wants(Message message);
+
+        MessageQueue queue();
+
         /** Offers a message, and must not block. */
         void offer(Message message);
 
@@ -43,6 +58,16 @@ final class MessageDispatcher {
     private record Filtered(MessageQueue subscription, Predicate<Message> wanted, Consumer<Message> handler)
             implements Receiver {
         @Override
+        public boolean wants(Message message) {
+            return wanted.test(message);
+        }
+
+        @Override
+        public MessageQueue queue() {
+            return subscription;
+        }
+
+        @Override
         public void offer(Message message) {
             if (wanted.test(message)) {
                 subscription.put(message, handler);
@@ -56,6 +81,10 @@ final class MessageDispatcher {
     private final Runnable onLoss;
     /** The cached messages that no handler has read, oldest first. */
     private final Map<Bytes, Message> unread = new LinkedHashMap<>(0);
+    /** The cached messages that are withheld as expired, without their payloads, oldest first. */
+    private final Map<Bytes, Message> withheld = new LinkedHashMap<>(0);
+    /** The evictions of which no subscription has been told, by group and event hash. */
+    private final Map<Bytes, Evicted> evicted = BoundedMap.fifo(EVICTED_KINDS_MAX);
     /** The receivers of each group by their tickets, oldest first. The outer map is never iterated. */
     private final Map<Bytes, Map<Object, Receiver>> receivers = new HashMap<>(0);
 
@@ -86,11 +115,17 @@ final class MessageDispatcher {
         Object ticket = new Object();
         R receiver = factory.apply(new MessageQueue(driver, name, queueBytes, onLoss, () -> remove(group, ticket)));
         synchronized (this) {
-            for (Message message : unread.values()) {
-                if (group.equals(ALL_GROUPS) || group.equals(groupOf(message))) {
-                    receiver.offer(message);
+            Predicate<Message> inGroup = message -> group.equals(ALL_GROUPS) || group.equals(groupOf(message));
+            Predicate<Message> wanted = inGroup.and(receiver::wants);
+            for (Iterator<Evicted> all = evicted.values().iterator(); all.hasNext(); ) {
+                Evicted lost = all.next();
+                if (wanted.test(lost.sample())) {
+                    receiver.queue().evicted(lost.count());
+                    all.remove();
                 }
             }
+            withheld.values().stream().filter(wanted).forEach(receiver.queue()::withheld);
+            unread.values().stream().filter(inGroup).forEach(receiver::offer);
             receivers.computeIfAbsent(group, id -> new LinkedHashMap<>(2)).put(ticket, receiver);
         }
         return receiver;
@@ -132,12 +167,61 @@ final class MessageDispatcher {
             return;
         }
         synchronized (this) {
+            withheld.remove(message.packetId());
             if (cached) {
                 unread.put(message.packetId(), message);
+            } else {
+                countEvicted(message);
             }
             receiversOf(groupOf(message)).forEach(receiver -> receiver.offer(message));
             receiversOf(ALL_GROUPS).forEach(receiver -> receiver.offer(message));
         }
+    }
+
+    /** Reports a message that has expired by the local clock, like {@link #delivered}. */
+    void withheld(Message message, boolean cached) {
+        if (log.isRead(message.packetId())) {
+            return;
+        }
+        Message sample = withoutPayload(message);
+        synchronized (this) {
+            if (!cached || withheld.put(sample.packetId(), sample) == null) {
+                queuesFor(sample).forEach(queue -> queue.withheld(sample));
+            }
+            if (!cached) {
+                queuesFor(sample).forEach(queue -> queue.abandoned(sample));
+            }
+        }
+    }
+
+    private List<MessageQueue> queuesFor(Message message) {
+        return Stream.concat(receiversOf(groupOf(message)).stream(), receiversOf(ALL_GROUPS).stream())
+                .filter(receiver -> receiver.wants(message))
+                .map(Receiver::queue)
+                .toList();
+    }
+
+    /** Counts a message for the next subscription, unless a current one gets it. A rotation's owner publishes it again. */
+    private void countEvicted(Message message) {
+        if (!JoinedCluster.isRotation(message) && queuesFor(message).isEmpty()) {
+            evicted.merge(
+                    Bytes.concat(groupOf(message), message.eventHash()),
+                    new Evicted(withoutPayload(message), 1),
+                    (earlier, next) -> new Evicted(earlier.sample(), earlier.count() + 1));
+        }
+    }
+
+    private static Message withoutPayload(Message message) {
+        return new Message(
+                message.clusterId(),
+                message.subclusterId(),
+                message.packetId(),
+                Optional.empty(),
+                message.eventHash(),
+                message.signer(),
+                message.verified(),
+                message.hops(),
+                Bytes.EMPTY);
     }
 
     /** Reports an own message, which subscriptions do not receive, but which other messages may follow. */
@@ -146,8 +230,17 @@ final class MessageDispatcher {
     }
 
     /** Forgets the messages that have left the cache. Subscriptions that have queued them still get them. */
-    synchronized void removed(List<Bytes> packetIds) {
-        packetIds.forEach(unread::remove);
+    synchronized void removed(List<Bytes> packetIds, boolean wereEvicted) {
+        for (Bytes id : packetIds) {
+            Message message = unread.remove(id);
+            if (message != null && wereEvicted) {
+                countEvicted(message);
+            }
+            Message expired = withheld.remove(id);
+            if (expired != null) {
+                queuesFor(expired).forEach(queue -> queue.abandoned(expired));
+            }
+        }
     }
 
     /** Closes the subscriptions of a group. */

@@ -8,7 +8,6 @@ import dev.starling.peer.host.Mailbox;
 import dev.starling.peer.host.WorldDriver;
 import java.time.Duration;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The queue and the thread of one subscription to group messages. The queue holds more than the peer's cache, so a slow
@@ -25,8 +24,8 @@ final class MessageQueue implements Subscription {
     private final Mailbox<Runnable> tasks;
     private long chargedBytes;
     private long lost;
-    private @Nullable Consumer<PeerException> failureListener;
-    private @Nullable PeerException failure;
+    /** The messages that never reached this queue. */
+    private long missed;
 
     /**
      * Starts the thread.
@@ -73,38 +72,49 @@ final class MessageQueue implements Subscription {
     }
 
     private void fail() {
-        PeerException cause = new PeerException(
+        tasks.fail(new PeerException(
                 PeerException.Code.BUSY,
                 "the subscription to " + name + " has lost messages and is closed, because its handler fell more than "
                         + capacityBytes
-                        + " bytes behind; handle messages faster, or raise SrpConfig.Limits.cacheBytes");
-        Consumer<PeerException> listener;
-        synchronized (this) {
-            failure = cause;
-            listener = failureListener;
-        }
-        close();
-        if (listener == null) {
-            throw cause;
-        }
-        listener.accept(cause);
+                        + " bytes behind; handle messages faster, or raise SrpConfig.Limits.cacheBytes"));
+    }
+
+    /** Reports a message that is withheld as expired, and that may still be delivered. */
+    synchronized void withheld(Message message) {
+        missed++;
+        tasks.reportPossibleLoss(() -> expired(message));
+    }
+
+    /** Reports that a {@linkplain #withheld withheld} message will not be delivered. */
+    void abandoned(Message message) {
+        tasks.reportLoss(() -> expired(message));
+    }
+
+    private PeerException expired(Message message) {
+        return new PeerException(
+                PeerException.Code.TIMEOUT,
+                "the subscription to " + name + " does not get the message " + message.packetId().hex()
+                        + ", which has expired by this machine's clock and could be a replay; check the clocks of this"
+                        + " machine and of the author " + message.signer().hex());
+    }
+
+    /** Reports messages that the cache has evicted before this subscription began. */
+    synchronized void evicted(long count) {
+        missed += count;
+        tasks.reportLoss(() -> new PeerException(
+                PeerException.Code.LIMITED,
+                "the subscription to " + name + " lacks messages that the full cache has evicted before any handler read"
+                        + " them; subscribe earlier, or raise SrpConfig.Limits.cacheBytes"));
     }
 
     @Override
     public void onFailure(Consumer<PeerException> listener) {
-        PeerException earlier;
-        synchronized (this) {
-            failureListener = listener;
-            earlier = failure;
-        }
-        if (earlier != null) {
-            listener.accept(earlier);
-        }
+        tasks.onFailure(listener);
     }
 
     @Override
     public synchronized long dropped() {
-        return lost + tasks.dropped();
+        return lost + missed + tasks.dropped();
     }
 
     @Override

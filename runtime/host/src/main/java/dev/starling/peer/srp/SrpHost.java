@@ -548,6 +548,8 @@ public final class SrpHost {
             case SrpEvent.Disconnected disconnected -> countLinks();
             case SrpEvent.Joined joined -> {}
             case SrpEvent.Delivered delivered -> delivered(delivered);
+            case SrpEvent.Withheld(SrpEvent.Delivered message) ->
+                dispatcher.withheld(JoinedCluster.messageOf(message), srp().isCached(message.packetId()));
             case SrpEvent.Streamed streamed -> {
                 JoinedCluster cluster = joined(streamed.clusterId(), streamed.subclusterId());
                 if (cluster != null) {
@@ -562,7 +564,7 @@ public final class SrpHost {
             case SrpEvent.Failed failed -> requests.failed(failed);
             case SrpEvent.Stored stored -> traced(stored);
             case SrpEvent.Renewed renewed -> {}
-            case SrpEvent.Removed removed -> dispatcher.removed(removed.packetIds());
+            case SrpEvent.Removed removed -> dispatcher.removed(removed.packetIds(), removed.evicted());
         }
     }
 

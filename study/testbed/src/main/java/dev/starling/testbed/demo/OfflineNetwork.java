@@ -201,6 +201,7 @@ final class OfflineNetwork {
             case SrpEvent.Stored stored -> onStored(member, stored.packet(), stored.from());
             // The lesson's clocks do not jump.
             case SrpEvent.Renewed renewed -> {}
+            case SrpEvent.Withheld withheld -> {}
             case SrpEvent.Removed removed -> {
                 if (member.cache.keySet().removeAll(Set.copyOf(removed.packetIds()))) {
                     note(
