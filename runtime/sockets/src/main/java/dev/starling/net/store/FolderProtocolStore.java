@@ -349,6 +349,10 @@ final class FolderProtocolStore implements Shelf, Journal.Source, PartialLoad.Of
         log().force();
         close();
         distrusted = null;
+        if (folder.names().contains(SyncedLength.NAME)) {
+            folder.delete(SyncedLength.NAME);
+            folder.force();
+        }
         for (String name : folder.names()) {
             if (Segment.number(name).isPresent()) {
                 if (damaged) {

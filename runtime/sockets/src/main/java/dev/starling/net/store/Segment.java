@@ -29,6 +29,9 @@ final class Segment {
     /** Whether recovery has skipped damaged records. */
     boolean damaged;
 
+    /** Whether durable records at its end are missing or damaged, so that nothing may be appended. */
+    boolean cut;
+
     Segment(long number) {
         this.number = number;
     }

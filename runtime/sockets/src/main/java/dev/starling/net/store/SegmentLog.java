@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #open} recovers the content and writes nothing. {@link #append} and {@link #remove} buffer changes, and
  * {@link #force} makes them durable. After an {@link IOException}, the caller must close the log and reopen it with its
  * {@link #tail()}. Data after the tail is discarded, because a failed fsync can leave pages that look written but are
- * not.
+ * not. {@link SyncedLength} tells a torn append, which the next write replaces, from a damaged end, which is reported and preserved.
  *
  * <p>The log uses at most {@code segments} files of {@code segmentBytes}. The active segment reserves room for the live
  * records of the oldest, so compaction needs no additional file, except once after a crash that lost tombstones.
@@ -67,7 +67,7 @@ final class SegmentLog implements Closeable {
     /**
      * The result of recovery.
      *
-     * @param gaps the number of damaged regions between valid records
+     * @param gaps the number of regions in which durable records are damaged or missing
      * @param skippedBytes their total size
      * @param unfinishedBytes the size of a torn append at the end of the newest segment
      * @param unreadable the number of segments that failed with an I/O error
@@ -152,14 +152,17 @@ final class SegmentLog implements Closeable {
 
     private void recover(@Nullable Tail distrusted) throws IOException {
         TreeSet<Long> numbers = new TreeSet<>();
-        for (String name : folder.names()) {
+        Set<String> names = folder.names();
+        for (String name : names) {
             OptionalLong number = Segment.number(name);
             if (number.isPresent()) {
                 numbers.add(number.getAsLong());
             }
         }
-        int gaps = 0;
-        long skipped = 0;
+        Tail synced = names.contains(SyncedLength.NAME) ? SyncedLength.read(folder) : null;
+        boolean newestIsMissing = synced != null && (numbers.isEmpty() || numbers.last() < synced.segment());
+        int gaps = newestIsMissing ? 1 : 0;
+        long skipped = synced != null && newestIsMissing ? synced.forcedBytes() : 0;
         int unfinished = 0;
         int unreadable = 0;
         for (long number : numbers) {
@@ -182,19 +185,22 @@ final class SegmentLog implements Closeable {
             segments.addLast(segment);
             unconfirmedRemovals.clear();
             SegmentScan.Found found = SegmentScan.scan(data, new Replay(segment));
-            gaps += found.gaps();
-            segment.damaged = found.gaps() > 0 || (number != numbers.last() && found.goodBytes() < data.length);
-            skipped += found.skippedBytes();
-            if (number == numbers.last()) {
+            // An older segment was synced before the next was created, so an invalid end is damage too.
+            int durableBytes = number != numbers.last() ? data.length : 0;
+            if (synced != null && synced.segment() == number && !segment.unreadable) {
+                durableBytes = Math.max(durableBytes, synced.forcedBytes());
+            }
+            segment.cut = found.goodBytes() < durableBytes;
+            segment.damaged = found.gaps() > 0 || segment.cut;
+            gaps += found.gaps() + (segment.cut ? 1 : 0);
+            skipped += found.skippedBytes() + Math.max(0, durableBytes - found.goodBytes());
+            if (number == numbers.last() && !segment.cut) {
                 segment.size = found.goodBytes();
                 previousRunSegment = segment;
                 previousRunBytes = segment.size;
                 unfinished = data.length - found.goodBytes();
             } else {
                 segment.size = data.length;
-                // An older segment was synced before the next was created, so an invalid end is damage too.
-                gaps += found.goodBytes() < data.length ? 1 : 0;
-                skipped += data.length - found.goodBytes();
             }
         }
         recovery = new Recovery(index.size(), gaps, skipped, unfinished, unreadable);
@@ -404,7 +410,9 @@ final class SegmentLog implements Closeable {
             activeIsNew = false;
         }
         unforced = false;
-        tail = new Tail(segments.getLast().number, written);
+        Tail synced = new Tail(segments.getLast().number, written);
+        tail = synced;
+        SyncedLength.write(folder, synced);
     }
 
     /**
@@ -441,7 +449,7 @@ final class SegmentLog implements Closeable {
     /** Reopens the newest segment of the previous run and truncates a torn append. */
     private void resume() throws IOException {
         Segment newest = segments.peekLast();
-        if (newest == null || newest.unreadable) {
+        if (newest == null || newest.unreadable || newest.cut) {
             begin();
             return;
         }

@@ -9,6 +9,7 @@
  *     peers                   known SRP peers and the join counter; replaced atomically
  *     book                    the libp2p peer store; replaced atomically
  *     packets/seg-00000001 …  the packet cache: a log of checksummed records, ≤ 6 × 4 MiB
+ *     packets/synced          the durable length of that log
  *     shelves/kad/whole       the snapshot of one protocol's store; replaced atomically
  *     shelves/kad/seg-… …     the log of its records, ≤ 8 × 1 MiB
  *     shelves/doc-…/journal   the updates of one document, with journal.parity beside it

@@ -174,7 +174,9 @@ class SegmentLogCrashTest {
                 }
             });
             pending.clear();
-            assertThat(folder.names()).hasSizeLessThanOrEqualTo(limits.segments() + 1);
+            assertThat(folder.names())
+                    .filteredOn(name -> !name.equals(SyncedLength.NAME))
+                    .hasSizeLessThanOrEqualTo(limits.segments() + 1);
             assertThat(folder.bytes()).isLessThanOrEqualTo((long) (limits.segments() + 1) * limits.segmentBytes());
             assertThat(folder.openFiles()).isLessThanOrEqualTo(1);
         }

@@ -13,6 +13,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SegmentLogTest {
     private static final SegmentLog.Limits SMALL = new SegmentLog.Limits(16 << 10, 4);
@@ -80,13 +82,55 @@ class SegmentLogTest {
         assertThat(log.size()).isEqualTo(1);
     }
 
-    @Test
-    void an_unfinished_record_at_the_end_is_cut_off_when_writing_goes_on() throws IOException {
+    /** Syncs the log, and leaves its files as a crash during the next append would. */
+    private void crashWhileAppending(SegmentLog log, byte[] value, int segmentBytes) throws IOException {
+        log.force();
+        byte[] synced = folder.content(SyncedLength.NAME);
+        log.append(value);
+        log.force();
+        folder.plant("seg-00000001", Arrays.copyOf(folder.content("seg-00000001"), segmentBytes));
+        folder.plant(SyncedLength.NAME, synced);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 47, 48, 93})
+    void a_cut_in_durable_records_is_reported_and_not_overwritten(int length) throws IOException {
         SegmentLog log = open();
         log.append(value(1));
         log.append(value(2));
         log.force();
-        folder.plant("seg-00000001", Arrays.copyOf(folder.content("seg-00000001"), 47 + 20));
+        byte[] cut = Arrays.copyOf(folder.content("seg-00000001"), length);
+        folder.plant("seg-00000001", cut);
+
+        SegmentLog next = open();
+        assertThat(next.recovery().gaps()).isOne();
+        assertThat(next.size()).isEqualTo(length / 47);
+        next.append(value(3));
+        next.force();
+        assertThat(folder.content("seg-00000001")).isEqualTo(cut);
+        assertThat(texts(open())).hasSize(length / 47 + 1).endsWith("value 3");
+    }
+
+    @Test
+    void a_missing_newest_segment_is_reported() throws IOException {
+        SegmentLog log = open();
+        log.append(value(1));
+        log.force();
+        log.close();
+        folder.delete("seg-00000001");
+
+        assertThat(open().recovery().gaps()).isOne();
+    }
+
+    private static long segmentsIn(FaultyFolder disk) throws IOException {
+        return disk.names().stream().filter(name -> name.startsWith("seg-")).count();
+    }
+
+    @Test
+    void an_unfinished_record_at_the_end_is_cut_off_when_writing_goes_on() throws IOException {
+        SegmentLog log = open();
+        log.append(value(1));
+        crashWhileAppending(log, value(2), 47 + 20);
 
         SegmentLog next = open();
         assertThat(texts(next)).containsExactly("value 1");
@@ -101,9 +145,7 @@ class SegmentLogTest {
     void an_unfinished_record_longer_than_the_next_one_leaves_nothing_behind() throws IOException {
         SegmentLog log = open();
         log.append(value(1));
-        log.append(value(2, 3000));
-        log.force();
-        folder.plant("seg-00000001", Arrays.copyOf(folder.content("seg-00000001"), 47 + 2000));
+        crashWhileAppending(log, value(2, 3000), 47 + 2000);
 
         SegmentLog next = open();
         next.append(value(3));
@@ -152,7 +194,7 @@ class SegmentLogTest {
             FaultyFolder disk = new FaultyFolder(new SplittableRandom(seed));
             SegmentLog log = SegmentLog.open(disk, SMALL, null);
             Bytes removed = log.append(value(0, 500));
-            for (int i = 1; disk.names().size() < 2; i++) {
+            for (int i = 1; segmentsIn(disk) < 2; i++) {
                 log.remove(log.append(value(i, 1000)));
             }
             log.remove(removed);
@@ -235,7 +277,7 @@ class SegmentLogTest {
             Bytes key = log.append(value(i, 1000));
             log.force();
             log.remove(key);
-            assertThat(folder.names()).hasSizeLessThanOrEqualTo(SMALL.segments());
+            assertThat(segmentsIn(folder)).isLessThanOrEqualTo(SMALL.segments());
         }
         log.force();
         assertThat(log.copied()).isPositive();
