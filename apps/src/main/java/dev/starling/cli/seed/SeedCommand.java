@@ -53,7 +53,7 @@ import picocli.CommandLine.Spec;
             "Runs until Ctrl-C or SIGTERM. With --json the first line is"
                     + " {\"event\":\"listening\",\"address\",\"port\",\"peerId\",\"libp2pPeerId\",\"addrs\"}, with --relay also"
                     + " \"relay\" and \"webrtc\", with --stun \"stun\", with --mailbox \"mailbox\", with --transit \"transit\","
-                    + " with --turn \"turn\":{\"urls\",\"username\",\"credential\"}, with --metrics \"metrics\".",
+                    + " with --turn \"turn\":{\"urls\"}, with --metrics \"metrics\".",
             "",
             "If a configuration file is in use, SIGHUP reloads the allow-lists, the limits and the log settings from it."
                     + " Otherwise SIGHUP ends the seed. Under systemd, the seed reports its state through NOTIFY_SOCKET."

@@ -50,7 +50,7 @@ import picocli.CommandLine.Parameters;
                     + " The printed link carries the room's secret. 'starling chat ROOM' joins the same room. No internet access is needed. If several peers serve a"
                     + " room (--mdns, --bootstrap), browsers switch to another when theirs stops. Runs until Ctrl-C.",
             "",
-            "Programs with Yjs find rooms at ws://HOST:PORT/ROOM (y-websocket) and signalling at ws://HOST:PORT (y-webrtc)."
+            "Programs with Yjs use wss://HOST:PORT/ROOM (y-websocket) or wss://HOST:PORT (y-webrtc), with ?password=SECRET."
                     + " With --json {\"event\":\"page\",\"room\",\"url\",\"port\",\"peer\",\"invitation\"} and"
                     + " {\"event\":\"people\",\"room\",\"people\",\"browsers\"}."
         },
