@@ -94,6 +94,9 @@ final class CacheSynchronizer {
 
         /** Reports that a peer holds all locally cached packets except these. */
         void holdsAllBut(KnownPeer peer, List<Bytes> lacking);
+
+        /** Reports that a peer holds no packet that this one wants. */
+        void hasNothingNew(KnownPeer peer);
     }
 
     private final SrpContext context;
@@ -133,7 +136,7 @@ final class CacheSynchronizer {
         this.publisher = publisher;
         this.pushQueue = pushQueue;
         this.listener = listener;
-        sketches = new SketchReconciler(context, pushQueue, this::bySummaries, listener::holdsAllBut);
+        sketches = new SketchReconciler(context, pushQueue, this::bySummaries, listener);
     }
 
     void start() {
@@ -319,6 +322,9 @@ final class CacheSynchronizer {
 
     void onProbe(KnownPeer peer, SyncNote.Probe probe) {
         peer.packets = probe.packets();
+        if (probe.packets() == 0 || sketches.isEqual(probe)) {
+            listener.hasNothingNew(peer);
+        }
         if (sketches.isEqual(probe)) {
             listener.holdsAllBut(peer, List.of());
             return;

@@ -60,6 +60,10 @@ final class DeliveryQueue {
         }
     }
 
+    boolean isEmpty() {
+        return waiting.isEmpty();
+    }
+
     long deadlineNs() {
         return Math.min(waiting.isEmpty() ? Env.NEVER : sinceNs, context.expired.deadlineNs());
     }

@@ -296,7 +296,10 @@ final class PublishHandler {
             long untilNs = context.now() + REPLAY_GUARD_NS + PacketLifetime.beyondUsualNs(packet.ttlMs());
             context.seenPackets.remember(packet.packetId(), untilNs);
             // A ttl of one millisecond marks a packet whose lifetime is over, which is not sent again.
-            if (context.config.repair().rebroadcast() && packet.hops() < SrpContext.HOPS_MAX && packet.ttlMs() > 1) {
+            if (context.config.repair().rebroadcast()
+                    && packet.hops() < SrpContext.HOPS_MAX
+                    && packet.ttlMs() > 1
+                    && !context.rotations.holdsCached(packet)) {
                 multicast.sendToRandomPeers(packet);
             }
         }
@@ -336,6 +339,37 @@ final class PublishHandler {
         }
         due.sort(Comparator.comparingLong(packet -> context.cache.insertionOrder(packet.packetId())));
         due.forEach(this::deliver);
+    }
+
+    /**
+     * Removes this peer's own messages of a joined group from the cache, and returns the ids of their packets. Neighbours that already hold
+     * one push it again.
+     */
+    List<Bytes> withdraw(GroupId group) {
+        Bytes self = context.setup.identity().publicKey();
+        List<SrpPacket> packets = new ArrayList<>();
+        for (Bytes id : context.cache.ids()) {
+            SrpPacket packet = context.cache.get(id);
+            if (packet != null && JoinedGroups.idOf(packet).equals(group)) {
+                packets.add(packet);
+            }
+        }
+        Set<Bytes> own = new HashSet<>();
+        for (SrpPacket packet : packets) {
+            DeliveryQueue.EncryptedMessage sealed = packet.index() > 0 ? null : completeMessage(packet);
+            if (sealed != null && sealed.group() instanceof StrictGroup strict && strict.isBy(self, sealed.message())) {
+                own.add(packet.packetId());
+            }
+        }
+        List<Bytes> ids = packets.stream()
+                .filter(packet -> own.contains(packet.index() > 0 ? packet.previousId() : packet.packetId()))
+                .map(SrpPacket::packetId)
+                .toList();
+        if (!ids.isEmpty()) {
+            ids.forEach(context.cache::remove);
+            context.emit(new SrpEvent.Removed(ids));
+        }
+        return ids;
     }
 
     void unread(Set<Bytes> packetIds) {

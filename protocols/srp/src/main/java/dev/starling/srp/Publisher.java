@@ -41,6 +41,9 @@ final class Publisher {
     private final Deque<Bytes> singles = new ArrayDeque<>(0);
 
     private final Deque<Bytes> fragments = new ArrayDeque<>(0);
+    /** The packets that wait for a {@link RotationInquiry}, oldest first. */
+    private final Deque<Bytes> held = new ArrayDeque<>(0);
+
     private boolean singleWasLast;
     // This set is never iterated.
     private final Set<Bytes> unsent = new HashSet<>();
@@ -64,6 +67,25 @@ final class Publisher {
         return singles.size() + fragments.size();
     }
 
+    /** Returns the number of local packets that have not been sent, including the held ones. */
+    int unsent() {
+        return waiting() + held.size();
+    }
+
+    /** Returns the held packets to the front of their queues. */
+    void release() {
+        while (!held.isEmpty()) {
+            Bytes id = held.removeLast();
+            SrpPacket packet = context.cache.get(id);
+            if (packet == null) {
+                unsent.remove(id);
+            } else {
+                (packet.index() < 0 ? singles : fragments).addFirst(id);
+            }
+        }
+        wake();
+    }
+
     /** Returns whether the packet has not been sent yet. */
     boolean isUnsent(Bytes packetId) {
         return unsent.contains(packetId);
@@ -72,6 +94,10 @@ final class Publisher {
     /** Encrypts and caches a message. Returns its packet ids, or null after emitting a failure event. */
     @Nullable
     List<Bytes> publish(SrpCommand.Publish command) {
+        if (context.rotations.refuses(JoinedGroups.idOf(command.keys()), command.event())) {
+            fail(command.token(), ReplicationTracker.ROTATED);
+            return null;
+        }
         long packets = packetsOf(command.keys(), command.message().length());
         if (packets > context.config.limits().fragments()) {
             fail(
@@ -85,9 +111,9 @@ final class Publisher {
             fail(command.token(), "the id of the preceding message must have 32 bytes, not " + after.length());
             return null;
         }
-        if (waiting() + packets > OUTBOX_MAX) {
+        if (unsent() + packets > OUTBOX_MAX) {
             context.reached(SrpLimit.OUTBOX, OUTBOX_MAX);
-            fail(command.token(), "the send queue is full with " + waiting() + " packets; publish again later");
+            fail(command.token(), "the send queue is full with " + unsent() + " packets; publish again later");
             return null;
         }
         publishHandler.learnComposed(after);
@@ -221,8 +247,12 @@ final class Publisher {
     }
 
     private void send(Bytes id) {
-        unsent.remove(id);
         SrpPacket packet = context.cache.forSending(id, context.now());
+        if (packet != null && context.rotations.holds(packet)) {
+            held.add(id);
+            return;
+        }
+        unsent.remove(id);
         if (packet != null) {
             List<KnownPeer> targets = multicast.firstTargets(packet);
             multicast.sendTo(packet, targets);

@@ -153,7 +153,7 @@ final class QueryHandler {
                 context.now() + context.config.timers().keepalive());
         Bytes wanted = question.packetId();
         SrpPacket cached = wanted == null ? null : context.cache.forSending(wanted, context.now());
-        if (cached != null) {
+        if (cached != null && !context.rotations.holdsCached(cached)) {
             // Send a copy, so that the cached packet retains its type (§10 S).
             context.send(
                     from,

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * an echo. A peer with a store may not have written it by then, so it is also asked for one summary, which it sends only once all its
  * packets are durable. A publication that leaves the cache unconfirmed is reported as failed.
  */
-final class ReplicationTracker implements CacheSynchronizer.Listener {
+final class ReplicationTracker {
     /** The maximum number of remembered ids of published packets, which is more than a typical cache holds. */
     private static final int PUBLISHED_IDS_MAX = 32_768;
 
@@ -48,6 +48,10 @@ final class ReplicationTracker implements CacheSynchronizer.Listener {
 
     /** The minimum interval between two heartbeats that confirm publications before they expire. */
     private static final long CHECK_INTERVAL_NS = 250 * MS;
+
+    /** The reason why a publication fails in a group whose key was rotated. */
+    static final String ROTATED = "the keys of this group were rotated before another peer was known to hold the"
+            + " message; send it in the group with the next keys";
 
     private static final int RECEIPTS_MAX = 8;
 
@@ -153,6 +157,15 @@ final class ReplicationTracker implements CacheSynchronizer.Listener {
                         + " before another peer was known to hold it; publish it again when a peer is connected"));
     }
 
+    /** Reports the failure of an unconfirmed publication whose first packet was removed because of a rotation. */
+    void withdrawn(Bytes packetId) {
+        Unconfirmed lost = unconfirmed.remove(packetId);
+        if (lost != null) {
+            watches.remove(lost.token());
+            context.emit(new SrpEvent.Failed(lost.token(), ROTATED));
+        }
+    }
+
     /** Handles a copy of a cached packet, which shows that its sender has received it. */
     void echoed(SrpPacket packet, @Nullable KnownPeer sender) {
         Unconfirmed publication = unconfirmed.get(packet.packetId());
@@ -161,8 +174,8 @@ final class ReplicationTracker implements CacheSynchronizer.Listener {
         }
     }
 
-    @Override
-    public void holdsAllBut(KnownPeer peer, List<Bytes> lacking) {
+    /** Handles the proof that a peer holds all cached packets except these. */
+    void holdsAllBut(KnownPeer peer, List<Bytes> lacking) {
         if (!unconfirmed.isEmpty()) {
             Set<Bytes> missing = new HashSet<>(lacking);
             cachedBy(
@@ -256,8 +269,8 @@ final class ReplicationTracker implements CacheSynchronizer.Listener {
         return next;
     }
 
-    @Override
-    public void compared(KnownPeer peer, CacheSummary theirs, CacheSummary ours) {
+    /** Handles a peer's summary, together with the local one for the same prefix. */
+    void compared(KnownPeer peer, CacheSummary theirs, CacheSummary ours) {
         for (Iterator<Receipt> open = receipts.iterator(); open.hasNext(); ) {
             Receipt receipt = open.next();
             if (receipt.peerId().equals(peer.id)

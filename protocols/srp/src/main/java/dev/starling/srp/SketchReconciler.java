@@ -16,7 +16,6 @@ import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -77,7 +76,7 @@ final class SketchReconciler {
     private final SrpContext context;
     private final SyncPushQueue pushQueue;
     private final Consumer<KnownPeer> bySummaries;
-    private final BiConsumer<KnownPeer, List<Bytes>> lacking;
+    private final CacheSynchronizer.Listener listener;
     private final Map<KnownPeer, ReceivedSymbols> open = new LinkedHashMap<>(0);
     private final TokenBucket work = TokenBucket.perSecond(WORK_PER_SECOND, WORK_PER_SECOND);
     private final RateTable<Bytes> workFor;
@@ -87,14 +86,14 @@ final class SketchReconciler {
      * Creates the reconciler.
      *
      * @param bySummaries the fallback for a peer whose cache differs too much for a sketch
-     * @param lacking receives the local ids that a peer lacks, after each comparison that this peer has decoded
+     * @param listener receives the result of each comparison that this peer has decoded
      */
     SketchReconciler(
             SrpContext context,
             SyncPushQueue pushQueue,
             Consumer<KnownPeer> bySummaries,
-            BiConsumer<KnownPeer, List<Bytes>> lacking) {
-        this.lacking = lacking;
+            CacheSynchronizer.Listener listener) {
+        this.listener = listener;
         this.context = context;
         this.pushQueue = pushQueue;
         this.bySummaries = bySummaries;
@@ -272,7 +271,10 @@ final class SketchReconciler {
     private void resolveDifference(KnownPeer peer, long salt, IbltSketch.Difference difference) {
         List<Long> shortIds = context.evictions.withoutEvicted(difference.theirs(), salt, context.now());
         List<Bytes> ours = difference.ours();
-        lacking.accept(peer, ours);
+        listener.holdsAllBut(peer, ours);
+        if (shortIds.isEmpty()) {
+            listener.hasNothingNew(peer);
+        }
         int withheld = peer.full ? Math.max(0, ours.size() - UNSOLICITED_MAX) : 0;
         boolean pushing = pushQueue.enqueue(peer, ours.subList(withheld, ours.size()));
         lastDifference = difference.theirs().size() + (pushing ? withheld : ours.size());

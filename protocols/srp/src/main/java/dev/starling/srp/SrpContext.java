@@ -77,6 +77,7 @@ final class SrpContext {
     final ComposedMessageIds composed = new ComposedMessageIds();
     final JoinedGroups groups;
     final ExpiredMessages expired = new ExpiredMessages();
+    final RotationHold rotations = new RotationHold(this);
     final ClockEra clockEra = new ClockEra();
 
     /** Whether the driver writes the cache to a store. */

@@ -19,6 +19,7 @@ import dev.starling.srp.peers.IdentityProof;
 import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.sending.SendClass;
 import dev.starling.srp.sketch.SyncNote;
+import dev.starling.srp.summary.CacheSummary;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -69,6 +70,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
     private final Publisher publisher;
     private final ReplicationTracker replication;
     private final CacheSynchronizer cacheSync;
+    private final RotationInquiry inquiry;
     private final QueryHandler queries;
     private final GapRepair gaps;
     private final StreamPacketHandler streams;
@@ -104,12 +106,31 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         pushQueue = new SyncPushQueue(context, heartbeats);
         publisher = new Publisher(context, pingHandler, multicast, publishHandler, pushQueue);
         replication = new ReplicationTracker(context, pingHandler, publisher);
-        cacheSync = new CacheSynchronizer(context, pingHandler, publisher, pushQueue, replication);
+        cacheSync = new CacheSynchronizer(context, pingHandler, publisher, pushQueue, new ComparisonEvents());
+        inquiry = new RotationInquiry(context, pingHandler, cacheSync, publishHandler, publisher, replication);
         replication.setCacheSync(cacheSync);
         inbound = new InboundFilter(context, traversal, pingHandler, feeds, cacheSync);
         queries = new QueryHandler(context, multicast, this::fetched);
         gaps = new GapRepair(context, pingHandler, publishHandler, cacheSync, queries);
         streams = new StreamPacketHandler(context);
+    }
+
+    /** Distributes the results of cache comparisons to the components. */
+    private final class ComparisonEvents implements CacheSynchronizer.Listener {
+        @Override
+        public void compared(KnownPeer peer, CacheSummary theirs, CacheSummary ours) {
+            replication.compared(peer, theirs, ours);
+        }
+
+        @Override
+        public void holdsAllBut(KnownPeer peer, List<Bytes> lacking) {
+            replication.holdsAllBut(peer, lacking);
+        }
+
+        @Override
+        public void hasNothingNew(KnownPeer peer) {
+            inquiry.hasNothingNew(peer);
+        }
     }
 
     /** Distributes connection events to the components. */
@@ -258,6 +279,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
     private void join(ClusterKeys keys) {
         if (context.groups.join(keys)) {
             context.cache.markOwn(keys.clusterId(), keys.subclusterId());
+            context.rotations.joined(JoinedGroups.idOf(keys));
             publishHandler.deliverCached(keys);
             pingHandler.memberships.joined(JoinedGroups.idOf(keys));
             pingHandler.heartbeats.announceGroups();
@@ -313,6 +335,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         KnownPeer sender = context.peers.at(from);
         lastHeardNs = context.now();
         silence.heard(lastHeardNs);
+        inquiry.heard();
         if (sender != null && sender.direct()) {
             sender.received++;
             pingHandler.alive(sender, context.now());
@@ -368,6 +391,8 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
             KnownPeer sender = sender(origin);
             if (origin.live()) {
                 feeds.onFirstCopy(packet.packetId(), sender);
+            } else {
+                inquiry.gained();
             }
             // Only a publisher sends to peers that did not ask; any other such sender has found the packet missing
             // here.
@@ -462,6 +487,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         if (context.cache.nextExpiryNs() <= context.now()) {
             publishHandler.expire();
         }
+        inquiry.tick(!deliveries.isEmpty());
         publisher.tick();
         replication.tick();
         cacheSync.tick();
@@ -481,7 +507,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         next = Math.min(next, Math.min(natDetector.deadlineNs(), traversal.deadlineNs()));
         next = Math.min(next, Math.min(announcer.deadlineNs(), publisher.deadlineNs()));
         next = Math.min(next, Math.min(replication.deadlineNs(), cacheSync.deadlineNs()));
-        next = Math.min(next, publishHandler.deadlineNs());
+        next = Math.min(next, Math.min(publishHandler.deadlineNs(), inquiry.deadlineNs()));
         return Math.min(next, Math.min(pushQueue.deadlineNs(), gaps.deadlineNs()));
     }
 
@@ -582,6 +608,23 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         context.hasStore = true;
     }
 
+    /**
+     * Holds the packets of a group after each start and outage, until this peer has got what its neighbours have cached (§19). The driver
+     * must call {@link #rotated} for a rotation before it gives the machine the next input.
+     */
+    public void expectRotation(Bytes clusterId, Bytes subclusterId) {
+        context.rotations.watch(new GroupId(clusterId, subclusterId));
+    }
+
+    /**
+     * Withdraws this peer's held messages of a group whose key was rotated, and refuses further ones.
+     *
+     * @param rotationEvent the name of the event that may still be published there
+     */
+    public void rotated(Bytes clusterId, Bytes subclusterId, String rotationEvent) {
+        context.rotations.rotated(new GroupId(clusterId, subclusterId), rotationEvent);
+    }
+
     /** Marks restored packets as unread, so that they are delivered when their groups are joined. */
     public void unread(Set<Bytes> packetIds) {
         publishHandler.unread(packetIds);
@@ -625,7 +668,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
 
     /** Returns the number of this peer's packets that wait for a connection or for send capacity. */
     public int unsentPackets() {
-        return publisher.waiting();
+        return publisher.unsent();
     }
 
     /** Selects the next unconfirmed publications, and returns their tokens for {@link SrpCommand.Confirm}. */

@@ -58,6 +58,12 @@ final class StrictGroup implements JoinedGroups.Group {
         return cipher.open(kind, sealed);
     }
 
+    /** Returns whether a sealed message names this author. Its signature is not verified. */
+    boolean isBy(Bytes author, Bytes sealed) {
+        Bytes key = cipher.replayKey(sealed);
+        return key != null && key.equals(StrictGroupCipher.replayKey(author, sealed));
+    }
+
     /** Marks a publication as seen, because an earlier run has received it. */
     void markSeen(Bytes sealed) {
         Bytes key = cipher.replayKey(sealed);

@@ -208,7 +208,7 @@ final class SyncPushQueue {
     private boolean send(KnownPeer peer, QueuedPacket planned) {
         Bytes packetId = planned.packetId();
         SrpPacket packet = context.cache.forSending(packetId, context.now());
-        if (packet == null) {
+        if (packet == null || context.rotations.holdsCached(packet)) {
             return true;
         }
         if (!context.withinQuota(peer, packet)) {

@@ -116,6 +116,10 @@ public interface PeerGroup extends AutoCloseable {
      * ignored. The handler also receives the earlier rotations that no handler has processed, and each only once. After
      * a rotation, this peer sends nothing more in this group.
      *
+     * <p>From this call on, and in later runs if it has a {@link PeerStore}, the peer holds its messages in this group after each start and
+     * outage until it has got what its neighbours have cached. If that includes a rotation, the held messages are not sent, and their
+     * {@link Publication}s fail with {@code CLOSED}. Call this method before publishing.
+     *
      * @param owner the Ed25519 public key of the member that may rotate the keys
      * @throws IllegalArgumentException if this group has the reference's format, or {@code owner} is not a valid key
      */

@@ -35,7 +35,7 @@ public interface Publication {
      * and one with a store confirms only what is durable. They are tracked for the peer's latest 32,768 packets while these are in its cache, and for 64 messages at a time.
      *
      * @return false if the timeout elapses first
-     * @throws PeerException with {@code CLOSED} if the peer is closed, {@code TOO_LARGE} if the protocol rejected
+     * @throws PeerException with {@code CLOSED} if the peer is closed or the keys were rotated first, {@code TOO_LARGE} if the protocol rejected
      *     the message, or {@code UNREACHABLE} if it expired or was evicted before another peer was known to hold it
      */
     boolean awaitHolders(int count, Duration timeout);

@@ -375,6 +375,48 @@ class GroupLossTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"start, true", "stored, true", "outage, true", "start, false", "stored, false", "outage, false"})
+    void the_queued_message_of_a_returning_member_leaves_only_if_it_has_missed_no_rotation(String how, boolean rotated) {
+        Peer owner = peer();
+        Peer traveller = peerWithStore();
+        Bytes ownersKey = owner.identity().publicKey();
+        List<Bytes> staying = List.of(traveller.identity().publicKey());
+        readAll(peer());
+        traveller.joinGroup(KEYS).onRotation(ownersKey, next -> {});
+        world.run(MOMENT);
+        assertThat(traveller.joinGroup(KEYS).publish("hello").awaitHolders(1, ofSeconds(2)))
+                .isTrue();
+        world.run(MOMENT);
+        var machine = world.host(traveller);
+        Publication queued = null;
+        if (!how.equals("start")) {
+            machine.disconnect(ofSeconds(80));
+            queued = traveller.joinGroup(KEYS).publish("the plan");
+            world.run(MOMENT);
+        }
+        Absent away = how.equals("outage") ? null : world.crash(traveller);
+        if (rotated) {
+            assertThat(owner.joinGroup(KEYS).rotate(NEXT, staying).awaitHolders(1, MOMENT))
+                    .isTrue();
+        }
+        world.run(ofSeconds(70));
+        if (away != null) {
+            Peer back = world.restart(away);
+            world.run(how.equals("stored") ? MOMENT : Duration.ZERO);
+            PeerGroup club = back.joinGroup(KEYS);
+            club.onRotation(ownersKey, next -> {});
+            queued = how.equals("start") ? club.publish("the plan") : null;
+        }
+        world.run(ofMinutes(3));
+
+        assertThat(read).isEqualTo(rotated ? List.of("hello") : List.of("hello", "the plan"));
+        Publication tracked = queued;
+        if (rotated && tracked != null) {
+            assertThatThrownBy(() -> tracked.awaitHolders(1, MOMENT)).hasMessageContaining("rotated");
+        }
+    }
+
     @Test
     void a_member_that_knows_of_a_rotation_no_longer_responds_to_the_excluded_one() {
         Peer owner = peer();

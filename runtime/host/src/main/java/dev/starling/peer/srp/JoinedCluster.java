@@ -178,16 +178,18 @@ final class JoinedCluster implements Cluster {
         requireStrict(keys);
         KeyRotationCodec.boxKey(owner);
         KeyRotations rotations = peer.rotations();
+        rotations.follow(keys, owner);
         // The owner renews a rotation, and a second call of the handler could undo a later one.
         Set<Bytes> known = rotations.handled();
         return subscribe(message -> isRotation(message) && message.signer().equals(owner), message -> {
             Bytes name = KeyRotations.nameOf(keys, owner, message.payload());
             if (!known.contains(name)) {
                 KeyRotationCodec.read(message.payload(), peer.identity()).ifPresent(next -> {
-                    rotations.retire(keys);
+                    rotations.onHandling(keys);
                     handler.accept(next);
                     known.add(name);
                     rotations.markHandled(name);
+                    rotations.unfollow(keys, owner);
                 });
             }
         });

@@ -4,6 +4,7 @@ import static dev.starling.util.Nanos.SECOND;
 
 import dev.starling.core.Bytes;
 import dev.starling.identity.Hashes;
+import dev.starling.peer.Message;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.ProtocolStore;
 import dev.starling.peer.Publication;
@@ -14,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -21,10 +23,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The key rotations that one peer has made or followed (docs/protocol/srp.md §19). Their old groups are retired, so the
  * peer sends nothing more there. It publishes its own rotations again whenever they leave its cache, so that a member
- * learns of them however late it returns. This class is thread-safe.
+ * learns of them however late it returns. In a group whose owner it follows, it has the machine hold its messages until it knows that it
+ * has missed no rotation. This class is thread-safe.
  */
 final class KeyRotations {
-    /** Its records are the hash of a retired group and that of the rotation, and its blob has the own rotations. */
+    /**
+     * Its records are the hash of a retired group and that of the rotation, or the two ids of a current group and the key of an owner that
+     * this peer follows. Its blob has the own rotations.
+     */
     static final String STORE_NAME = "srp-rotations";
 
     private static final PublishOptions OPTIONS =
@@ -62,6 +68,9 @@ final class KeyRotations {
     // These sets are never iterated.
     private final Set<Bytes> retired = new HashSet<>(0);
     private final Set<Bytes> handled = new HashSet<>(0);
+    /** The ids of each group and the key of an owner whose rotation this peer expects. */
+    private final Set<Bytes> followed = new LinkedHashSet<>(0);
+
     private @Nullable ProtocolStore store;
     /** Confined to the event loop. */
     private long nextCheckNs = Long.MIN_VALUE;
@@ -77,7 +86,12 @@ final class KeyRotations {
             if (record.length() == 2 * ID_BYTES) {
                 retired.add(record.slice(0, ID_BYTES));
                 handled.add(record);
+            } else if (record.length() == 3 * ID_BYTES) {
+                followed.add(record);
             }
+        }
+        for (Bytes record : followed) {
+            peer.withMachine(machine -> machine.expectRotation(id(record, 0, 0), id(record, 0, 1)));
         }
         Bytes blob = opened.readBlob();
         for (int at = 0; at + HEADER_BYTES <= blob.length(); ) {
@@ -174,8 +188,44 @@ final class KeyRotations {
         }
     }
 
+    /** Expects a rotation from an owner, also in later runs, whose stored messages could leave before the application says so again. */
+    synchronized void follow(ClusterKeys keys, Bytes owner) {
+        Bytes record = Bytes.concat(MessageDispatcher.groupOf(keys), owner);
+        if (owner.equals(peer.identity().publicKey()) || isRetired(keys) || !followed.add(record)) {
+            return;
+        }
+        if (store != null) {
+            store.add(record);
+        }
+        peer.withMachine(machine -> machine.expectRotation(keys.clusterId(), keys.subclusterId()));
+    }
+
+    /** Retires a group as soon as a followed owner's rotation arrives, because its handler may run later. Runs on the event loop. */
+    synchronized void onDelivered(SrpMachine machine, ClusterKeys keys, Message message) {
+        if (JoinedCluster.isRotation(message)
+                && followed.contains(Bytes.concat(MessageDispatcher.groupOf(keys), message.signer()))
+                && KeyRotationCodec.read(message.payload(), peer.identity()).isPresent()) {
+            retire(keys);
+            machine.rotated(keys.clusterId(), keys.subclusterId(), KeyRotationCodec.EVENT);
+        }
+    }
+
+    /** Retires a group whose rotation the application is about to get. */
+    void onHandling(ClusterKeys keys) {
+        retire(keys);
+        peer.withMachine(machine -> machine.rotated(keys.clusterId(), keys.subclusterId(), KeyRotationCodec.EVENT));
+    }
+
+    /** Expects no further rotation of a group. */
+    synchronized void unfollow(ClusterKeys keys, Bytes owner) {
+        Bytes record = Bytes.concat(MessageDispatcher.groupOf(keys), owner);
+        if (followed.remove(record) && store != null) {
+            store.remove(record);
+        }
+    }
+
     /** Retires a group for this run. */
-    synchronized void retire(ClusterKeys keys) {
+    private synchronized void retire(ClusterKeys keys) {
         retired.add(hashOf(keys));
     }
 

@@ -205,9 +205,10 @@ final class PendingCommands {
             sent = streams.remove(event.token());
         }
         if (publishing != null) {
-            publishing.fail(new PeerException(
-                    publishing.accepted ? PeerException.Code.UNREACHABLE : PeerException.Code.TOO_LARGE,
-                    event.reason()));
+            PeerException.Code code =
+                    publishing.accepted ? PeerException.Code.UNREACHABLE : PeerException.Code.TOO_LARGE;
+            boolean rotated = publishing.peer.rotations().isRetired(publishing.keys);
+            publishing.fail(new PeerException(rotated ? PeerException.Code.CLOSED : code, event.reason()));
         }
         if (sent != null) {
             sent.complete(false);

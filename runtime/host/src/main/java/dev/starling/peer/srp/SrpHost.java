@@ -589,6 +589,7 @@ public final class SrpHost {
         Message message = JoinedCluster.messageOf(event);
         JoinedCluster cluster = joined(event.clusterId(), event.subclusterId());
         if (cluster != null) {
+            rotations.onDelivered(srp(), cluster.keys(), message);
             cluster.fetched(message);
         }
         dispatcher.delivered(message, srp().isCached(message.packetId()));

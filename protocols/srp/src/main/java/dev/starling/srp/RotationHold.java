@@ -1,0 +1,120 @@
+package dev.starling.srp;
+
+import static dev.starling.util.Nanos.MS;
+import static dev.starling.util.Nanos.SECOND;
+
+import dev.starling.srp.group.GroupId;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.SequencedSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which cached packets must not leave, because this peer may have missed a rotation of their group's key (§19). That is so after a
+ * start and after an outage, until a {@link RotationInquiry} has settled.
+ */
+final class RotationHold {
+    /** The time that the application has to join a group again, without whose key no rotation can be read. */
+    private static final long REJOIN_NS = 60 * SECOND;
+
+    private final SrpContext context;
+    // These two collections are never iterated.
+    private final Set<GroupId> watched = new HashSet<>(0);
+    /** The rotated groups, each with the name of the only event that may still be published there. */
+    private final Map<GroupId, String> rotated = new HashMap<>(0);
+    /** The rotated groups whose held messages must still be removed from the cache. */
+    private final SequencedSet<GroupId> toWithdraw = new LinkedHashSet<>(0);
+
+    private boolean settled;
+    private boolean hasHeld;
+    private long heardNs;
+    private long heardEpochMs;
+
+    RotationHold(SrpContext context) {
+        this.context = context;
+    }
+
+    void watch(GroupId group) {
+        if (!rotated.containsKey(group)) {
+            watched.add(group);
+        }
+    }
+
+    void rotated(GroupId group, String rotationEvent) {
+        rotated.put(group, rotationEvent);
+        if (watched.remove(group) && !settled) {
+            toWithdraw.add(group);
+        }
+    }
+
+    /** Returns whether a new message would go to a group whose key was rotated. */
+    boolean refuses(GroupId group, @Nullable String event) {
+        String allowed = rotated.get(group);
+        return allowed != null && !allowed.equals(event);
+    }
+
+    /** A rotation may be among the cached messages that a joined group is about to get. */
+    void joined(GroupId group) {
+        settled &= !watched.contains(group);
+    }
+
+    /** Notes a datagram, which may end an outage. */
+    void heard() {
+        settled &= !isSilent();
+        heardNs = context.now();
+        heardEpochMs = context.epochMs();
+    }
+
+    /** The wall clock counts too, because the monotonic one stops while a machine is suspended. */
+    private boolean isSilent() {
+        long longestNs = context.config.timers().keepalive() * 3 / 2;
+        return context.now() - heardNs > longestNs || context.epochMs() - heardEpochMs > longestNs / MS;
+    }
+
+    boolean hasHeardSince(long ns) {
+        return heardNs >= ns;
+    }
+
+    /** Returns whether a packet must wait for an inquiry, which is then due. */
+    boolean holds(SrpPacket packet) {
+        if (watched.isEmpty() && toWithdraw.isEmpty()) {
+            return false;
+        }
+        GroupId group = JoinedGroups.idOf(packet);
+        if (toWithdraw.contains(group)) {
+            return true;
+        }
+        settled &= !isSilent();
+        boolean held = !settled && watched.contains(group);
+        hasHeld |= held;
+        return held;
+    }
+
+    /** Like {@link #holds} for a packet that may come from an earlier run, and for which other peers will ask again. */
+    boolean holdsCached(SrpPacket packet) {
+        return holds(packet)
+                || (context.now() - context.startedNs < REJOIN_NS
+                        && watched.contains(JoinedGroups.idOf(packet))
+                        && !context.groups.joined(packet));
+    }
+
+    boolean needsInquiry() {
+        return hasHeld;
+    }
+
+    void settle() {
+        settled = true;
+        hasHeld = false;
+    }
+
+    boolean hasWithdrawals() {
+        return !toWithdraw.isEmpty();
+    }
+
+    GroupId nextWithdrawal() {
+        return toWithdraw.removeFirst();
+    }
+}
