@@ -33,7 +33,7 @@ select_profile() { # select_profile ARGUMENT…
     shift
   done
   case "${1:-}$arguments" in
-    ' '* | 'help '* | 'inspect '* | 'key '* | 'id '* | 'contacts '* | 'rooms '* | 'config '* | 'completion '* | *' --help '*) use texts standard short instant ;;
+    ' '* | 'help '* | 'inspect '* | 'key '* | 'id '* | 'contacts '* | 'rooms '* | 'groups '* | 'config '* | 'completion '* | *' --help '*) use texts standard short instant ;;
     'ping '* | 'identify '*)
       case $arguments in
         # The cache `short` does not contain TLS over TCP or the WebSocket transport.

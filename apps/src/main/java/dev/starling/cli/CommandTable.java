@@ -21,6 +21,7 @@ import dev.starling.cli.dht.ProvideCommand;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Commands;
 import dev.starling.cli.frame.Shell;
+import dev.starling.cli.group.GroupsCommand;
 import dev.starling.cli.group.InspectCommand;
 import dev.starling.cli.group.PublishCommand;
 import dev.starling.cli.group.StatusCommand;
@@ -121,7 +122,8 @@ final class CommandTable {
                     command("rooms", NONE, RoomsCommand::new),
                     command("topic", HOST, TopicCommand::new),
                     command("subscribe", GROUP, SubscribeCommand::new),
-                    command("publish", GROUP, PublishCommand::new)),
+                    command("publish", GROUP, PublishCommand::new),
+                    command("groups", NONE, GroupsCommand::new)),
             group(
                     "Connect to peers and diagnose",
                     command("ping", HOST, PingCommand::new),

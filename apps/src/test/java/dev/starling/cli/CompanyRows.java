@@ -143,6 +143,10 @@ final class CompanyRows {
                                 row("chat x --secret-file " + EMPTY, "--secret-file")),
                         inCompany("compute x.wasm --inputs x --out y"),
                         Stream.of(row("rooms --delete " + EMPTY, "--delete"), row("rooms extra", "extra")),
+                        Stream.of(
+                                row("groups --delete " + EMPTY, "--delete"),
+                                row("groups --state " + EMPTY, "--state"),
+                                row("groups extra", "extra")),
                         inCompany("volunteer"),
                         inCompany("topic x", row("topic " + EMPTY, "NAME"), row("topic " + "x".repeat(1025), "1024")),
                         inCompany(

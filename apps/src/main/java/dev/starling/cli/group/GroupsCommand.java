@@ -1,0 +1,94 @@
+package dev.starling.cli.group;
+
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.TerminalText;
+import dev.starling.cli.profile.OptionTraits;
+import dev.starling.node.profile.GroupSecrets;
+import dev.starling.node.profile.NameFolder;
+import dev.starling.node.profile.UserFolders;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code starling groups}. */
+@Command(
+        header = "List or delete the stored secrets of groups.",
+        description = {
+            "'publish' and 'subscribe' store the generated secret of each group in your profile. To replace one, delete it on"
+                    + " every member, and send those who stay the invitation that the next 'subscribe' prints.",
+            "",
+            "With --json {\"event\":\"group\",\"group\",\"folder\"} for each name, or {\"event\":\"deleted\",\"group\"}."
+        },
+        footer = {"  starling groups", "  starling groups --delete birds"})
+public final class GroupsCommand extends CliCommand {
+    @OptionTraits({})
+    @Option(
+            names = "--delete",
+            paramLabel = "NAME",
+            order = 1,
+            description = "Delete the secret of this name. Its next use starts a new group, or takes an invitation.")
+    private @Nullable String delete;
+
+    @OptionTraits({})
+    @Option(
+            names = "--state",
+            paramLabel = "DIR",
+            order = 2,
+            description = "Use the secrets in this state folder. Deleting one also deletes its copy in your profile.")
+    private @Nullable Path state;
+
+    public GroupsCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    public void checkValues() {
+        if (delete != null && delete.isEmpty()) {
+            throw usage("--delete needs the name of a group; 'starling groups' lists them");
+        }
+    }
+
+    @Override
+    public int run(Console console) {
+        checkValues();
+        UserFolders place = state == null ? UserFolders.required(shell().environment()) : new UserFolders(state, state);
+        List<NameFolder> groups = NameFolder.list(place, NameFolder.Kind.GROUP);
+        if (delete != null) {
+            delete(delete, groups, console);
+        } else if (groups.isEmpty()) {
+            console.note("no group is stored; 'starling subscribe --cluster NAME' starts one");
+        } else {
+            groups.forEach(group -> print(group, console));
+        }
+        return ExitCode.DONE;
+    }
+
+    private void delete(String name, List<NameFolder> groups, Console console) {
+        NameFolder group = groups.stream()
+                .filter(one -> one.name().equals(name))
+                .findFirst()
+                .orElseThrow(() ->
+                        new CommandFailed("no group named \"" + name + "\" is stored; 'starling groups' lists them"));
+        Optional<UserFolders> profile = state == null ? Optional.empty() : UserFolders.of(shell().environment());
+        profile.ifPresentOrElse(
+                folders -> GroupSecrets.deleteWithCopy(group, folders.owned()), () -> GroupSecrets.delete(group));
+        console.result(
+                () -> JsonLine.event("deleted").with("group", name), () -> "deleted " + TerminalText.inline(name));
+    }
+
+    private static void print(NameFolder group, Console console) {
+        console.result(
+                () -> JsonLine.event("group")
+                        .with("group", group.name())
+                        .with("folder", group.path().toString()),
+                () -> TerminalText.inline(group.name() + "  " + group.path()));
+    }
+}
