@@ -204,9 +204,10 @@ final class Training {
     /** Runs two seeds, a subscriber and a publisher. They stay untrained if loopback is unavailable. */
     private void relay() throws InterruptedException, IOException {
         List<Thread> threads = new ArrayList<>();
-        List<String> ports =
-                new ArrayList<>(awaitOutput(background(threads, "seed", "--ephemeral", "--listen", "127.0.0.1:0", "--json"), PORT));
-        ports.addAll(awaitOutput(background(threads, "seed", "--ephemeral", "--listen", "127.0.0.1:0", "--json"), PORT));
+        List<String> ports = new ArrayList<>(
+                awaitOutput(background(threads, "seed", "--ephemeral", "--listen", "127.0.0.1:0", "--json"), PORT));
+        ports.addAll(
+                awaitOutput(background(threads, "seed", "--ephemeral", "--listen", "127.0.0.1:0", "--json"), PORT));
         if (!ports.isEmpty()) {
             String seeds = "127.0.0.1:" + String.join(",127.0.0.1:", ports);
             Path secret = Files.writeString(Files.createTempFile("starling", null), "secret");
@@ -271,7 +272,16 @@ final class Training {
             real.ownAddresses();
             awaitOutput(background(threads, "host", "--listen", "/ip4/127.0.0.1/tcp/0", "--json"), MULTIADDR);
             ByteArrayOutputStream seed = background(
-                    threads, "seed", "--ephemeral", "--listen", "127.0.0.1:0", "--mailbox", "0", "--transit", "0", "--json");
+                    threads,
+                    "seed",
+                    "--ephemeral",
+                    "--listen",
+                    "127.0.0.1:0",
+                    "--mailbox",
+                    "0",
+                    "--transit",
+                    "0",
+                    "--json");
             for (String mailbox : awaitOutput(seed, MAILBOX)) {
                 String relay = awaitOutput(seed, TRANSIT).getFirst();
                 String[] own = {"--relay-url", mailbox, "--transit-helper", relay, "--no-listen", "--json"};

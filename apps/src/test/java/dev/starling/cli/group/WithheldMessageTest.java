@@ -20,9 +20,11 @@ class WithheldMessageTest {
     private static SrpPacket packetOfSlowAuthor() {
         MemoryStore disk = new MemoryStore();
         try (SimulatedWorld world = SimulatedWorld.seeded(1)) {
-            Duration shift = Duration.between(world.clock().instant(), Instant.now()).minusDays(1);
+            Duration shift =
+                    Duration.between(world.clock().instant(), Instant.now()).minusDays(1);
             Peer seed = world.peer(options -> options.srpBootstrapNode(true).listen("0.0.0.0:9000"));
-            Peer author = world.peer(options -> options.store(disk).bootstrap(seed.srpEndpoint().toString()));
+            Peer author = world.peer(
+                    options -> options.store(disk).bootstrap(seed.srpEndpoint().toString()));
             world.host(seed).shiftClock(shift);
             world.host(author).shiftClock(shift);
             author.joinGroup("birds", "nest").publish("late").awaitHolders(1, Duration.ofSeconds(10));

@@ -25,7 +25,8 @@ class MeetingByIdTest {
 
     @BeforeAll
     static void a_host_is_reached_by_way_of_a_seed_that_relays() throws Exception {
-        seed = new Cli().start("seed", "--ephemeral", "--listen", "127.0.0.1:0", "--relay", "--relay-rate", "8MiB", "--json");
+        seed = new Cli()
+                .start("seed", "--ephemeral", "--listen", "127.0.0.1:0", "--relay", "--relay-rate", "8MiB", "--json");
         Map<String, Object> seeded = Json.object(seed.firstLine());
         relay = (String) ((List<?>) seeded.get("relay")).getFirst();
         assertThat(relay).matches("/ip4/127\\.0\\.0\\.1/tcp/[0-9]+/p2p/.*");
@@ -50,7 +51,8 @@ class MeetingByIdTest {
         Result result = Cli.run("ping", peerId, "--bootstrap", quic, "-n", "1");
         assertThat(result.exitCode()).as(result.err()).isZero();
 
-        Running other = new Cli().start("seed", "--ephemeral", "--listen", "127.0.0.1:0", "--relay", "--relay-quic", "off", "--json");
+        Running other = new Cli()
+                .start("seed", "--ephemeral", "--listen", "127.0.0.1:0", "--relay", "--relay-quic", "off", "--json");
         assertThat(other.firstLine()).contains("/tcp/").doesNotContain("quic");
         other.stop();
     }

@@ -30,7 +30,8 @@ class NetcheckCommandTest {
     }
 
     private static Running seed() {
-        return new Cli().start("seed", "--ephemeral", "--listen", "127.0.0.1:0", "--stun-listen", "127.0.0.1:0", "--json");
+        return new Cli()
+                .start("seed", "--ephemeral", "--listen", "127.0.0.1:0", "--stun-listen", "127.0.0.1:0", "--json");
     }
 
     @Test

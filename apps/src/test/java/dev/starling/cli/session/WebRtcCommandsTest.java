@@ -88,7 +88,8 @@ final class WebRtcCommandsTest {
     @Tag("system")
     void a_seed_advertises_its_listener_at_the_announced_address() throws InterruptedException {
         Running seed = new Cli()
-                .start("seed --ephemeral --listen 127.0.0.1:0 --announce 192.0.2.7 --relay --relay-webrtc 0 --json".split(" "));
+                .start("seed --ephemeral --listen 127.0.0.1:0 --announce 192.0.2.7 --relay --relay-webrtc 0 --json"
+                        .split(" "));
 
         assertThat(directAddress(seed)).startsWith("/ip4/192.0.2.7/udp/");
         assertThat(seed.firstLine())
@@ -102,7 +103,8 @@ final class WebRtcCommandsTest {
     void a_seed_fails_if_the_port_that_it_was_given_is_in_use() throws IOException {
         try (DatagramSocket taken = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
             String port = String.valueOf(taken.getLocalPort());
-            Result result = Cli.run("seed", "--ephemeral", "--listen", "127.0.0.1:0", "--relay", "--relay-webrtc", port);
+            Result result =
+                    Cli.run("seed", "--ephemeral", "--listen", "127.0.0.1:0", "--relay", "--relay-webrtc", port);
 
             assertThat(result.exitCode()).isEqualTo(1);
             assertThat(result.err()).contains(port);

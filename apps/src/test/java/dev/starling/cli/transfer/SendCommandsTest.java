@@ -45,7 +45,8 @@ class SendCommandsTest {
 
     @BeforeAll
     static void a_seed_serves() throws InterruptedException {
-        seed = new Cli().start("seed", "--ephemeral", "--listen", "127.0.0.1:0", "--mailbox", "0", "--transit", "0", "--json");
+        seed = new Cli()
+                .start("seed", "--ephemeral", "--listen", "127.0.0.1:0", "--mailbox", "0", "--transit", "0", "--json");
         Map<String, Object> told = Json.object(seed.firstLine());
         servers = List.of(
                 "--relay-url",

@@ -203,8 +203,9 @@ final class ReplicationTracker {
             receipts.removeFirst();
         }
         // Watches ask with the longest prefix.
-        receiptDepth =
-                receiptDepth + 1 < CacheSynchronizer.DEPTH_CHECK_MAX ? receiptDepth + 1 : CacheSynchronizer.DEPTH_SINGLE;
+        receiptDepth = receiptDepth + 1 < CacheSynchronizer.DEPTH_CHECK_MAX
+                ? receiptDepth + 1
+                : CacheSynchronizer.DEPTH_SINGLE;
         Bytes newest = held.getLast().ids().getFirst();
         receipts.add(new Receipt(peer.id, held, newest.hex().substring(0, receiptDepth + 1), context.now()));
         current.checkPossession(peer, newest, receiptDepth);

@@ -203,7 +203,8 @@ class GroupLossTest {
     @Test
     void a_late_subscriber_is_told_how_many_messages_its_cache_has_evicted_unread() {
         PeerGroup shop = peer().joinGroup(KEYS);
-        PeerGroup office = peer(options -> options.srp(srp -> srp.limits(srp.limits().cacheBytes(20_000))))
+        PeerGroup office = peer(options ->
+                        options.srp(srp -> srp.limits(srp.limits().cacheBytes(20_000))))
                 .joinGroup(KEYS);
         world.run(MOMENT);
         for (int i = 0; i < 40; i++) {
@@ -377,7 +378,8 @@ class GroupLossTest {
 
     @ParameterizedTest
     @CsvSource({"start, true", "stored, true", "outage, true", "start, false", "stored, false", "outage, false"})
-    void the_queued_message_of_a_returning_member_leaves_only_if_it_has_missed_no_rotation(String how, boolean rotated) {
+    void the_queued_message_of_a_returning_member_leaves_only_if_it_has_missed_no_rotation(
+            String how, boolean rotated) {
         Peer owner = peer();
         Peer traveller = peerWithStore();
         Bytes ownersKey = owner.identity().publicKey();

@@ -93,7 +93,8 @@ final class MessageQueue implements Subscription {
     private PeerException expired(Message message) {
         return new PeerException(
                 PeerException.Code.TIMEOUT,
-                "the subscription to " + name + " does not get the message " + message.packetId().hex()
+                "the subscription to " + name + " does not get the message "
+                        + message.packetId().hex()
                         + ", which has expired by this machine's clock and could be a replay; check the clocks of this"
                         + " machine and of the author " + message.signer().hex());
     }
@@ -103,7 +104,8 @@ final class MessageQueue implements Subscription {
         missed += count;
         tasks.reportLoss(() -> new PeerException(
                 PeerException.Code.LIMITED,
-                "the subscription to " + name + " lacks messages that the full cache has evicted before any handler read"
+                "the subscription to " + name
+                        + " lacks messages that the full cache has evicted before any handler read"
                         + " them; subscribe earlier, or raise SrpConfig.Limits.cacheBytes"));
     }
 
