@@ -75,6 +75,11 @@ final class Carrier implements StreamUse.Result<Boolean> {
         owner = next;
     }
 
+    /** Returns whether the carrier has neither ended nor been handed over to another owner. */
+    boolean belongsTo(Owner candidate) {
+        return candidate.equals(owner);
+    }
+
     void open(String protocol) {
         connection.loop().execute(() -> {
             if (owner != null) {

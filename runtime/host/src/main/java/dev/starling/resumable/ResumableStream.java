@@ -51,4 +51,11 @@ public interface ResumableStream extends Stream {
      * is reset. It runs on an event loop and must not block. A peer with another id can never resume the stream.
      */
     void resumeOnlyIf(BooleanSupplier allowed);
+
+    /**
+     * Sets a step that runs before each check of the {@linkplain #resumeOnlyIf condition}, for example to learn of a revocation. It runs on
+     * a thread of its own, and may block for a few seconds while the remote peer waits. After an outage, an inbound stream with such a step
+     * must resume even if its connection has survived, unless that is a circuit with a limit. This method does not block.
+     */
+    void beforeResuming(Runnable step);
 }

@@ -63,6 +63,10 @@ final class ResumeService implements CarrierHost.StreamOwner, StreamRetirement {
         host.incrementCounter(event);
     }
 
+    void spawn(String name, Runnable task) {
+        host.spawn(name, task);
+    }
+
     void streamEvicted() {
         count("stream-evicted");
         LimitLog.report(host, MemoryLimits.stalledStream(HeapBudgets.of(host).get(HeapBudgets.Use.BACKLOGS)));

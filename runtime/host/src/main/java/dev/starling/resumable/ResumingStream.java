@@ -54,6 +54,7 @@ final class ResumingStream
     private final OutgoingMessage outgoing = new OutgoingMessage();
     private volatile Duration timeout = FOREVER;
     private volatile BooleanSupplier allowed = () -> true;
+    private volatile @Nullable ResumptionHold hold;
 
     private final ReceiveBuffer in = new ReceiveBuffer();
     private final ReplayBuffer out;
@@ -96,6 +97,15 @@ final class ResumingStream
 
     /** Handles the first frame of an inbound carrier. */
     void adopt(Carrier carrier, ResumeFrame first) {
+        ResumptionHold present = hold;
+        if (present != null && first instanceof ResumeFrame.Resume resume) {
+            present.add(carrier, resume);
+        } else {
+            adoptIfAllowed(carrier, first);
+        }
+    }
+
+    private void adoptIfAllowed(Carrier carrier, ResumeFrame first) {
         if (allowed.getAsBoolean()) {
             driver.adopt(carrier, first);
         } else {
@@ -521,6 +531,15 @@ final class ResumingStream
     @Override
     public void resumeOnlyIf(BooleanSupplier condition) {
         allowed = Objects.requireNonNull(condition, "allowed");
+    }
+
+    @Override
+    public void beforeResuming(Runnable step) {
+        Objects.requireNonNull(step, "step");
+        if (!key.opener()) {
+            hold = new ResumptionHold(service, step, this::adoptIfAllowed);
+            driver.dropCarriersInOutages();
+        }
     }
 
     @Override

@@ -33,6 +33,9 @@ final class StreamDriver implements Carrier.Owner {
     /** A shorter wait is not reported, because every move between connections has one. */
     private static final long REPORTED_WAIT_NS = SECOND;
 
+    /** A longer time between two ticks means that the machine has slept. */
+    private static final long SLEEP_MS = 10_000;
+
     /** The application's side of the stream. All methods but {@link #signal} are called under the lock. */
     interface Application {
         /** Copies written bytes that have not been acknowledged. */
@@ -77,6 +80,8 @@ final class StreamDriver implements Carrier.Owner {
 
     private long newBytes;
     private int discardedBytes;
+    private boolean dropsCarriers;
+    private long tickedEpochMs;
 
     StreamDriver(
             ResumeService service, ResumeMachine machine, Carrier first, String protocol, Application application) {
@@ -147,11 +152,36 @@ final class StreamDriver implements Carrier.Owner {
         return machine.waitingSinceNs();
     }
 
+    /** Makes the acceptor reset its carrier in each outage, so that the stream continues only after a RESUME frame. */
+    synchronized void dropCarriersInOutages() {
+        dropsCarriers = true;
+        tickedEpochMs = service.loop().epochMs();
+    }
+
+    /** A stream on a limited circuit cannot resume. */
+    private void dropCarrier() {
+        if (machine.carrier() != ResumeMachine.NONE && connection().relayLimit().isEmpty()) {
+            Carrier current = carrier(machine.carrier());
+            carriers.remove(current);
+            current.drop(/* graceful= */ false);
+            handle(new ResumeInput.Lost(current.id));
+        }
+    }
+
+    /** A frame can arrive before the first tick after a sleep. */
+    private void dropCarrierAfterSleep() {
+        if (dropsCarriers && service.loop().epochMs() - tickedEpochMs > SLEEP_MS) {
+            tickedEpochMs = service.loop().epochMs();
+            dropCarrier();
+        }
+    }
+
     // ---- the event loops of the carriers
 
     @Override
     public void received(Carrier from, ResumeFrame frame, ByteBuffer data) {
         synchronized (this) {
+            dropCarrierAfterSleep();
             if (frame instanceof ResumeFrame.Close(CloseReason reason)
                     && reason == CloseReason.UNKNOWN
                     && skipOtherProcess(from)) {
@@ -287,7 +317,15 @@ final class StreamDriver implements Carrier.Owner {
                 handle(new ResumeInput.Heartbeat());
             }
             long sinceNs = machine.waitingSinceNs();
-            application.waiting(sinceNs != Env.NEVER && env.nowNs() - sinceNs >= REPORTED_WAIT_NS);
+            boolean waiting = sinceNs != Env.NEVER && env.nowNs() - sinceNs >= REPORTED_WAIT_NS;
+            application.waiting(waiting);
+            if (dropsCarriers) {
+                dropCarrierAfterSleep();
+                tickedEpochMs = service.loop().epochMs();
+                if (waiting) {
+                    dropCarrier();
+                }
+            }
         }
         application.signal();
     }

@@ -11,7 +11,11 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Hashes;
 import dev.starling.identity.Identity;
+import dev.starling.net.tunnel.Exposure;
+import dev.starling.net.tunnel.Forwarding;
+import dev.starling.net.tunnel.MemoryUdpSockets;
 import dev.starling.net.tunnel.RemoteService;
+import dev.starling.net.tunnel.TunnelAddress;
 import dev.starling.net.tunnel.Tunnels;
 import dev.starling.node.fleet.CallerProof;
 import dev.starling.node.fleet.FleetState;
@@ -56,7 +60,10 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Single events in the life of a fleet, in virtual time. */
 final class FleetHostTest {
@@ -66,6 +73,7 @@ final class FleetHostTest {
     private final Machine desktop = new Machine(world.newIdentity());
     private final Machine laptop = new Machine(world.newIdentity());
     private final Machine nas = new Machine(world.newIdentity());
+    private final List<Runnable> udpEnds = new ArrayList<>();
 
     private final class Machine {
         final Peer peer;
@@ -131,6 +139,7 @@ final class FleetHostTest {
 
     @AfterEach
     void close() {
+        udpEnds.forEach(Runnable::run);
         // The logins stay open with unread data, and a removed machine keeps trying to resume its own through the
         // relay.
         Baseline.close(world, Baseline.OPEN_TUNNEL, "peer.libp2p.buffer.ReceiveBuffer", "reach.RelayAssistedPunch");
@@ -222,6 +231,102 @@ final class FleetHostTest {
                 .hasMessageContaining("reset");
         world.run(ofSeconds(2));
         assertThat(again.state.revoked()).containsExactly(laptop.peer.peerId());
+    }
+
+    /** Removes the laptop during an outage of the NAS, after which only the seed knows of that, and is slower than the laptop. */
+    private void removeLaptopDuringOutage(Duration outage, Runnable meanwhile) {
+        world.host(nas.peer).disconnect(outage);
+        removeLaptop();
+        world.run(ofSeconds(2));
+        world.crash(desktop.peer);
+        meanwhile.run();
+        IpAddress slow = seed.peer().addresses().getFirst().endpoint().orElseThrow().ip();
+        IpAddress to = nas.peer.addresses().getFirst().endpoint().orElseThrow().ip();
+        Instant back = world.clock().instant().plus(outage);
+        world.simulator()
+                .add(packet -> packet.from().ip().equals(slow)
+                                && packet.to().ip().equals(to)
+                                && world.clock().instant().isBefore(back.minusMillis(500))
+                        ? Rule.Verdict.DROP
+                        : Rule.Verdict.PASS);
+        world.run(outage.plusMinutes(2));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {8, 20, 60})
+    @Tag("large")
+    void an_open_tunnel_does_not_continue_after_an_outage_in_which_its_caller_was_removed(int seconds) {
+        List<Integer> received = new ArrayList<>();
+        nas.host.serve("shell", List.of("fleet:all"), (_, stream) -> {
+            while (true) {
+                received.add((int) stream.readExactly(1)[0]);
+            }
+        });
+        Stream session =
+                laptop.host.open(new ServiceRequest(nas.ticket.toString(), "shell", ofSeconds(10)), _ -> {}).stream();
+        session.write(new byte[] {1});
+        world.run(ofSeconds(1));
+
+        removeLaptopDuringOutage(ofSeconds(seconds), () -> session.write(new byte[] {2}));
+
+        assertThat(received).containsExactly(1);
+        assertThat(nas.state.revoked()).containsExactly(laptop.peer.peerId());
+    }
+
+    /** Opens a UDP tunnel from the laptop to an echo server on the NAS, and returns the laptop's sockets. */
+    private MemoryUdpSockets openUdpTunnel(List<Byte> requests, List<Byte> responses) {
+        TunnelAddress address = TunnelAddress.udp("127.0.0.1", 5300);
+        MemoryUdpSockets.install(world, Tunnels.on(nas.peer), ofMinutes(2), (_, data) -> requests.add(data[0]));
+        MemoryUdpSockets client = MemoryUdpSockets.install(
+                world, Tunnels.on(laptop.peer), ofMinutes(2), (_, data) -> responses.add(data[0]));
+        Exposure exposure = Tunnels.on(nas.peer)
+                .expose("dns", address, id -> !nas.host.refresh().isRevoked(id));
+        Forwarding forwarding = Tunnels.on(laptop.peer).forward(nas.ticket, "dns", address);
+        udpEnds.addAll(List.of(exposure::close, forwarding::close));
+        client.sendFrom(1000, new byte[] {1});
+        world.run(ofSeconds(2));
+        return client;
+    }
+
+    @Test
+    @Tag("large")
+    void a_udp_flow_does_not_continue_after_an_outage_in_which_its_caller_was_removed() {
+        List<Byte> requests = new ArrayList<>();
+        MemoryUdpSockets client = openUdpTunnel(requests, new ArrayList<>());
+
+        world.run(ofSeconds(30));
+
+        removeLaptopDuringOutage(
+                ofSeconds(8),
+                () -> world.spawn(laptop.peer, "client", () -> {
+                    for (int sent = 0; sent < 400; sent++) {
+                        client.sendFrom(1000, new byte[] {2});
+                        world.sleep(ofMillis(50));
+                    }
+                }));
+
+        assertThat(requests).containsExactly((byte) 1);
+        assertThat(nas.state.revoked()).containsExactly(laptop.peer.peerId());
+    }
+
+    @Test
+    void the_datagrams_of_a_member_arrive_in_order_after_a_pause() {
+        List<Byte> responses = new ArrayList<>();
+        MemoryUdpSockets client = openUdpTunnel(new ArrayList<>(), responses);
+        world.run(ofSeconds(40));
+        client.sendFrom(1000, new byte[] {2});
+        client.sendFrom(1000, new byte[] {3});
+        world.run(ofSeconds(2));
+        assertThat(responses).containsExactly((byte) 1, (byte) 2, (byte) 3);
+    }
+
+    @Test
+    void the_tunnel_of_a_member_resumes_after_the_inquiry() {
+        Stream session = laptop.login(nas);
+        world.host(nas.peer).disconnect(ofSeconds(20));
+        world.run(ofSeconds(30));
+        session.write(new byte[1]);
+        assertThat(session.readAll(1)).isEmpty();
     }
 
     @Test

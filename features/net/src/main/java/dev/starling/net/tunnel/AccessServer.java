@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Keeps a peer's exposed services, answers {@link AccessRequest}s and remembers delegations. This class is thread-safe. */
 final class AccessServer implements HostProtocol {
@@ -26,10 +27,13 @@ final class AccessServer implements HostProtocol {
     /** The identity for which each caller acts, until its last connection closes. */
     private final Map<PeerId, PeerId> principals = new ConcurrentHashMap<>();
 
+    private final Map<PeerId, DatagramHold> datagramHolds = new ConcurrentHashMap<>();
+
     /** The members for each prefix of hidden services. */
     private final Map<String, Predicate<? super PeerId>> hidden = new ConcurrentHashMap<>();
 
     private final AtomicBoolean started = new AtomicBoolean();
+    private volatile Predicate<? super PeerId> held = caller -> false;
     private volatile Consumer<? super PeerId> beforeDecision = caller -> {};
 
     AccessServer(Peer peer) {
@@ -52,13 +56,21 @@ final class AccessServer implements HostProtocol {
         start();
     }
 
-    void beforeDecision(Consumer<? super PeerId> step) {
+    void beforeDecision(Predicate<? super PeerId> callers, Consumer<? super PeerId> step) {
         beforeDecision = step;
+        held = callers;
+    }
+
+    /** Returns whether {@link #awaitRules} may block for a caller. */
+    boolean holds(PeerId caller) {
+        return held.test(caller);
     }
 
     /** Blocks until the rules are up to date for a caller. */
     void awaitRules(PeerId caller) {
-        beforeDecision.accept(caller);
+        if (holds(caller)) {
+            beforeDecision.accept(caller);
+        }
     }
 
     /** Returns whether no service has a name that the caller must not guess. Hidden names have a rule of their own. */
@@ -88,6 +100,13 @@ final class AccessServer implements HostProtocol {
     @Override
     public void disconnected(PeerId caller) {
         principals.remove(caller);
+        datagramHolds.remove(caller);
+    }
+
+    /** Returns the hold for the datagrams of a connected caller that has been granted access, or null if it needs no hold. */
+    @Nullable
+    DatagramHold datagramHoldOf(PeerId caller) {
+        return datagramHolds.get(caller);
     }
 
     /** Returns the identity whose permissions apply to a caller's new streams. */
@@ -166,11 +185,15 @@ final class AccessServer implements HostProtocol {
         if (!service.admits(principal.get())) {
             return AccessResponse.DENIED;
         }
+        if (holds(principal.get())) {
+            datagramHolds.computeIfAbsent(
+                    caller, remote -> new DatagramHold(ProtocolHost.of(peer), () -> awaitRules(principalOf(remote))));
+        }
         principals.put(caller, principal.get());
         // The caller may already have disconnected.
         if (peer.connections().stream()
                 .noneMatch(connection -> connection.remote().equals(caller))) {
-            principals.remove(caller);
+            disconnected(caller);
         }
         return AccessResponse.GRANTED;
     }

@@ -145,6 +145,9 @@ public final class Exposure implements AutoCloseable {
         }
         if (stream instanceof ResumableStream resumable) {
             resumable.resumeOnlyIf(() -> allowed.test(caller));
+            if (access.holds(caller)) {
+                resumable.beforeResuming(() -> access.awaitRules(caller));
+            }
         }
         context.streams().add(new TunnelStreams.Key(name, caller, true), stream, () -> {});
         callersByStream.put(stream, caller);

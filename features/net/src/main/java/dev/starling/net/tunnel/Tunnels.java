@@ -193,11 +193,14 @@ public final class Tunnels {
     }
 
     /**
-     * Sets a step that runs before the rules decide about a caller's new connection, for example to learn of a revocation. It runs on the
-     * thread of the request, and may block for a few seconds. This method does not block.
+     * Sets a step that runs before the rules decide about a caller, for example to learn of a revocation. A new connection waits for it,
+     * and so do a connection that resumes and UDP datagrams that follow a pause. This method does not block.
+     *
+     * @param callers selects the callers for which the step runs. It is called on any thread but an event loop
+     * @param step may block for a few seconds
      */
-    public Tunnels beforeAccess(Consumer<? super PeerId> step) {
-        access.beforeDecision(Objects.requireNonNull(step, "step"));
+    public Tunnels beforeAccess(Predicate<? super PeerId> callers, Consumer<? super PeerId> step) {
+        access.beforeDecision(Objects.requireNonNull(callers, "callers"), Objects.requireNonNull(step, "step"));
         return this;
     }
 

@@ -322,13 +322,28 @@ final class UdpTarget implements Subscription {
                     remove(session.caller, NO_LONGER_ALLOWED);
                     return;
                 }
-                UdpPacket response = new UdpPacket(UdpPacket.Type.RESPONSE, session.id, "", buffer.flip());
-                if (tunnels.send(session.caller.remote(), response.encode())) {
-                    session.caller.connection().countSent(buffer.remaining());
+                byte[] packet = new UdpPacket(UdpPacket.Type.RESPONSE, session.id, "", buffer.flip()).encode();
+                int bytes = buffer.remaining();
+                if (!tunnels.defer(session.caller.remote(), bytes, () -> respondIfAllowed(session.caller, packet, bytes))) {
+                    respond(session.caller, packet, bytes);
                 }
             }
         } catch (IOException e) {
             write(session.caller, session.id, fail(session.caller, session.id, session, List.of(), e));
+        }
+    }
+
+    private void respondIfAllowed(Caller caller, byte[] packet, int payloadBytes) {
+        if (allowed.test(caller.connection().peer)) {
+            locked(() -> respond(caller, packet, payloadBytes));
+        } else {
+            tunnels.countDrop("refused");
+        }
+    }
+
+    private void respond(Caller caller, byte[] packet, int payloadBytes) {
+        if (tunnels.send(caller.remote(), packet)) {
+            caller.connection().countSent(payloadBytes);
         }
     }
 

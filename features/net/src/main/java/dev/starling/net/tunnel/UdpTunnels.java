@@ -182,6 +182,26 @@ final class UdpTunnels {
     }
 
     private void dispatch(PeerId sender, UdpPacket packet) {
+        DatagramHold hold = access.datagramHoldOf(sender);
+        if (hold != null && (packet.type() == UdpPacket.Type.REQUEST || packet.type() == UdpPacket.Type.KEEP_ALIVE)) {
+            hold.onPacket(packet.type());
+        } else if (packet.type() == UdpPacket.Type.REQUEST && !access.hasAdmitted(sender) && access.holds(sender)) {
+            // The target of a local forwarder is known without an access request, which is where a new caller waits.
+            countDrop("refused");
+            return;
+        }
+        if (!defer(sender, packet.payload().remaining(), () -> deliver(sender, packet))) {
+            deliver(sender, packet);
+        }
+    }
+
+    /** Takes the delivery of a datagram from or to a caller, and returns false if that caller is not being held. */
+    boolean defer(PeerId caller, int bytes, Runnable delivery) {
+        DatagramHold hold = access.datagramHoldOf(caller);
+        return hold != null && hold.defer(bytes, () -> runGuarded(delivery));
+    }
+
+    private void deliver(PeerId sender, UdpPacket packet) {
         switch (packet.type()) {
             case REQUEST -> onRequest(sender, packet);
             case KEEP_ALIVE -> targets.values().forEach(target -> target.onKeepAlive(sender, packet.session()));

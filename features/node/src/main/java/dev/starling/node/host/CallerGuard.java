@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Holds a member's inbound stream until the seeds and other members have been asked whether it was removed. After a start or an outage, the
+ * Holds a member's inbound stream, resumption or UDP flow until the seeds and other members have been asked whether it was removed. After a start or an outage, the
  * host may have missed a removal and is not yet connected to those who know, so it waits longer for them. This class is thread-safe.
  */
 final class CallerGuard {
@@ -30,9 +30,11 @@ final class CallerGuard {
         this.inquiries = inquiries;
     }
 
-    /** Detects the end of an outage: the first connection, the first one to a seed, or a jump of the clock. Call this about twice a second. */
+    /** Detects the end of an outage: the first working connection, the first one to a seed, or a jump of the clock. Call this about twice a second. */
     synchronized void observe() {
-        List<HostConnection> connections = host.connections();
+        List<HostConnection> connections = host.connections().stream()
+                .filter(one -> !one.activityMonitor().isSilent())
+                .toList();
         boolean hasSeed = connections.stream().anyMatch(one -> host.isBootstrapPeer(one.remote()));
         long epochMs = host.eventLoop().epochMs();
         if ((hasSeed && !hadSeed)
@@ -44,6 +46,11 @@ final class CallerGuard {
         observedEpochMs = epochMs;
         hadSeed = hasSeed;
         hadConnection = !connections.isEmpty();
+    }
+
+    /** Discards the responses about a caller, because they are older than an outage. */
+    void onPathFailed(PeerId caller) {
+        inquiries.forget(caller);
     }
 
     /** Blocks until the host's rules can decide about a caller. */

@@ -70,6 +70,11 @@ final class DialGuard {
         silent.clear();
     }
 
+    /** Discards the earlier responses about one member. */
+    synchronized void forget(PeerId target) {
+        byTarget.remove(target);
+    }
+
     /** Blocks until the others have been asked about a member that calls. The host's rules then reflect their responses. */
     void holdCaller(PeerId caller, Duration wait) {
         FleetState state = profile.refresh().fleet();

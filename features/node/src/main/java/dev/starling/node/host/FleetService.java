@@ -49,6 +49,10 @@ public final class FleetService {
     private static final byte DIFFERENT = 1;
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final Duration BAN = Duration.ofMinutes(10);
+
+    /** How often the notices are read while a member uses a service. Its connections may have outlasted an outage that nothing has shown. */
+    private static final Duration NOTICES_INTERVAL = Duration.ofMinutes(1);
+
     private static final int UNLISTED_CALLERS_MAX = 4;
     private static final Backoff RETRIES = Backoff.exponential(
             Duration.ofMillis(500).toNanos(), Duration.ofSeconds(30).toNanos());
@@ -59,6 +63,7 @@ public final class FleetService {
         boolean running;
         int failures;
         long retryNs;
+        long finishedNs;
     }
 
     private final ProfileHost profile;
@@ -241,14 +246,20 @@ public final class FleetService {
             boolean current = progress.delivered
                     .filter(last -> !posts || last.hasSameLists(known))
                     .isPresent();
-            if (due && !progress.running && !current) {
+            if (due && !progress.running && (!current || needsNoticesAgain(progress, known))) {
                 progress.running = true;
                 host.spawn("fleet notices", () -> {
-                    boolean posted = !posts || postNotice(seed, known);
+                    boolean posted = !posts || current || postNotice(seed, known);
                     finish(progress, readNotices(seed) && posted ? Optional.of(known) : Optional.empty());
                 });
             }
         }
+    }
+
+    private boolean needsNoticesAgain(Progress progress, Membership known) {
+        return host.eventLoop().nowNs() - progress.finishedNs >= NOTICES_INTERVAL.toNanos()
+                && profile.usage().stream()
+                        .anyMatch(one -> one.exposed() && one.connections() > 0 && known.isMember(one.peer()));
     }
 
     private boolean postNotice(Connection seed, Membership known) {
@@ -307,6 +318,7 @@ public final class FleetService {
 
     private synchronized void finish(Progress progress, Optional<Membership> delivered) {
         progress.running = false;
+        progress.finishedNs = host.eventLoop().nowNs();
         progress.delivered = delivered;
         progress.failures = delivered.isPresent() ? 0 : progress.failures + 1;
         progress.retryNs = host.eventLoop().nowNs() + RETRIES.delayNs(Math.max(1, progress.failures));

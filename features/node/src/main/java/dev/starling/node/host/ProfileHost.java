@@ -6,6 +6,7 @@ import dev.starling.net.tunnel.Exposure;
 import dev.starling.net.tunnel.Forwarding;
 import dev.starling.net.tunnel.RemoteService;
 import dev.starling.net.tunnel.TunnelAddress;
+import dev.starling.net.tunnel.TunnelEvent;
 import dev.starling.net.tunnel.TunnelUsage;
 import dev.starling.net.tunnel.Tunnels;
 import dev.starling.node.fleet.Membership;
@@ -174,6 +175,19 @@ public final class ProfileHost implements TunnelHost {
         callerGuard = value;
     }
 
+    private boolean holdsCaller(PeerId caller) {
+        return callerGuard != null && refresh().memberIds().contains(caller);
+    }
+
+    /** A connection that waits shows an outage, which may be this host's own. */
+    private void onEvent(TunnelEvent event) {
+        CallerGuard present = callerGuard;
+        if (present != null && event.kind() == TunnelEvent.Kind.WAITING) {
+            present.onPathFailed(event.peer());
+        }
+        report(TunnelNotice.of(event));
+    }
+
     private void holdCaller(PeerId caller) {
         CallerGuard present = callerGuard;
         if (present != null) {
@@ -188,9 +202,7 @@ public final class ProfileHost implements TunnelHost {
 
     synchronized Tunnels tunnels() {
         if (tunnels == null) {
-            tunnels = Tunnels.on(peer)
-                    .onEvent(event -> report(TunnelNotice.of(event)))
-                    .beforeAccess(this::holdCaller);
+            tunnels = Tunnels.on(peer).onEvent(this::onEvent).beforeAccess(this::holdsCaller, this::holdCaller);
             tunnels.hideServices(
                     ContactNetwork.INTERNAL_PREFIX,
                     caller -> refresh().nameOf(caller).isPresent());
