@@ -6,6 +6,7 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.profile.Strictness;
 import dev.starling.cli.session.BootstrapOption;
 import dev.starling.cli.session.HostSettings;
@@ -17,6 +18,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.node.fleet.FleetState;
 import dev.starling.node.fleet.Member;
 import dev.starling.node.fleet.Membership;
+import dev.starling.node.host.RemovalProgress;
 import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.RunningCommand;
 import dev.starling.peer.PeerException;
@@ -25,7 +27,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -39,9 +40,10 @@ import picocli.CommandLine.Parameters;
         header = "Remove a machine from the fleet, permanently and everywhere.",
         description = {
             "Each member then refuses that identity, even if it is also a paired contact. Offline members learn of it from a seed or any other member."
+                    + " The command prints which members and seeds have stored the removal."
                     + " Exits with 1 if a member has not confirmed in time; the removal still stands, and 'starling status' shows the rest.",
             "",
-            "With --json one line {\"event\":\"removal\",\"name\",\"peerId\",\"unconfirmed\"}."
+            "With --json one line {\"event\":\"removal\",\"name\",\"peerId\",\"unconfirmed\",\"confirmed\",\"seeds\"}."
         },
         footer = "  starling fleet remove laptop")
 final class RemoveMachineCommand extends CliCommand {
@@ -91,24 +93,49 @@ final class RemoveMachineCommand extends CliCommand {
         }
         Membership signed = FleetKey.activeIn(after);
         // This machine cannot confirm what it has not stored.
-        List<String> unconfirmed = storageProblem.isEmpty()
-                ? awaitConfirmations(
-                        _ -> FleetKey.activeIn(key.file().read()).unconfirmed(machine.id()), List.of(), console)
-                : awaitConfirmations(
-                        session -> session.currentHost().spreadRemoval(signed, machine.id()),
-                        List.of(state.nameOf(key.self())),
-                        console);
+        String self = state.nameOf(key.self());
+        RemovalProgress progress =
+                awaitConfirmations(signed, machine.id(), storageProblem.isEmpty() ? List.of() : List.of(self), console);
+        List<String> confirmed = new ArrayList<>(signed.members().stream().map(Member::name).sorted().toList());
+        progress.unconfirmed().forEach(confirmed::remove);
         console.result(
-                () -> Notices.removal(machine, unconfirmed),
-                () -> unconfirmed.isEmpty()
-                        ? "all machines have removed " + machine.name()
-                        : "not confirmed yet: " + String.join(", ", unconfirmed)
-                                + "\nthey apply the removal when they reach a seed or a member that knows it, so keep 'starling up' running");
-        if (storageProblem.isPresent() && !unconfirmed.isEmpty()) {
+                () -> Notices.removal(machine, progress.unconfirmed())
+                        .with("confirmed", confirmed)
+                        .with("seeds", progress.seeds()),
+                () -> describe(machine.name(), self, confirmed, progress));
+        if (storageProblem.isPresent() && !progress.unconfirmed().isEmpty()) {
             throw new CommandFailed("this machine has not stored the removal (" + storageProblem.get()
-                    + "), so it can forget it; repair that, and run this command again");
+                    + "), so it can forget it and admit " + machine.name()
+                    + " again; repair that, and run this command again");
         }
-        return unconfirmed.isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
+        return progress.unconfirmed().isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
+    }
+
+    private static String describe(String removed, String self, List<String> confirmed, RemovalProgress progress) {
+        String seeds = "stored at the seeds: " + listed(progress.seeds());
+        if (progress.unconfirmed().isEmpty()) {
+            return "all machines have removed " + removed + (progress.seeds().isEmpty() ? "" : "\n" + seeds);
+        }
+        String consequence;
+        if (!progress.seeds().isEmpty()) {
+            consequence = "they apply the removal when they reach such a seed or a member that has it";
+        } else if (confirmed.stream().allMatch(self::equals)) {
+            consequence = "no other machine and no seed has stored the removal, so the others still admit " + removed
+                    + "; keep 'starling up' running here until 'starling status' no longer lists the removal";
+        } else {
+            consequence = "no seed has stored the removal, so they may admit " + removed
+                    + " until they reach a member that has it; keep 'starling up' running on one";
+        }
+        return String.join(
+                "\n",
+                "confirmed by: " + listed(confirmed),
+                seeds,
+                "not confirmed yet: " + listed(progress.unconfirmed()),
+                consequence);
+    }
+
+    private static String listed(List<String> names) {
+        return names.isEmpty() ? "none" : TerminalText.inline(String.join(", ", names));
     }
 
     /** Returns why the removal could not be stored, which must not keep it from the other members. */
@@ -152,8 +179,8 @@ final class RemoveMachineCommand extends CliCommand {
     }
 
     /** The profile's host spreads the removal. If there is none, this command opens one. */
-    private List<String> awaitConfirmations(
-            Function<ProfileSession, List<String>> unconfirmed, List<String> notAwaited, Console console) {
+    private RemovalProgress awaitConfirmations(
+            Membership signed, PeerId removed, List<String> notAwaited, Console console) {
         HostSettings settings = new HostSettings();
         settings.describe(this);
         TunnelHostOptions network = TunnelHostOptions.of(
@@ -162,10 +189,10 @@ final class RemoveMachineCommand extends CliCommand {
             session.connect();
             long beganNs = System.nanoTime();
             while (true) {
-                List<String> names = unconfirmed.apply(session);
-                if (notAwaited.containsAll(names)
+                RemovalProgress progress = session.currentHost().spreadRemoval(signed, removed);
+                if (notAwaited.containsAll(progress.unconfirmed())
                         || Duration.ofNanos(System.nanoTime() - beganNs).compareTo(timeout) >= 0) {
-                    return names;
+                    return progress;
                 }
                 session.stop().within(POLL_INTERVAL);
                 session.stop().check();

@@ -119,6 +119,21 @@ final class FleetCommandTest {
     }
 
     @Test
+    @Tag("system")
+    void a_removal_that_only_this_machine_has_says_so_and_fails() {
+        Identity key = KeyFile.read(fleet.keyPath(), false);
+        Ticket nas = Ticket.parse(Identity.generate(new SplittableRandom(2)).peerId().toString());
+        fleet.update(state -> state.add(key, "laptop", otherMachine()).add(key, "nas", nas));
+
+        Cli.Result text = call("fleet remove laptop --timeout 2s");
+
+        assertThat(text.exitCode()).as(text.err()).isEqualTo(1);
+        assertThat(text.out()).contains("stored at the seeds: none", "the others still admit laptop", "starling up");
+        assertThat(call("fleet remove laptop --timeout 2s --json").out())
+                .contains("\"unconfirmed\":[\"nas\"],\"confirmed\":[\"desktop\"],\"seeds\":[]");
+    }
+
+    @Test
     void the_status_of_fifty_members_fits_a_terminal() {
         Identity key = KeyFile.read(fleet.keyPath(), false);
         SplittableRandom random = new SplittableRandom(2);

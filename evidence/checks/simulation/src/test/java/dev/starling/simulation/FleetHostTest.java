@@ -45,6 +45,7 @@ import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.reach.Ticket;
 import dev.starling.seed.Seed;
 import dev.starling.sim.Absent;
+import dev.starling.sim.MemoryStore;
 import dev.starling.sim.NatConfig;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.Rule;
@@ -85,8 +86,12 @@ final class FleetHostTest {
         int sessions;
 
         Machine(Identity identity) {
+            this(identity, seed);
+        }
+
+        Machine(Identity identity, Seed bootstrap) {
             peer = world.peer(
-                    identity, options -> options.listen("/ip4/0.0.0.0/tcp/4001").bootstrap(seed.address()));
+                    identity, options -> options.listen("/ip4/0.0.0.0/tcp/4001").bootstrap(bootstrap.address()));
             ticket = Ticket.parse(identity.peerId().toString());
             host = new ProfileHost(peer, () -> Contacts.NONE.with(state), _ -> {});
             service = new FleetService(host, this::store, _ -> {});
@@ -510,12 +515,28 @@ final class FleetHostTest {
         desktop.host.spreadRemoval(signed, nas.peer.peerId());
         world.run(ofSeconds(3));
         assertThat(laptop.state.revoked()).containsExactly(nas.peer.peerId());
-        assertThat(desktop.host.spreadRemoval(signed, nas.peer.peerId())).containsExactly("desktop");
+        assertThat(desktop.host.spreadRemoval(signed, nas.peer.peerId()).unconfirmed()).containsExactly("desktop");
         assertThat(desktop.service.problem().orElseThrow()).contains("disk is full");
 
         desktop.diskFull = false;
         world.run(ofSeconds(3));
         assertThat(laptop.fleet().unconfirmed(nas.peer.peerId())).isEmpty();
+    }
+
+    @Test
+    void only_a_seed_with_a_store_counts_as_having_a_removal() {
+        Membership signed = withoutNas();
+        desktop.host.spreadRemoval(signed, nas.peer.peerId());
+        world.run(ofSeconds(3));
+        assertThat(desktop.host.spreadRemoval(signed, nas.peer.peerId()).seeds()).isEmpty();
+
+        Seed durable = Seed.start(world, options -> options.peer(peer -> peer.store(new MemoryStore())));
+        world.crash(desktop.peer);
+        Machine again = new Machine(desktop.peer.identity(), durable);
+        again.state = desktop.state;
+        world.run(ofSeconds(5));
+        assertThat(again.host.spreadRemoval(signed, nas.peer.peerId()).seeds()).hasSize(1);
+        assertThat(again.host.spreadRemoval(signed, laptop.peer.peerId()).seeds()).isEmpty();
     }
 
     @Test

@@ -184,11 +184,17 @@ public final class ControlClient implements TunnelHost, AutoCloseable {
     }
 
     @Override
-    public List<String> spreadRemoval(Membership signed, PeerId removed) {
+    public RemovalProgress spreadRemoval(Membership signed, PeerId removed) {
         String state = Base64.getEncoder()
                 .encodeToString(signed.withoutConfirmations().encode().toArray());
-        return call(Message.of(ControlProtocol.REMOVAL, removed.toString(), state), LOCAL_TIMEOUT)
+        List<String> response = call(Message.of(ControlProtocol.REMOVAL, removed.toString(), state), LOCAL_TIMEOUT)
                 .arguments();
+        return new RemovalProgress(
+                response.stream().filter(one -> !one.startsWith(ControlProtocol.SEED_PREFIX)).toList(),
+                response.stream()
+                        .filter(one -> one.startsWith(ControlProtocol.SEED_PREFIX))
+                        .map(one -> one.substring(ControlProtocol.SEED_PREFIX.length()))
+                        .toList());
     }
 
     /** Asks a service to shut down as on SIGTERM, and does not wait for that. */

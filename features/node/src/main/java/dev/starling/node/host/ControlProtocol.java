@@ -41,8 +41,11 @@ final class ControlProtocol {
     /** Responds when {@code up} has applied the profile's files. A host of an earlier release refuses it as unknown. */
     static final String RELOAD = "reload";
 
-    /** Passes on a peer id and the fleet's state, in base64, that removes it. A host of an earlier release refuses it as unknown. */
+    /** Passes on a peer id and the fleet's state, in base64, that removes it. The response has the unconfirmed members, and the seeds. */
     static final String REMOVAL = "removal";
+
+    /** Marks a seed in that response. A member's name has no colon. */
+    static final String SEED_PREFIX = "seed:";
 
     /** Begins the orderly shutdown of a service. Other processes refuse it. */
     static final String STOP = "stop";

@@ -18,6 +18,7 @@ import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.serving.InFlight;
 import dev.starling.reach.Ticket;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
@@ -155,8 +156,10 @@ final class ControlServer {
             case ControlProtocol.REMOVAL -> {
                 Membership signed =
                         Membership.decode(Bytes.wrap(Base64.getDecoder().decode(request.argument(1))));
-                channel.send(new Message(
-                        ControlProtocol.OK, host().spreadRemoval(signed, PeerId.parse(request.argument(0)))));
+                RemovalProgress progress = host().spreadRemoval(signed, PeerId.parse(request.argument(0)));
+                List<String> response = new ArrayList<>(progress.unconfirmed());
+                progress.seeds().forEach(seed -> response.add(ControlProtocol.SEED_PREFIX + seed));
+                channel.send(new Message(ControlProtocol.OK, response));
             }
             case ControlProtocol.STOP -> {
                 Runnable task = stop.orElseThrow(

@@ -264,7 +264,9 @@ public final class FleetService {
 
     private boolean postNotice(Connection seed, Membership known) {
         try {
-            NoticeBoard.post(seed, profile.peer().peerId(), member, idsOf(known), SealedState.seal(known));
+            if (NoticeBoard.post(seed, profile.peer().peerId(), member, idsOf(known), SealedState.seal(known))) {
+                profile.storedAt(seed, known);
+            }
             return true;
         } catch (PeerException e) {
             host.incrementCounter("fleet-exchange-failed");

@@ -9,6 +9,7 @@ import dev.starling.net.tunnel.TunnelAddress;
 import dev.starling.net.tunnel.TunnelEvent;
 import dev.starling.net.tunnel.TunnelUsage;
 import dev.starling.net.tunnel.Tunnels;
+import dev.starling.node.fleet.Member;
 import dev.starling.node.fleet.Membership;
 import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.TunnelDeclaration;
@@ -24,6 +25,7 @@ import dev.starling.peer.problems.ProblemLog;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.serving.InFlight;
 import dev.starling.reach.Ticket;
+import dev.starling.util.BoundedMap;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -51,6 +53,8 @@ public final class ProfileHost implements TunnelHost {
 
     /** The same time for a local address, which has no dial that runs meanwhile. */
     private static final Duration WAIT_BEFORE_LISTENING = Duration.ofSeconds(3);
+
+    private static final int SEEDS_MAX = 32;
 
     /** A service that this host offers. The target is empty if a handler serves it. */
     record Offered(Exposure exposure, Optional<TunnelAddress> target, Rule rule) {}
@@ -91,6 +95,8 @@ public final class ProfileHost implements TunnelHost {
         }
     }
 
+    private record StoredNotice(Multiaddr seed, Membership lists) {}
+
     private record Listener(Predicate<TunnelNotice> filter, Consumer<TunnelNotice> consumer) {}
 
     private final Peer peer;
@@ -98,6 +104,7 @@ public final class ProfileHost implements TunnelHost {
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final Map<String, Offered> offered = new LinkedHashMap<>();
     private final List<Forwarded> forwarded = new ArrayList<>();
+    private final Map<PeerId, StoredNotice> atSeeds = BoundedMap.fifo(SEEDS_MAX);
     private @Nullable Tunnels tunnels;
     private volatile @Nullable DialGuard guard;
     private volatile @Nullable CallerGuard callerGuard;
@@ -162,9 +169,19 @@ public final class ProfileHost implements TunnelHost {
     }
 
     @Override
-    public List<String> spreadRemoval(Membership signed, PeerId removed) {
+    public synchronized RemovalProgress spreadRemoval(Membership signed, PeerId removed) {
         anticipate(signed);
-        return refresh().fleet().merge(signed).membership().orElse(signed).unconfirmed(removed);
+        return new RemovalProgress(
+                refresh().fleet().merge(signed).membership().orElse(signed).unconfirmed(removed),
+                atSeeds.values().stream()
+                        .filter(notice -> notice.lists().entry(removed).filter(Member::removed).isPresent())
+                        .map(notice -> notice.seed().toString())
+                        .toList());
+    }
+
+    /** Records that a seed has stored the fleet's lists durably. */
+    synchronized void storedAt(Connection seed, Membership lists) {
+        atSeeds.put(seed.remote(), new StoredNotice(seed.remoteAddress(), lists));
     }
 
     void guardDials(DialGuard value) {

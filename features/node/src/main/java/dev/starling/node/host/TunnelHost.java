@@ -9,7 +9,6 @@ import dev.starling.peer.Stream;
 import dev.starling.peer.Subscription;
 import dev.starling.reach.Ticket;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -49,12 +48,8 @@ public interface TunnelHost extends ContactNetwork {
     /** Blocks until the service is known to be usable, or throws like {@link #open}. */
     void check(ServiceRequest service);
 
-    /**
-     * Applies a removal that could not be stored, and passes it on to the fleet. Repeating the call is harmless.
-     *
-     * @return the names of the members that have not confirmed it yet
-     */
-    List<String> spreadRemoval(Membership signed, PeerId removed);
+    /** Applies a removal even if it could not be stored, passes it on to the members and the seeds, and returns who has it by now. */
+    RemovalProgress spreadRemoval(Membership signed, PeerId removed);
 
     /**
      * Listens at a local address, without contacting the peer. For a member of the fleet, it first asks the others whether that was removed.

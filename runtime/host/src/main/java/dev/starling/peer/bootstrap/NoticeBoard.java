@@ -19,7 +19,6 @@ import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.tables.RateTable;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -52,6 +51,7 @@ public final class NoticeBoard {
     private static final int POST_BURST = 32;
     private static final int NETWORKS_MAX = 4096;
     private static final byte STORED = 1;
+    private static final byte IN_MEMORY = 2;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final String DOMAIN = "starling-notices:";
 
@@ -93,13 +93,16 @@ public final class NoticeBoard {
      * Replaces an author's notice, and blocks until the seed has stored it.
      *
      * @param caller the identity of the connection, which may be a temporary one of the author
+     * @return false if the seed has no state folder, and holds the notice only until it restarts
      * @throws PeerException if the seed refuses it, or the connection fails
      */
-    public static void post(
+    public static boolean post(
             Connection seed, PeerId caller, Identity author, Collection<PeerId> readers, Bytes content) {
-        if (!Arrays.equals(call(seed, caller, author, readers, content), new byte[] {STORED})) {
+        byte[] response = call(seed, caller, author, readers, content);
+        if (response.length != 1 || (response[0] != STORED && response[0] != IN_MEMORY)) {
             throw new PeerException(PeerException.Code.BUSY, "the seed has not stored the notice");
         }
+        return response[0] == STORED;
     }
 
     /**
@@ -157,7 +160,7 @@ public final class NoticeBoard {
         if (request.content().isEmpty()) {
             stream.write(select(request.author(), request.readers()));
         } else if (put(request) && awaitDurable()) {
-            stream.write(new byte[] {STORED});
+            stream.write(new byte[] {host.store().isPresent() ? STORED : IN_MEMORY});
         }
     }
 
