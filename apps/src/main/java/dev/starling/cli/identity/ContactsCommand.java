@@ -232,8 +232,13 @@ public final class ContactsCommand extends ActionsCommand {
                 console.note(advice);
             }
             LockoutGuard.checkContacts(this, console, before, before.without(stored));
-            boolean edited = replacePeerId(stored, before, console);
-            Contacts.remove(UserFolders.required(shell().environment()), stored);
+            boolean edited;
+            try {
+                edited = replacePeerId(stored, before, console);
+                Contacts.remove(UserFolders.required(shell().environment()), stored);
+            } catch (PeerException e) {
+                throw ProfileEdit.accessContinues(e, stored + " is not removed, and its access continues");
+            }
             if (edited) {
                 ProfileEdit.reloadUp(this, console);
             }

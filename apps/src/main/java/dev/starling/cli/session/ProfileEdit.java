@@ -33,7 +33,7 @@ public final class ProfileEdit {
         folders.whileLocked("config", () -> {
             TomlFile content = TomlFile.readOr(file, HEADER);
             edit.accept(content);
-            content.write(access);
+            content.writeEvenIfFull(access);
         });
         return file;
     }
@@ -46,7 +46,22 @@ public final class ProfileEdit {
         List<Setting> before = trial.settings();
         edit.accept(trial);
         LockoutGuard.checkSettings(command, console, before, trial.settings());
-        return edit(command, access, edit);
+        try {
+            return edit(command, access, edit);
+        } catch (PeerException e) {
+            throw accessContinues(e, "the earlier settings still apply, with all access that they grant");
+        }
+    }
+
+    /** Adds the consequence and the remedy to the failure of a change that would have withdrawn access. */
+    public static PeerException accessContinues(PeerException cause, String consequence) {
+        return cause.code() != PeerException.Code.STORAGE
+                ? cause
+                : new PeerException(
+                        cause.code(),
+                        cause.getMessage() + "; " + consequence
+                                + ". Repair that and run this command again; until then, end 'starling up' and 'starling expose' to cut the access",
+                        cause);
     }
 
     private static Path fileOf(CliCommand command) {

@@ -364,7 +364,7 @@ public final class Contacts {
             List<String> keys = keysIn(file, name);
             keys.stream().skip(1).forEach(file::remove);
             file.set(keys.isEmpty() ? checkedName(name) : keys.getFirst(), ticket.toString());
-            file.write(StagedFile.Access.DEFAULT);
+            file.writeEvenIfFull(StagedFile.Access.DEFAULT);
         });
     }
 

@@ -148,8 +148,13 @@ public record FleetFile(UserFolders folders) implements FleetState.Store {
 
     private static void writeTo(Path file, FleetState state) {
         Bytes encoded = state.encode();
+        byte[] content = Bytes.concat(headerOf(encoded), encoded).toArray();
         try {
-            StagedFile.replace(file, Bytes.concat(headerOf(encoded), encoded).toArray(), StagedFile.Access.OWNER_ONLY);
+            try {
+                StagedFile.replace(file, content, StagedFile.Access.OWNER_ONLY);
+            } catch (IOException e) {
+                FullDisk.replaceCopy(file, content, e);
+            }
         } catch (IOException e) {
             throw new PeerException(
                     PeerException.Code.STORAGE, "cannot write " + file + ": " + FileProblems.text(e), e);

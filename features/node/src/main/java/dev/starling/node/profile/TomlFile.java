@@ -242,8 +242,34 @@ public final class TomlFile {
         try {
             StagedFile.replaceTarget(file, text.getBytes(StandardCharsets.UTF_8), access);
         } catch (IOException e) {
-            throw problem("cannot write " + file + ": " + FileProblems.text(e));
+            throw writeProblem(file, e);
         }
+    }
+
+    /** Stores a change that may withdraw access. On a full disk it overwrites the file in place, unless the file needs stricter permissions. */
+    public void writeEvenIfFull(StagedFile.Access access) {
+        if (access == StagedFile.Access.DEFAULT) {
+            writeEvenIfFull(file, root.toToml());
+        } else {
+            write(access);
+        }
+    }
+
+    static void writeEvenIfFull(Path file, String text) {
+        byte[] content = text.getBytes(StandardCharsets.UTF_8);
+        try {
+            try {
+                StagedFile.replaceTarget(file, content, StagedFile.Access.DEFAULT);
+            } catch (IOException e) {
+                FullDisk.replaceLines(file, content, e);
+            }
+        } catch (IOException e) {
+            throw writeProblem(file, e);
+        }
+    }
+
+    private static PeerException writeProblem(Path file, IOException cause) {
+        return problem("cannot write " + file + ": " + FileProblems.text(cause));
     }
 
     /** Saves the current content beside the file, under the first unused name {@code NAME.N.bak}, and returns that path. */

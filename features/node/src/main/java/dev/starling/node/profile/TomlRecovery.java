@@ -1,6 +1,5 @@
 package dev.starling.node.profile;
 
-import dev.starling.net.disk.StagedFile;
 import dev.starling.peer.PeerException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -153,7 +152,7 @@ final class TomlRecovery {
         matching.reversed()
                 .forEach(statement ->
                         lines.subList(statement.from(), statement.to()).clear());
-        TomlFile.write(file, String.join("\n", lines), StagedFile.Access.DEFAULT);
+        TomlFile.writeEvenIfFull(file, String.join("\n", lines));
         return true;
     }
 
