@@ -208,6 +208,7 @@ public final class InitCommand extends CliCommand {
             throw folders.lostIdentity();
         }
         if (missing) {
+            folders.recordMissingIdentity();
             folders.create(folders.data());
             folders.whileLocked("identity", () -> {
                 boolean empty = isEmptyFile(key);

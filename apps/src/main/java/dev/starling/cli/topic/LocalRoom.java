@@ -6,6 +6,7 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.session.Admission;
 import dev.starling.cli.session.HostSession;
+import dev.starling.cli.session.HostSettings;
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
 import dev.starling.identity.Identity;
@@ -29,7 +30,8 @@ final class LocalRoom implements AutoCloseable {
     /** What the state folder holds of the open room of this name, if the private room is to start with that. */
     private byte @Nullable [] inherited;
 
-    LocalRoom(Shell shell, Console console, String name, Admission admission, @Nullable Path state, boolean ephemeral) {
+    LocalRoom(Shell shell, Console console, String name, Admission admission, HostSettings settings, boolean ephemeral) {
+        Path state = settings.state();
         this.name = name;
         this.admission = admission;
         this.state = state;
@@ -37,8 +39,10 @@ final class LocalRoom implements AutoCloseable {
         if (state != null && admission.isOwn()) {
             try (CommandEnvironment.State folder = shell.worlds().state(state, console::note);
                     World world = shell.worlds().open(console::note)) {
-                // A folder gets its key before any other content.
-                folder.identity();
+                if (!settings.hasKey()) {
+                    // A folder gets its key before any other content.
+                    folder.identity();
+                }
                 inherited = RoomCopies.predecessor(world, folder::store, name, secret(), console::note)
                         .orElse(null);
             }

@@ -37,7 +37,7 @@ final class RoomOptions {
                 console,
                 name,
                 secret.resolve(command, console, NameFolder.Kind.ROOM, name, settings.state()),
-                settings.state(),
+                settings,
                 ephemeral);
     }
 }

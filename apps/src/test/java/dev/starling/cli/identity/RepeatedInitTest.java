@@ -6,6 +6,7 @@ import dev.starling.cli.Cli;
 import dev.starling.cli.address.SeedAddressConverter;
 import dev.starling.cli.profile.SharedKey;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.identity.Identity;
 import dev.starling.node.profile.TomlFile;
 import dev.starling.peer.Addresses;
 import dev.starling.peer.bootstrap.ServiceDirectory;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -98,6 +100,25 @@ class RepeatedInitTest {
         assertThat(home.resolve("identity.key")).doesNotExist();
         assertThat(run("init", "--new-identity").out()).contains("created the identity");
         assertThat(run("init", "--new-identity").exitCode()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"contacts.toml", "up.applied", "bootstrap.d/peers", "running.d/identity.lock"})
+    void the_content_of_a_released_profile_shows_that_its_key_is_lost(String file) throws IOException {
+        Files.createDirectories(home.resolve(file).resolve("..").normalize());
+        Files.createFile(home.resolve(file));
+        for (String command : List.of("init", "id")) {
+            assertThat(run(command).err()).as(command).contains("is lost", "starling init --new-identity");
+        }
+        assertThat(run("init", "--new-identity").out()).contains("created the identity");
+    }
+
+    @Test
+    void a_contact_that_is_added_before_init_does_not_suggest_a_lost_key() {
+        assertThat(run("contacts", "add", "ann", Identity.generate(new SplittableRandom(1)).peerId().toString())
+                        .exitCode())
+                .isZero();
+        assertThat(run("init").out()).contains("created the identity");
     }
 
     @Test

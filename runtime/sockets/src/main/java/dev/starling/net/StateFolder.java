@@ -91,7 +91,7 @@ public final class StateFolder implements AutoCloseable {
     }
 
     /**
-     * Returns the peer's identity, and creates and stores one if the folder has never had one.
+     * Returns the peer's identity, and creates and stores one if no peer has used the folder yet.
      *
      * @throws PeerException with {@code STORAGE} if a new key cannot be stored, or if the stored key is missing, readable by
      *     other users, owned by another user or damaged; the message names the command that fixes it

@@ -251,12 +251,29 @@ class StateFolderTest {
     }
 
     @Test
-    void a_lost_key_is_refused_until_the_recorded_peer_id_is_removed() throws IOException {
+    void a_lost_key_is_refused_until_the_user_asks_for_a_new_one() throws IOException {
         Identity first = identity();
         Files.delete(path().resolve("identity"));
-        assertThat(refused()).hasMessageContainingAll(first.peerId().toString(), "rm " + path().resolve("peer-id"));
-        Files.delete(path().resolve("peer-id"));
+        assertThat(refused()).hasMessageContainingAll(first.peerId().toString(), "touch " + path().resolve("new-identity"));
+        Files.createFile(path().resolve("new-identity"));
         assertThat(identity()).isNotEqualTo(first);
+        Files.delete(path().resolve("identity"));
+        assertThat(refused()).hasMessageContaining("is missing");
+    }
+
+    @Test
+    void the_state_of_a_released_folder_shows_that_its_key_is_lost() throws IOException {
+        Files.createDirectories(path().resolve("shelves"));
+        assertThat(refused()).hasMessageContainingAll("is missing", "new-identity");
+    }
+
+    @Test
+    void a_new_folder_may_open_its_store_before_it_gets_its_key() throws IOException {
+        try (StateFolder folder = StateFolder.open(path())) {
+            folder.store();
+            Files.createDirectories(path().resolve("shelves"));
+            assertThat(folder.identity()).isNotNull();
+        }
     }
 
     @Test

@@ -15,6 +15,7 @@ import java.io.UncheckedIOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
@@ -128,6 +129,7 @@ final class GradualRemovalTest {
             assertThat(unchanged.awaitStored(DISK)).isTrue();
             // Closing the document would write a snapshot, which a killed process does not.
             Files.move(state.resolve("shelves"), Files.createDirectory(copy).resolve("shelves"));
+            Files.copy(state.resolve("identity"), copy.resolve("identity"), StandardCopyOption.COPY_ATTRIBUTES);
         }
         try (StateFolder folder = StateFolder.open(copy);
                 World world = RealWorld.open()) {

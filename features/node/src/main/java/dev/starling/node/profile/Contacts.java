@@ -345,6 +345,7 @@ public final class Contacts {
      * @throws PeerException with {@code STORAGE} if the name belongs to another peer and may not move
      */
     public static void add(UserFolders folders, String name, Ticket ticket, boolean replace) {
+        folders.recordMissingIdentity();
         change(folders, () -> {
             TomlFile file = TomlFile.readOr(folders.contactsFile(), HEADER);
             Contacts present = read(folders);

@@ -11,6 +11,7 @@ import dev.starling.platform.Platform;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -31,6 +32,9 @@ public record UserFolders(Path config, Path data) {
     public static final String HOME_VARIABLE = "STARLING_HOME";
 
     private static final String IDENTITY = "identity.key";
+
+    /** The content of {@code identity.id} in a profile that has never had a key. */
+    private static final String NO_IDENTITY = "none";
 
     /** Returns the folders, or empty if the environment names no home folder. */
     public static Optional<UserFolders> of(Map<String, String> environment) {
@@ -118,9 +122,39 @@ public record UserFolders(Path config, Path data) {
         return ProfileFiles.mayExist(identityFile()) || hadIdentity();
     }
 
-    /** Returns whether other files show that the profile has used a key. */
+    /** Returns whether other files show that the profile has used a key. A profile of an earlier release has no record of it. */
     public boolean hadIdentity() {
-        return Files.exists(peerIdFile()) || Files.exists(new FleetFile(this).path());
+        if (Files.exists(new FleetFile(this).path())) {
+            return true;
+        }
+        if (Files.exists(peerIdFile())) {
+            return !recordedIdentity().equals(Optional.of(NO_IDENTITY));
+        }
+        boolean initHasRun = Files.exists(running().resolve("identity.lock")) && Files.exists(configFile());
+        return initHasRun
+                || Stream.of(
+                                contactsFile(),
+                                data.resolve("up.applied"),
+                                data.resolve("bootstrap.d"),
+                                running().resolve("last-seen"))
+                        .anyMatch(Files::exists);
+    }
+
+    /** Notes that a profile has never had a key, if that is so, before it gets content that would suggest a lost one. */
+    public void recordMissingIdentity() {
+        if (hasIdentity() || Files.exists(peerIdFile())) {
+            return;
+        }
+        create(data);
+        try {
+            StagedFile.create(
+                    peerIdFile(), (NO_IDENTITY + "\n").getBytes(StandardCharsets.UTF_8), StagedFile.Access.OWNER_ONLY);
+        } catch (FileAlreadyExistsException concurrentCommand) {
+            // That command's record is at least as recent.
+        } catch (IOException e) {
+            throw new PeerException(
+                    PeerException.Code.STORAGE, "cannot write " + peerIdFile() + ": " + FileProblems.text(e), e);
+        }
     }
 
     private Path peerIdFile() {
@@ -154,7 +188,7 @@ public record UserFolders(Path config, Path data) {
                 PeerException.Code.STORAGE,
                 "the key " + identityFile() + " is lost, but other peers may know this machine"
                         + recordedIdentity()
-                                .filter(id -> id.matches("\\w{1,100}"))
+                                .filter(id -> id.matches("\\w{1,100}") && !id.equals(NO_IDENTITY))
                                 .map(id -> " as " + id)
                                 .orElse("")
                         + "; restore it from a backup, or run 'starling init --new-identity' and then pair or join again");

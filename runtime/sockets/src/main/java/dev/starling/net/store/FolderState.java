@@ -10,10 +10,12 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The implementation of {@code StateFolder}: the folder's lock, identity and store. Thread-safe. */
 public final class FolderState implements AutoCloseable {
+    private static final String PEERS = "peers";
     private static final String PACKETS = "packets";
     private static final String SHELVES = "shelves";
 
@@ -23,6 +25,8 @@ public final class FolderState implements AutoCloseable {
     private final ReentrantLock guard = new ReentrantLock();
     private @Nullable Identity identity;
     private @Nullable FolderStore store;
+    /** Whether the folder was without any state when this instance opened its store. */
+    private boolean beganEmpty;
     /** Whether a restoration has begun but not finished. Only the store's thread uses it. */
     private boolean restoring;
 
@@ -95,12 +99,14 @@ public final class FolderState implements AutoCloseable {
                             + advice(e),
                     e);
         }
-        if (stored.isEmpty() && recorded.isPresent()) {
+        boolean renewal = file.isRenewalRequested();
+        if (stored.isEmpty() && !renewal && (recorded.isPresent() || (!beganEmpty && hasState()))) {
             throw new PeerException(
                     PeerException.Code.STORAGE,
-                    "the secret key " + folder.root().resolve(IdentityFile.NAME) + " of the peer " + recorded.get()
-                            + " is missing; put a copy of it back, or, to become another peer, run: rm "
-                            + folder.root().resolve(IdentityFile.PEER_ID));
+                    "the secret key " + folder.root().resolve(IdentityFile.NAME)
+                            + recorded.map(id -> " of the peer " + id).orElse(" of the peer that has used this folder")
+                            + " is missing; put a copy of it back, or, to become another peer, run: "
+                            + file.renewalCommand());
         }
         Identity result = stored.orElseGet(() -> create(file));
         if (!recorded.equals(Optional.of(result.peerId().toString()))) {
@@ -109,7 +115,20 @@ public final class FolderState implements AutoCloseable {
                             + before + " to " + result.peerId() + "."));
             file.record(result);
         }
+        if (renewal) {
+            try {
+                file.endRenewal();
+            } catch (IOException readOnly) {
+                // The next start tries again.
+            }
+        }
         return result;
+    }
+
+    /** A folder of an earlier release has no record of its peer id, so only its other files show that a peer has used it. */
+    private boolean hasState() {
+        return Stream.of(PEERS, PeerStoreFile.NAME, PACKETS, SHELVES)
+                .anyMatch(name -> Files.exists(folder.root().resolve(name)));
     }
 
     private Identity create(IdentityFile file) {
@@ -141,6 +160,7 @@ public final class FolderState implements AutoCloseable {
                         PeerException.Code.STORAGE,
                         "the store of " + folder.root() + " is open already; each peer needs a folder of its own");
             }
+            beganEmpty |= identity == null && !hasState();
             DiskFolder packets = folder.resolve(PACKETS);
             StateWriter writer =
                     new StateWriter(folder, packets, settings, storeWarnings, () -> renewed(storeWarnings));

@@ -23,6 +23,10 @@ import java.util.Optional;
 final class IdentityFile {
     static final String NAME = "identity";
     static final String PEER_ID = "peer-id";
+
+    /** The file with which the user asks for a new key in place of a lost one. */
+    private static final String RENEWAL = "new-identity";
+
     private static final int BYTES_MAX = 4096;
 
     private final Path file;
@@ -52,8 +56,8 @@ final class IdentityFile {
                 throw new PeerException(
                         PeerException.Code.STORAGE,
                         "the secret key " + file + " is a link to " + Files.readSymbolicLink(file)
-                                + ", which does not exist; restore that file, or remove the link and the file "
-                                + PEER_ID + " beside it to create a new identity");
+                                + ", which does not exist; restore that file, or, to become another peer, run: rm " + file + "; "
+                                + renewalCommand());
             }
             return Optional.empty();
         } catch (FileSystemException e) {
@@ -74,7 +78,7 @@ final class IdentityFile {
                     PeerException.Code.STORAGE,
                     "the secret key " + file + " is damaged or is not a key: " + damaged.getMessage()
                             + "; put a copy of it back, or, to become another peer, run: mv " + file + " " + file
-                            + ".damaged; rm -f " + folder.root().resolve(PEER_ID),
+                            + ".damaged; " + renewalCommand(),
                     damaged);
         }
     }
@@ -86,6 +90,20 @@ final class IdentityFile {
         }
         return Optional.of(
                 new String(folder.read(PEER_ID, BYTES_MAX), StandardCharsets.US_ASCII).replaceAll("\\P{Alnum}", ""));
+    }
+
+    String renewalCommand() {
+        return "touch " + folder.root().resolve(RENEWAL);
+    }
+
+    boolean isRenewalRequested() {
+        return Files.exists(folder.root().resolve(RENEWAL));
+    }
+
+    /** A request counts once, or it would hide the next loss. */
+    void endRenewal() throws IOException {
+        folder.delete(RENEWAL);
+        FileSync.folder(folder.root());
     }
 
     /** Records the peer id of the stored key. */

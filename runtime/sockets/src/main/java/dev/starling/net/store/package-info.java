@@ -5,7 +5,8 @@
  *   NAME/                     mode 0700, used by one process at a time
  *     lock                    locked while in use; the OS releases it when the process ends
  *     identity                mode 0600, the private key; written once
- *     peer-id                 the peer id of that key, which shows that a missing key is lost
+ *     peer-id                 the peer id of that key, which shows that a missing key is lost, as the files below do
+ *     new-identity            created by the user, to get a new key in place of a lost one; removed at the next start
  *     peers                   known SRP peers and the join counter; replaced atomically
  *     book                    the libp2p peer store; replaced atomically
  *     packets/seg-00000001 …  the packet cache: a log of checksummed records, ≤ 6 × 4 MiB
