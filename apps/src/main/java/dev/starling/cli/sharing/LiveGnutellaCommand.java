@@ -1,7 +1,6 @@
 package dev.starling.cli.sharing;
 
 import dev.starling.cli.frame.CliCommand;
-import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
@@ -118,7 +117,7 @@ public final class LiveGnutellaCommand extends CliCommand {
                 shared.ifPresent(SharedFiles::close);
             }
         } catch (PeerException e) {
-            throw new CommandFailed(String.valueOf(e.getMessage()));
+            throw SharingOptions.failure(e);
         }
     }
 
@@ -163,7 +162,7 @@ public final class LiveGnutellaCommand extends CliCommand {
         private GnutellaClient member(World world, Position own, Multiaddr at, Optional<SharedFiles> shared) {
             return new GnutellaClient(
                     world,
-                    new GnutellaClient.Settings(own, at, first, options.firewalled, options.nearby),
+                    new GnutellaClient.Settings(own, at, first, options.firewalled, options.nearby, options.bypassProxy),
                     shared,
                     new SplittableRandom(new SecureRandom().nextLong()),
                     this);

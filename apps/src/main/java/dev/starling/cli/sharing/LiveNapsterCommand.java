@@ -113,7 +113,7 @@ public final class LiveNapsterCommand extends CliCommand {
         try (World world = shell().worlds().open(console::note)) {
             return server == null ? serve(world, stop, console) : join(server, world, stop, console);
         } catch (PeerException e) {
-            throw new CommandFailed(String.valueOf(e.getMessage()));
+            throw SharingOptions.failure(e);
         }
     }
 
@@ -141,7 +141,7 @@ public final class LiveNapsterCommand extends CliCommand {
         List<String> unshareable = new ArrayList<>();
         try (NapsterSession member = new NapsterSession(
                 world,
-                new NapsterPeer.Self(name, own, options.firewalled, options.nearby),
+                new NapsterPeer.Self(name, own, options.firewalled, options.nearby, options.bypassProxy),
                 to,
                 shared,
                 unshareable::add,

@@ -3,12 +3,15 @@ package dev.starling.cli.sharing;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Shell;
+import dev.starling.cli.profile.OptionTraits;
 import dev.starling.cli.transfer.Destination;
 import dev.starling.cli.transfer.WalkOptions;
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.hostname.HostAndPort;
 import dev.starling.hostname.HostNames;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.problems.Subcode;
 import dev.starling.text.Texts;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +51,10 @@ final class SharingOptions {
             description =
                     "Also connect to private addresses that may have come from the internet. Use it only if you trust all peers.")
     boolean nearby;
+
+    @OptionTraits({})
+    @Option(names = "--bypass-proxy", order = 15, description = "Contact peers directly although a SOCKS proxy is set.")
+    boolean bypassProxy;
 
     @Mixin
     final WalkOptions walk = new WalkOptions();
@@ -109,5 +116,10 @@ final class SharingOptions {
         if (search != null && search.isBlank()) {
             throw command.usage("--search is empty; specify one or more words of a file name");
         }
+    }
+
+    /** Converts a failure of the library, and adds the option that its remedy needs. */
+    static CommandFailed failure(PeerException cause) {
+        return new CommandFailed(cause.getMessage() + (Subcode.PROXY_BYPASSED.is(cause) ? " with --bypass-proxy" : ""));
     }
 }

@@ -6,16 +6,12 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.hostname.HostAndPort;
-import dev.starling.net.http.ProxySettings;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
-import dev.starling.peer.problems.Subcode;
-import dev.starling.platform.Variables;
 import dev.starling.programs.bittorrent.TorrentClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -164,9 +160,6 @@ public final class TorrentOptions {
      *     {@linkplain #bypassProxy bypass a SOCKS proxy}
      */
     public TorrentClient openClient(World world) {
-        if (!bypassesProxy && !world.isSimulated()) {
-            refuseIfProxied(Variables.ofProcess());
-        }
         TorrentClient client = listen(world).onNotice(noticeListener);
         if (dhtReadOnly) {
             client.makeDhtReadOnly();
@@ -186,16 +179,6 @@ public final class TorrentOptions {
         return this;
     }
 
-    static void refuseIfProxied(Map<String, String> environment) {
-        new ProxySettings(environment).socksVariable().ifPresent(variable -> {
-            throw Subcode.PROXY_BYPASSED.exception(
-                    PeerException.Code.UNSUPPORTED,
-                    variable
-                            + " names a SOCKS proxy, but torrent peers would be contacted directly and learn your address;"
-                            + " unset it, or accept that");
-        });
-    }
-
     private TorrentClient listen(World world) {
         if (port != null) {
             return listen(world, port);
@@ -208,6 +191,10 @@ public final class TorrentOptions {
     }
 
     private TorrentClient listen(World world, int at) {
-        return TorrentClient.open(world, Multiaddr.of(new Endpoint(host, at), "tcp"), dht ? config.withDht() : config);
+        Multiaddr listen = Multiaddr.of(new Endpoint(host, at), "tcp");
+        TorrentConfig chosen = dht ? config.withDht() : config;
+        return bypassesProxy
+                ? TorrentClient.openBypassingProxy(world, listen, chosen)
+                : TorrentClient.open(world, listen, chosen);
     }
 }

@@ -15,6 +15,7 @@ import dev.starling.overlayhost.transfer.FoundFile;
 import dev.starling.overlayhost.transfer.ServedFiles;
 import dev.starling.overlayhost.transfer.SharedFiles;
 import dev.starling.peer.World;
+import dev.starling.peer.runner.ProxyBypass;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -97,9 +98,15 @@ public final class GnutellaClient implements AutoCloseable {
      * @param first the bootstrap servents
      * @param firewalled whether the client accepts no inbound connections
      * @param nearby whether to dial private addresses from any source
+     * @param bypassProxy whether to run although the environment names a SOCKS proxy
      */
     public record Settings(
-            Position position, Multiaddr listen, List<Endpoint> first, boolean firewalled, boolean nearby) {}
+            Position position, Multiaddr listen, List<Endpoint> first, boolean firewalled, boolean nearby, boolean bypassProxy) {
+        /** Creates the settings of a client that refuses to bypass a proxy. */
+        public Settings(Position position, Multiaddr listen, List<Endpoint> first, boolean firewalled, boolean nearby) {
+            this(position, listen, first, firewalled, nearby, /* bypassProxy= */ false);
+        }
+    }
 
     private final Listener listener;
     private final SplittableRandom random;
@@ -111,7 +118,9 @@ public final class GnutellaClient implements AutoCloseable {
             World world, Settings settings, Optional<SharedFiles> shared, SplittableRandom random, Listener listener) {
         this.listener = listener;
         this.random = random;
-
+        if (!settings.bypassProxy) {
+            ProxyBypass.refuse(world, "Gnutella");
+        }
         servent = new Servent(
                 world,
                 0,

@@ -58,8 +58,14 @@ public final class NapsterPeer implements AutoCloseable {
      * @param listen the address for transfers
      * @param firewalled whether it accepts no connections and pushes its files instead
      * @param nearby whether to dial private addresses that the server supplies
+     * @param bypassProxy whether a {@link NapsterSession} runs although the environment names a SOCKS proxy
      */
-    public record Self(String nick, Multiaddr listen, boolean firewalled, boolean nearby) {}
+    public record Self(String nick, Multiaddr listen, boolean firewalled, boolean nearby, boolean bypassProxy) {
+        /** Creates the settings of a client that refuses to bypass a proxy. */
+        public Self(String nick, Multiaddr listen, boolean firewalled, boolean nearby) {
+            this(nick, listen, firewalled, nearby, /* bypassProxy= */ false);
+        }
+    }
 
     public final int number;
     public final LinkDriver links;

@@ -12,6 +12,7 @@ import dev.starling.overlayhost.transfer.FoundFile;
 import dev.starling.overlayhost.transfer.ServedFiles;
 import dev.starling.overlayhost.transfer.SharedFiles;
 import dev.starling.peer.World;
+import dev.starling.peer.runner.ProxyBypass;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -87,6 +88,9 @@ public final class NapsterSession implements AutoCloseable {
             Consumer<String> skipped,
             SplittableRandom random,
             Listener listener) {
+        if (!self.bypassProxy()) {
+            ProxyBypass.refuse(world, "Napster");
+        }
         this.world = world;
         this.listener = listener;
         List<NapsterMessage.Tune> tunes = shared.map(all -> all.tunes(skipped)).orElse(List.of());

@@ -20,6 +20,7 @@ import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.listen.DualStackListener;
 import dev.starling.peer.runner.HostLookup;
+import dev.starling.peer.runner.ProxyBypass;
 import dev.starling.peer.runner.RunnerLimitLog;
 import dev.starling.peer.runner.TimedDial;
 import dev.starling.transfer.Store;
@@ -106,9 +107,18 @@ public final class TorrentClient implements AutoCloseable {
      * Opens a client and binds its TCP and UDP port.
      *
      * @param listen the address, such as {@code /ip4/0.0.0.0/tcp/6881}; this wildcard includes IPv6
-     * @throws PeerException with CANNOT_BIND if the port is not available
+     * @throws PeerException with CANNOT_BIND if the port is not available, or UNSUPPORTED if the environment names a SOCKS proxy
      */
     public static TorrentClient open(World world, Multiaddr listen, TorrentConfig config) {
+        ProxyBypass.refuse(world, "torrent");
+        return openBypassingProxy(world, listen, config);
+    }
+
+    /**
+     * Opens a client like {@link #open}, even if the environment names a SOCKS proxy. Peers, UDP trackers and the DHT are contacted directly,
+     * and learn this machine's address.
+     */
+    public static TorrentClient openBypassingProxy(World world, Multiaddr listen, TorrentConfig config) {
         return new TorrentClient(world, listen, config);
     }
 

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Selects a proxy by the environment variables, as curl reads them. */
 public final class ProxySettings {
@@ -51,16 +50,6 @@ public final class ProxySettings {
         // curl's default port is 1080 for HTTP proxies too.
         boolean hasPort = text.matches(".*:[0-9]+(/[^@]*)?");
         return Optional.of(hasPort ? proxy : new HttpUrl(proxy.scheme(), proxy.credentials(), proxy.host(), 1080, "/"));
-    }
-
-    /** Returns the name of a variable that sets a SOCKS proxy, unless every host is exempt. */
-    public Optional<String> socksVariable() {
-        return Stream.concat(FOR_HTTPS.stream(), FOR_HTTP.stream())
-                .filter(name -> value(name).toLowerCase(Locale.ROOT).startsWith("socks"))
-                .filter(name -> !firstSet(List.of("no_proxy", "NO_PROXY"))
-                        .map(this::value)
-                        .equals(Optional.of("*")))
-                .findFirst();
     }
 
     private String value(String variable) {
