@@ -8,7 +8,7 @@ def run_and_test_a_host(network: Network) -> None:
     laptop = network.home('laptop')
     laptop.start('--echo --perf').prints('listens')
     laptop.run('starling ping').prints('5 of 5 answered')
-    laptop.run('starling identify').prints(r'"agent":"starling/\d[^/"]+/[0-9a-f]{12}')
+    laptop.run('starling identify').prints(r'"agent":"starling/\d[^/"]+"')
     laptop.run('starling perf').prints('/s')
     laptop.run('starling call').prints('^hello$')
 

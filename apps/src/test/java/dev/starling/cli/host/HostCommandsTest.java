@@ -184,8 +184,7 @@ class HostCommandsTest {
                 .containsEntry("record", true)
                 .containsEntry("recordVerified", true);
         assertThat((String) line.get("agent"))
-                .startsWith("starling/" + BuildInfo.load().version())
-                .endsWith(BuildInfo.load().commit())
+                .isEqualTo("starling/" + BuildInfo.load().version())
                 .doesNotContain("unknown", "$");
         assertThat((List<?>) line.get("protocols"))
                 .hasToString(

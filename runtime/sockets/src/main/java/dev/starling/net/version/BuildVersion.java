@@ -35,8 +35,8 @@ public record BuildVersion(String version, String commit) {
                 properties.getProperty("commit", "").strip());
     }
 
-    /** Returns the agent version for the identify protocol. As with Kubo, slashes separate the name, the version and the commit. */
+    /** Returns the agent version for the identify protocol. Any peer can read it, so it does not name the commit. */
     public String agentVersion() {
-        return "starling/" + version + (commit.isEmpty() ? "" : "/" + commit);
+        return "starling/" + version;
     }
 }
