@@ -26,12 +26,18 @@ def homes_with_profiles(network: Network, *names: str, seed: str = 'seed.example
     return machines
 
 
+def enter_code(command: Terminal, code: str) -> Terminal:
+    """Types a code at a command's prompt, and requires that the command succeeds."""
+    command.prints('code:')
+    return command.type(code).exits()
+
+
 def paired_homes(network: Network) -> list[Machine]:
     """Returns a desktop and a laptop that have a seed and are each other's contacts."""
     start_seed(network)
     desktop, laptop = homes_with_profiles(network, 'desktop', 'laptop')
     pair = desktop.start_shell('starling pair laptop')
-    laptop.shell(f'starling pair desktop {pair.prints(CODE)}')
+    enter_code(laptop.start_shell('starling pair desktop -'), pair.prints(CODE))
     pair.exits()
     return [desktop, laptop]
 

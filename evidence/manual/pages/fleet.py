@@ -1,13 +1,12 @@
 from machine import Machine
 from network import Network
-from premises import CODE, REACHABLE, SEED_READY, homes_with_profiles, log_in, start_seed, start_ssh_server
+from premises import CODE, REACHABLE, SEED_READY, enter_code, homes_with_profiles, log_in, start_seed, start_ssh_server
 
 
-def _create_fleet(network: Network, desktop: Machine, laptop: Machine) -> None:
+def _create_fleet(desktop: Machine, laptop: Machine) -> None:
     desktop.run('fleet create').shows('fleet.key')
     add = desktop.start('fleet add laptop')
-    network.placeholders['7-crossover-clockwork'] = add.shows(CODE)
-    laptop.run('fleet join 7-')
+    enter_code(laptop.start('starling fleet join'), add.shows(CODE))
     add.exits()
 
 
@@ -15,7 +14,7 @@ def grant_access_and_remove_a_machine(network: Network) -> None:
     start_seed(network)
     desktop, laptop = homes_with_profiles(network, 'desktop', 'laptop')
     start_ssh_server(desktop, laptop)
-    _create_fleet(network, desktop, laptop)
+    _create_fleet(desktop, laptop)
     for machine in (desktop, laptop):
         machine.start('starling up').prints(REACHABLE)
     laptop.run('starling fleet list').prints('desktop')
@@ -37,7 +36,7 @@ def grant_access_and_remove_a_machine(network: Network) -> None:
 def use_a_member_as_the_seed(network: Network) -> None:
     seed = start_seed(network)
     desktop, laptop = homes_with_profiles(network, 'desktop', 'laptop')
-    _create_fleet(network, desktop, laptop)
+    _create_fleet(desktop, laptop)
     server = network.server()
     add = desktop.start_shell('starling fleet add server')
     server.shell(f'starling init seed.example.org && starling fleet join {add.prints(CODE)}')
@@ -55,7 +54,7 @@ def use_a_member_as_the_seed(network: Network) -> None:
 def replace_the_machine_with_the_key(network: Network) -> None:
     start_seed(network)
     desktop, laptop = homes_with_profiles(network, 'desktop', 'laptop')
-    _create_fleet(network, desktop, laptop)
+    _create_fleet(desktop, laptop)
     laptop.start('starling up').prints(REACHABLE)
     spare = network.home('spare')
     spare.write('fleet.key', desktop.read('.local/share/starling/fleet.key'))
@@ -77,8 +76,7 @@ def replace_the_fleet_after_a_theft_of_its_key(network: Network) -> None:
     spare.run('fleet leave')
     spare.run('fleet create')
     add = spare.start('fleet add laptop')
-    network.placeholders['7-crossover-clockwork'] = add.shows(CODE)
-    laptop.run('join --force').prints('joined the fleet as laptop')
+    enter_code(laptop.start('join --force'), add.shows(CODE)).prints('joined the fleet as laptop')
     add.exits()
 
 
@@ -89,7 +87,7 @@ def use_a_seed_on_port_443(network: Network) -> None:
     desktop, laptop = network.home('desktop'), network.home('laptop')
     for machine in (desktop, laptop):
         machine.run('init seed.example.org:443')
-    _create_fleet(network, desktop, laptop)
+    _create_fleet(desktop, laptop)
 
 
 def restart_after_an_upgrade(network: Network) -> None:

@@ -1,7 +1,7 @@
 import json
 
 from network import Network
-from premises import CID, CODE, REACHABLE, SEED_READY, log_in, start_ssh_server, start_web_server
+from premises import CID, CODE, REACHABLE, SEED_READY, enter_code, log_in, start_ssh_server, start_web_server
 from waiting import expect
 
 
@@ -23,9 +23,9 @@ def connect_machines_through_the_public_network(network: Network) -> None:
     desktop.run('starling init')
     desktop.run('fleet create')
     add = desktop.start('fleet add')
-    network.placeholders['CODE'] = add.shows(CODE)
+    code = add.shows(CODE)
     laptop.run('starling init')
-    laptop.run('fleet join')
+    enter_code(laptop.start('fleet join'), code)
     add.exits()
     desktop.run('expose 22')
     desktop.run('service install')

@@ -1,5 +1,5 @@
 from network import Network
-from premises import CODE, REACHABLE, homes_with_profiles, log_in, paired_homes, start_seed, start_ssh_server, start_web_server
+from premises import CODE, REACHABLE, enter_code, homes_with_profiles, log_in, paired_homes, start_seed, start_ssh_server, start_web_server
 from waiting import expect
 
 TICKET = r'starling[a-z2-7]{40,}'
@@ -11,8 +11,7 @@ def pair_and_use_ssh(network: Network) -> None:
     for machine in (desktop, laptop):
         machine.run('starling init').prints('created the identity')
     pair = desktop.start('pair laptop')
-    network.placeholders['7-crossover-clockwork'] = pair.shows(CODE)
-    laptop.run('pair desktop')
+    enter_code(laptop.start('pair desktop'), pair.shows(CODE))
     pair.exits()
 
     start_ssh_server(desktop, laptop)

@@ -1,5 +1,5 @@
 from network import Network
-from premises import CODE, PEER_ID, REACHABLE, SEED_READY, log_in, start_ssh_server
+from premises import CODE, PEER_ID, REACHABLE, SEED_READY, enter_code, log_in, start_ssh_server
 
 
 def ann_and_ben_reach_each_other(network: Network) -> None:
@@ -19,8 +19,7 @@ def ann_and_ben_reach_each_other(network: Network) -> None:
     host.interrupt()
 
     pair = ann.start('starling pair')
-    network.placeholders['CODE'] = pair.prints(CODE)
-    ben.run('starling pair').prints('paired: ann')
+    enter_code(ben.start('starling pair'), pair.prints(CODE)).prints('paired: ann')
     pair.exits().prints('paired: ben')
     for user in (ann, ben):
         user.start('starling up').prints(REACHABLE)

@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         header = "Exchange tickets with another machine, using a short one-time code.",
         description = {
-            "Run it without CODE on one machine, and with the printed code on the other. Each then has the other as a"
+            "Run it without CODE on one machine, and with - on the other, where you then enter the printed code. Each then has the other as a"
                     + " contact. The first to enter the code becomes the contact, so pass it on privately.",
             "",
             "With --json {\"event\":\"code\",\"code\"} on the first machine, and {\"event\":\"paired\",\"name\",\"peerId\","
@@ -44,7 +44,7 @@ public final class PairCommand extends CliCommand {
             arity = "0..*",
             paramLabel = "CODE",
             description =
-                    "The code that 'starling pair' printed on the other machine, or - to prompt for it. Without it, a new code is created and printed.")
+                    "Give - to enter the code that 'starling pair' printed on the other machine; an argument shows in the process list. Without it, a new code is created and printed.")
     private List<String> code = new ArrayList<>();
 
     @Option(
@@ -76,8 +76,7 @@ public final class PairCommand extends CliCommand {
     @Override
     public int run(Console console) {
         if (name != null && Code.isValid(name)) {
-            throw usage("missing argument NAME: put your name for the other machine first, as in starling pair desktop "
-                    + name);
+            throw usage("missing argument NAME: put your name for the other machine first, as in starling pair desktop -");
         }
         String contact = ContactsCommand.name(name, this);
         Optional<Code> given = CodeOptions.parse(code, this);
