@@ -132,7 +132,7 @@ public final class CreateTorrentCommand extends CliCommand {
                 console.note("left out: " + omissions.getLast());
             }
             reportLosses(given.contents().listing(), console);
-            OmissionReport report = new OmissionReport(allowOmissions ? List.of() : omissions);
+            OmissionReport report = new OmissionReport(omissions, allowOmissions);
             Path file = output == null ? Path.of(made.name() + ".torrent") : output;
             StagedFile.create(file, made.encode(), StagedFile.Access.DEFAULT);
             console.result(

@@ -14,7 +14,7 @@ import dev.starling.transfer.Contents;
 import dev.starling.transfer.Listing;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /** {@code starling send --to CONTACT}. */
 final class ContactSend implements Delivery.Listener {
@@ -25,8 +25,9 @@ final class ContactSend implements Delivery.Listener {
     private final ContactTarget to;
     private final FileAccess.Offer offer;
     private final Listing listing;
-    private final Function<List<String>, OmissionReport> reporter;
-    private volatile OmissionReport report = new OmissionReport(List.of());
+    /** Builds the report from the accepted omissions and the others. */
+    private final BiFunction<List<String>, List<String>, OmissionReport> reporter;
+    private volatile OmissionReport report;
 
     /** Set before the session closes, whose end must not be reported as the contact's absence. */
     private volatile boolean ending;
@@ -36,13 +37,14 @@ final class ContactSend implements Delivery.Listener {
             Console console,
             ContactTarget to,
             FileAccess.Offer offer,
-            Function<List<String>, OmissionReport> reporter) {
+            BiFunction<List<String>, List<String>, OmissionReport> reporter) {
         this.reporter = reporter;
         this.command = command;
         this.console = console;
         this.to = to;
         this.offer = offer;
         listing = offer.contents().listing();
+        report = reporter.apply(offer.contents().acceptedOmissions(), List.of());
     }
 
     void run(HostSettings settings, boolean quiet) {
@@ -73,7 +75,7 @@ final class ContactSend implements Delivery.Listener {
 
     @Override
     public void omitted(List<String> entries) {
-        report = reporter.apply(entries);
+        report = reporter.apply(offer.contents().acceptedOmissions(), entries);
     }
 
     @Override

@@ -118,7 +118,7 @@ final class PageOptions {
             }
         }
         Listing listing = contents == null ? null : contents.listing();
-        OmissionReport report = new OmissionReport(contents == null ? List.of() : contents.omissions());
+        OmissionReport report = contents == null ? new OmissionReport(List.of()) : OmissionReport.of(contents);
         console.result(
                 () -> {
                     JsonLine line = report.addTo(JsonLine.event("sent").with("receivers", people));

@@ -34,6 +34,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -266,8 +267,9 @@ public final class SendCommand extends CliCommand {
         return Code.at(String.valueOf(1 + (random[0] & 7)), Arrays.copyOfRange(random, 1, random.length));
     }
 
-    private OmissionReport report(List<String> omissions) {
-        return new OmissionReport(allowOmissions ? List.of() : omissions);
+    private OmissionReport report(List<String> accepted, List<String> others) {
+        return new OmissionReport(
+                Stream.concat(accepted.stream(), others.stream()).distinct().toList(), allowOmissions);
     }
 
     /** Lists the files, and prints what is left out. The receiver is chosen, so it gets the hidden entries too. */
@@ -351,7 +353,7 @@ public final class SendCommand extends CliCommand {
             }
         }
         String sent = name;
-        OmissionReport report = report(sending.omissions());
+        OmissionReport report = report(sending.acceptedOmissions(), sending.omissions());
         console.result(
                 () -> report.addTo(json(given, session)),
                 () -> sent + " has arrived" + (receivers == 1 ? "" : " at all " + receivers) + report.suffix());

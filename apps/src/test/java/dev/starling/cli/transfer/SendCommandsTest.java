@@ -132,6 +132,14 @@ class SendCommandsTest {
     }
 
     @Test
+    @Tag("system")
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Symbolic links need a privilege on Windows.")
+    void the_summary_names_an_accepted_omission() throws IOException, InterruptedException {
+        assertThat(sendWithLinks("--allow-omissions").getFirst().out())
+                .contains("\"ok\":true,\"omitted\":[\"out (a link that leads out of the folder)\"]");
+    }
+
+    @Test
     void the_json_field_way_keeps_its_released_values() {
         assertThat(GetCommand.jsonWay("directly")).isEqualTo("directly");
         assertThat(GetCommand.jsonWay("through a relay")).isEqualTo("by way of a relay");

@@ -1,7 +1,9 @@
 package dev.starling.transfer;
 
 import dev.starling.core.Bytes;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** A view of contents whose owner accepts that entries are left out. */
 record AcceptedOmissions(Contents all) implements Contents {
@@ -13,6 +15,11 @@ record AcceptedOmissions(Contents all) implements Contents {
     @Override
     public int folderMode() {
         return all.folderMode();
+    }
+
+    @Override
+    public List<String> acceptedOmissions() {
+        return Stream.concat(all.acceptedOmissions().stream(), all.omissions().stream()).toList();
     }
 
     @Override

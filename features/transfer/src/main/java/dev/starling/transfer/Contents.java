@@ -26,6 +26,11 @@ public interface Contents extends AutoCloseable {
         return List.of();
     }
 
+    /** Describes the omissions that the caller has {@linkplain #acceptOmissions accepted}, which fail no transfer. */
+    default List<String> acceptedOmissions() {
+        return List.of();
+    }
+
     /** Returns a view that has no omissions, because the caller accepts them. Closing either closes both. */
     default Contents acceptOmissions() {
         return new AcceptedOmissions(this);

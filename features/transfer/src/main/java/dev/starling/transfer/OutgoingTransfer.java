@@ -285,6 +285,11 @@ public class OutgoingTransfer implements AutoCloseable {
         return pieceSender == null ? List.of() : pieceSender.omissions();
     }
 
+    /** Describes the entries that a receiver's copy lacks and that the caller has {@linkplain Contents#acceptOmissions accepted}, without blocking. */
+    public List<String> acceptedOmissions() {
+        return pieceSender == null ? List.of() : pieceSender.acceptedOmissions();
+    }
+
     /**
      * Returns the current progress without blocking. With several receivers, it describes the one that has received the
      * least.

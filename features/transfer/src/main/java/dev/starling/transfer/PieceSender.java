@@ -37,6 +37,7 @@ final class PieceSender {
     private final Map<Integer, byte[]> pieceHashCache = new ConcurrentHashMap<>();
     /** What the contents lack, and what a receiver could not get. */
     private final Set<String> omissions = Collections.synchronizedSet(new LinkedHashSet<>());
+    private final Set<String> accepted = Collections.synchronizedSet(new LinkedHashSet<>());
 
     /**
      * Creates the sender.
@@ -49,11 +50,22 @@ final class PieceSender {
         this.id = id;
         listing = contents.listing();
         omissions.addAll(contents.omissions());
+        accepted.addAll(contents.acceptedOmissions());
         scheduler = new PieceScheduler(runtime, listing.pieces(), receivers);
     }
 
     void omit(List<String> entries) {
         omissions.addAll(entries);
+    }
+
+    /** Adds the omissions of the view that a receiver has got. */
+    void omit(Contents sent) {
+        omissions.addAll(sent.omissions());
+        accepted.addAll(sent.acceptedOmissions());
+    }
+
+    List<String> acceptedOmissions() {
+        return List.copyOf(accepted);
     }
 
     List<String> omissions() {

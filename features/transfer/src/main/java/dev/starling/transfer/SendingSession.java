@@ -196,7 +196,7 @@ final class SendingSession implements AutoCloseable {
                 pipe = found;
                 try {
                     toWormhole(found, plain, zip);
-                    Objects.requireNonNull(pieceSender).omit(plain.omissions());
+                    Objects.requireNonNull(pieceSender).omit(plain);
                 } catch (RuntimeException failed) {
                     found.abort();
                     throw failed;
