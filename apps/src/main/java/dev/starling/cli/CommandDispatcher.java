@@ -18,6 +18,7 @@ import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.profile.Configuration;
 import dev.starling.display.SettingHint;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.http.UrlText;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
@@ -206,7 +207,8 @@ final class CommandDispatcher {
         CommandLine line = e.getCommandLine();
         String name = line.getCommandSpec().qualifiedName();
         String message = ParserMessages.of(e, arguments);
-        String problem = message + ConfigurationLoader.origins(message, configuration.applied());
+        String problem =
+                UrlText.redactQueriesIn(message + ConfigurationLoader.origins(message, configuration.applied()));
         Console.write(shell, TerminalText.inline(name + ": " + problem) + "\nTry '" + name + " --help'.\n");
         printJsonError(problem);
         return ExitCode.USAGE;

@@ -23,4 +23,18 @@ class ParserMessagesTest {
         assertThat(result.exitCode()).isEqualTo(2);
         assertThat(result.err()).contains(message);
     }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            testbed --otlp ftp://example.org/?key=hunter2
+            torrent create pom.xml --tracker ftp://example.org/announce?passkey=hunter2
+            pair laptop --relay-url ftp://example.org/v1?key=hunter2
+            ipfs get https://example.org/page?key=hunter2
+            status https://example.org/?key=hunter2
+            """)
+    void a_usage_error_hides_the_query_of_a_url(String line) {
+        Cli.Result result = Cli.run(line.split(" "));
+        assertThat(result.exitCode()).isEqualTo(2);
+        assertThat(result.err()).contains("example.org").doesNotContain("hunter2");
+    }
 }

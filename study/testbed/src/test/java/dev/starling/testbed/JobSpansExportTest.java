@@ -1,10 +1,13 @@
 package dev.starling.testbed;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import dev.starling.core.SpanRecord;
 import dev.starling.net.RealWorld;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
 import dev.starling.testbed.MainJob.Settings;
 import dev.starling.testbed.MainJob.Transport;
@@ -14,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -110,6 +114,23 @@ final class JobSpansExportTest {
                 .filteredOn(span -> span.name().equals("PING"))
                 .extracting(SpanRecord::failed, span -> span.attributes().getOrDefault("error", ""))
                 .containsExactly(tuple(false, ""), tuple(true, "no answer"));
+    }
+
+    @Test
+    void a_ping_that_throws_has_a_failed_span() {
+        List<SpanRecord> spans = new ArrayList<>();
+        SpanSink sink = spans::add;
+        try (World world = MainJob.simulatedWorld(1);
+                JobTraces traces = JobTraces.of(world, 1, 1, List.of(sink))) {
+            Peer peer = world.peer(_ -> {});
+            Pinger pinger = new Pinger(world, peer, peer.joinOpenGroup("pings"), Optional.of(traces));
+            peer.close();
+            assertThatThrownBy(() -> pinger.ping(peer.srpId(), Duration.ofSeconds(1)))
+                    .isInstanceOf(PeerException.class);
+            traces.finish();
+        }
+
+        assertThat(spans).filteredOn(span -> span.name().equals("PING")).singleElement().matches(SpanRecord::failed);
     }
 
     @Test

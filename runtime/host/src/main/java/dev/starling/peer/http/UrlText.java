@@ -14,6 +14,7 @@ public final class UrlText {
             Pattern.compile("(?s)([A-Za-z][A-Za-z0-9+.-]*://)(?:([^/?#]*)@)?([^/?#]*)([^#]*).*");
 
     private static final Pattern PASSWORD = Pattern.compile("(://[^/?#:]*:)[^/?#]*@");
+    private static final Pattern QUERY = Pattern.compile("(://[^\\s\"?]*\\?)[^\\s\"]+");
     private static final String SAFE_PUNCTUATION = "-._~!$&'()*+,;=:/?";
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
@@ -51,6 +52,11 @@ public final class UrlText {
     /** Like {@link #redact}, and also replaces the query and the fragment, which may hold a token. */
     public static String redactQuery(String text) {
         return redact(text).replaceFirst("(?s)([?#]).+", "$1***");
+    }
+
+    /** Replaces the query of each URL in a text. */
+    public static String redactQueriesIn(String text) {
+        return QUERY.matcher(text).replaceAll("$1***");
     }
 
     private static String escape(String text, String alsoSafe) {
