@@ -51,7 +51,8 @@ final class JoinFleetCommand extends CliCommand {
     @Parameters(
             arity = "0..*",
             paramLabel = "CODE",
-            description = "The code that the machine with the fleet key has printed. Default: read it from the terminal or stdin, outside the process list.")
+            description =
+                    "The code that the machine with the fleet key has printed. Default: read it from the terminal or stdin, outside the process list.")
     private List<String> code = new ArrayList<>();
 
     @Option(

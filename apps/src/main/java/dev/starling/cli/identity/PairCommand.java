@@ -76,7 +76,8 @@ public final class PairCommand extends CliCommand {
     @Override
     public int run(Console console) {
         if (name != null && Code.isValid(name)) {
-            throw usage("missing argument NAME: put your name for the other machine first, as in starling pair desktop -");
+            throw usage(
+                    "missing argument NAME: put your name for the other machine first, as in starling pair desktop -");
         }
         String contact = ContactsCommand.name(name, this);
         Optional<Code> given = CodeOptions.parse(code, this);

@@ -96,7 +96,8 @@ final class RemoveMachineCommand extends CliCommand {
         String self = state.nameOf(key.self());
         RemovalProgress progress =
                 awaitConfirmations(signed, machine.id(), storageProblem.isEmpty() ? List.of() : List.of(self), console);
-        List<String> confirmed = new ArrayList<>(signed.members().stream().map(Member::name).sorted().toList());
+        List<String> confirmed = new ArrayList<>(
+                signed.members().stream().map(Member::name).sorted().toList());
         progress.unconfirmed().forEach(confirmed::remove);
         console.result(
                 () -> Notices.removal(machine, progress.unconfirmed())

@@ -162,7 +162,8 @@ public final class LiveGnutellaCommand extends CliCommand {
         private GnutellaClient member(World world, Position own, Multiaddr at, Optional<SharedFiles> shared) {
             return new GnutellaClient(
                     world,
-                    new GnutellaClient.Settings(own, at, first, options.firewalled, options.nearby, options.bypassProxy),
+                    new GnutellaClient.Settings(
+                            own, at, first, options.firewalled, options.nearby, options.bypassProxy),
                     shared,
                     new SplittableRandom(new SecureRandom().nextLong()),
                     this);

@@ -30,7 +30,8 @@ final class LocalRoom implements AutoCloseable {
     /** What the state folder holds of the open room of this name, if the private room is to start with that. */
     private byte @Nullable [] inherited;
 
-    LocalRoom(Shell shell, Console console, String name, Admission admission, HostSettings settings, boolean ephemeral) {
+    LocalRoom(
+            Shell shell, Console console, String name, Admission admission, HostSettings settings, boolean ephemeral) {
         Path state = settings.state();
         this.name = name;
         this.admission = admission;

@@ -27,6 +27,7 @@ final class ContactSend implements Delivery.Listener {
     private final Listing listing;
     /** Builds the report from the accepted omissions and the others. */
     private final BiFunction<List<String>, List<String>, OmissionReport> reporter;
+
     private volatile OmissionReport report;
 
     /** Set before the session closes, whose end must not be reported as the contact's absence. */

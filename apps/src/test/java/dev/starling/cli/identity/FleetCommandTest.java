@@ -122,7 +122,8 @@ final class FleetCommandTest {
     @Tag("system")
     void a_removal_that_only_this_machine_has_says_so_and_fails() {
         Identity key = KeyFile.read(fleet.keyPath(), false);
-        Ticket nas = Ticket.parse(Identity.generate(new SplittableRandom(2)).peerId().toString());
+        Ticket nas =
+                Ticket.parse(Identity.generate(new SplittableRandom(2)).peerId().toString());
         fleet.update(state -> state.add(key, "laptop", otherMachine()).add(key, "nas", nas));
 
         Cli.Result text = call("fleet remove laptop --timeout 2s");

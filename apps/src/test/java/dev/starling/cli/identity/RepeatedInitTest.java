@@ -115,7 +115,13 @@ class RepeatedInitTest {
 
     @Test
     void a_contact_that_is_added_before_init_does_not_suggest_a_lost_key() {
-        assertThat(run("contacts", "add", "ann", Identity.generate(new SplittableRandom(1)).peerId().toString())
+        assertThat(run(
+                                "contacts",
+                                "add",
+                                "ann",
+                                Identity.generate(new SplittableRandom(1))
+                                        .peerId()
+                                        .toString())
                         .exitCode())
                 .isZero();
         assertThat(run("init").out()).contains("created the identity");

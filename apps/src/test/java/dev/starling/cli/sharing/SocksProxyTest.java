@@ -52,7 +52,8 @@ final class SocksProxyTest {
         try (RealWorld world = RealWorld.open()) {
             assertThatThrownBy(() -> TorrentClient.open(world, listen, TorrentConfig.DEFAULT))
                     .hasMessageContaining("names a SOCKS proxy");
-            TorrentClient.openBypassingProxy(world, listen, TorrentConfig.DEFAULT).close();
+            TorrentClient.openBypassingProxy(world, listen, TorrentConfig.DEFAULT)
+                    .close();
         }
     }
 }

@@ -19,7 +19,8 @@ record AcceptedOmissions(Contents all) implements Contents {
 
     @Override
     public List<String> acceptedOmissions() {
-        return Stream.concat(all.acceptedOmissions().stream(), all.omissions().stream()).toList();
+        return Stream.concat(all.acceptedOmissions().stream(), all.omissions().stream())
+                .toList();
     }
 
     @Override

@@ -37,6 +37,7 @@ final class PieceSender {
     private final Map<Integer, byte[]> pieceHashCache = new ConcurrentHashMap<>();
     /** What the contents lack, and what a receiver could not get. */
     private final Set<String> omissions = Collections.synchronizedSet(new LinkedHashSet<>());
+
     private final Set<String> accepted = Collections.synchronizedSet(new LinkedHashSet<>());
 
     /**

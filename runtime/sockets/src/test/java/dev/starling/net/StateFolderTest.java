@@ -254,7 +254,8 @@ class StateFolderTest {
     void a_lost_key_is_refused_until_the_user_asks_for_a_new_one() throws IOException {
         Identity first = identity();
         Files.delete(path().resolve("identity"));
-        assertThat(refused()).hasMessageContainingAll(first.peerId().toString(), "touch " + path().resolve("new-identity"));
+        assertThat(refused())
+                .hasMessageContainingAll(first.peerId().toString(), "touch " + path().resolve("new-identity"));
         Files.createFile(path().resolve("new-identity"));
         assertThat(identity()).isNotEqualTo(first);
         Files.delete(path().resolve("identity"));

@@ -130,7 +130,10 @@ final class JobSpansExportTest {
             traces.finish();
         }
 
-        assertThat(spans).filteredOn(span -> span.name().equals("PING")).singleElement().matches(SpanRecord::failed);
+        assertThat(spans)
+                .filteredOn(span -> span.name().equals("PING"))
+                .singleElement()
+                .matches(SpanRecord::failed);
     }
 
     @Test

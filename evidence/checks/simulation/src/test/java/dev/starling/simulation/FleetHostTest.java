@@ -245,7 +245,8 @@ final class FleetHostTest {
         world.run(ofSeconds(2));
         world.crash(desktop.peer);
         meanwhile.run();
-        IpAddress slow = seed.peer().addresses().getFirst().endpoint().orElseThrow().ip();
+        IpAddress slow =
+                seed.peer().addresses().getFirst().endpoint().orElseThrow().ip();
         IpAddress to = nas.peer.addresses().getFirst().endpoint().orElseThrow().ip();
         Instant back = world.clock().instant().plus(outage);
         world.simulator()
@@ -515,7 +516,8 @@ final class FleetHostTest {
         desktop.host.spreadRemoval(signed, nas.peer.peerId());
         world.run(ofSeconds(3));
         assertThat(laptop.state.revoked()).containsExactly(nas.peer.peerId());
-        assertThat(desktop.host.spreadRemoval(signed, nas.peer.peerId()).unconfirmed()).containsExactly("desktop");
+        assertThat(desktop.host.spreadRemoval(signed, nas.peer.peerId()).unconfirmed())
+                .containsExactly("desktop");
         assertThat(desktop.service.problem().orElseThrow()).contains("disk is full");
 
         desktop.diskFull = false;
@@ -528,7 +530,8 @@ final class FleetHostTest {
         Membership signed = withoutNas();
         desktop.host.spreadRemoval(signed, nas.peer.peerId());
         world.run(ofSeconds(3));
-        assertThat(desktop.host.spreadRemoval(signed, nas.peer.peerId()).seeds()).isEmpty();
+        assertThat(desktop.host.spreadRemoval(signed, nas.peer.peerId()).seeds())
+                .isEmpty();
 
         Seed durable = Seed.start(world, options -> options.peer(peer -> peer.store(new MemoryStore())));
         world.crash(desktop.peer);
@@ -536,7 +539,8 @@ final class FleetHostTest {
         again.state = desktop.state;
         world.run(ofSeconds(5));
         assertThat(again.host.spreadRemoval(signed, nas.peer.peerId()).seeds()).hasSize(1);
-        assertThat(again.host.spreadRemoval(signed, laptop.peer.peerId()).seeds()).isEmpty();
+        assertThat(again.host.spreadRemoval(signed, laptop.peer.peerId()).seeds())
+                .isEmpty();
     }
 
     @Test

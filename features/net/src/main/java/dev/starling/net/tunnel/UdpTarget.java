@@ -324,7 +324,8 @@ final class UdpTarget implements Subscription {
                 }
                 byte[] packet = new UdpPacket(UdpPacket.Type.RESPONSE, session.id, "", buffer.flip()).encode();
                 int bytes = buffer.remaining();
-                if (!tunnels.defer(session.caller.remote(), bytes, () -> respondIfAllowed(session.caller, packet, bytes))) {
+                if (!tunnels.defer(
+                        session.caller.remote(), bytes, () -> respondIfAllowed(session.caller, packet, bytes))) {
                     respond(session.caller, packet, bytes);
                 }
             }

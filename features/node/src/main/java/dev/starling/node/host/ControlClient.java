@@ -190,7 +190,9 @@ public final class ControlClient implements TunnelHost, AutoCloseable {
         List<String> response = call(Message.of(ControlProtocol.REMOVAL, removed.toString(), state), LOCAL_TIMEOUT)
                 .arguments();
         return new RemovalProgress(
-                response.stream().filter(one -> !one.startsWith(ControlProtocol.SEED_PREFIX)).toList(),
+                response.stream()
+                        .filter(one -> !one.startsWith(ControlProtocol.SEED_PREFIX))
+                        .toList(),
                 response.stream()
                         .filter(one -> one.startsWith(ControlProtocol.SEED_PREFIX))
                         .map(one -> one.substring(ControlProtocol.SEED_PREFIX.length()))

@@ -174,7 +174,10 @@ public final class ProfileHost implements TunnelHost {
         return new RemovalProgress(
                 refresh().fleet().merge(signed).membership().orElse(signed).unconfirmed(removed),
                 atSeeds.values().stream()
-                        .filter(notice -> notice.lists().entry(removed).filter(Member::removed).isPresent())
+                        .filter(notice -> notice.lists()
+                                .entry(removed)
+                                .filter(Member::removed)
+                                .isPresent())
                         .map(notice -> notice.seed().toString())
                         .toList());
     }

@@ -101,7 +101,12 @@ public final class GnutellaClient implements AutoCloseable {
      * @param bypassProxy whether to run although the environment names a SOCKS proxy
      */
     public record Settings(
-            Position position, Multiaddr listen, List<Endpoint> first, boolean firewalled, boolean nearby, boolean bypassProxy) {
+            Position position,
+            Multiaddr listen,
+            List<Endpoint> first,
+            boolean firewalled,
+            boolean nearby,
+            boolean bypassProxy) {
         /** Creates the settings of a client that refuses to bypass a proxy. */
         public Settings(Position position, Multiaddr listen, List<Endpoint> first, boolean firewalled, boolean nearby) {
             this(position, listen, first, firewalled, nearby, /* bypassProxy= */ false);

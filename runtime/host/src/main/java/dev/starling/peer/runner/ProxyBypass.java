@@ -34,7 +34,12 @@ public final class ProxyBypass {
                 .limit(1)
                 .anyMatch("*"::equals);
         for (String name : PROXY_VARIABLES) {
-            if (!allExempt && environment.getOrDefault(name, "").strip().toLowerCase(Locale.ROOT).startsWith("socks")) {
+            if (!allExempt
+                    && environment
+                            .getOrDefault(name, "")
+                            .strip()
+                            .toLowerCase(Locale.ROOT)
+                            .startsWith("socks")) {
                 throw Subcode.PROXY_BYPASSED.exception(
                         PeerException.Code.UNSUPPORTED,
                         name + " names a SOCKS proxy, but " + protocol

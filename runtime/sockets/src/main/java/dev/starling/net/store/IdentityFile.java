@@ -56,7 +56,8 @@ final class IdentityFile {
                 throw new PeerException(
                         PeerException.Code.STORAGE,
                         "the secret key " + file + " is a link to " + Files.readSymbolicLink(file)
-                                + ", which does not exist; restore that file, or, to become another peer, run: rm " + file + "; "
+                                + ", which does not exist; restore that file, or, to become another peer, run: rm "
+                                + file + "; "
                                 + renewalCommand());
             }
             return Optional.empty();
