@@ -295,21 +295,18 @@ final class FleetHostTest {
     }
 
     @Test
-    @Tag("large")
-    void a_udp_flow_does_not_continue_after_an_outage_in_which_its_caller_was_removed() {
+    void a_udp_flow_does_not_continue_after_a_pause_in_which_its_caller_was_removed() {
         List<Byte> requests = new ArrayList<>();
         MemoryUdpSockets client = openUdpTunnel(requests, new ArrayList<>());
-
+        world.host(nas.peer).disconnect(ofSeconds(3));
+        removeLaptop();
+        world.run(ofSeconds(2));
+        world.crash(desktop.peer);
         world.run(ofSeconds(30));
+        assertThat(nas.state.revoked()).isEmpty();
 
-        removeLaptopDuringOutage(
-                ofSeconds(8),
-                () -> world.spawn(laptop.peer, "client", () -> {
-                    for (int sent = 0; sent < 400; sent++) {
-                        client.sendFrom(1000, new byte[] {2});
-                        world.sleep(ofMillis(50));
-                    }
-                }));
+        client.sendFrom(1000, new byte[] {2});
+        world.run(ofSeconds(10));
 
         assertThat(requests).containsExactly((byte) 1);
         assertThat(nas.state.revoked()).containsExactly(laptop.peer.peerId());
