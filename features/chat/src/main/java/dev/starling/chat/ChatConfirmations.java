@@ -1,6 +1,7 @@
 package dev.starling.chat;
 
 import dev.starling.document.Document;
+import dev.starling.document.Updates;
 import dev.starling.documents.OpenDocument;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
@@ -48,7 +49,7 @@ public final class ChatConfirmations implements AutoCloseable {
             OpenDocument other = replica;
             if (other != null && other.peerCount() > 0) {
                 byte[] known = other.withLock(Document::stateVector);
-                byte[] missing = document.withLock(own -> own.encodeDiff(known));
+                byte[] missing = document.withLock(own -> Updates.integratedDifference(own, known));
                 other.edit(this, copy -> copy.apply(missing, this));
                 return other.awaitSynced(timeout) || (document.peerCount() > 0 && document.awaitSynced(timeout));
             }

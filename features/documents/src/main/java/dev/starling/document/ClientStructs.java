@@ -184,6 +184,16 @@ final class ClientStructs {
         return merged;
     }
 
+    /** Joins an item with the one from which a failed edit has split it. */
+    void revertSplit(Item rest, StructStore store) {
+        int index = find(rest.clock);
+        structs[index - 1].merge(rest);
+        store.addWeight(-rest.ownWeight());
+        store.redone().remove(rest);
+        System.arraycopy(structs, index + 1, structs, index, size - index - 1);
+        structs[--size] = null;
+    }
+
     @Override
     public String toString() {
         return id + ":" + nextClock();

@@ -1,7 +1,9 @@
 package dev.starling.document;
 
 import dev.starling.document.wire.StructReader;
+import dev.starling.document.wire.StructWriter;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
@@ -10,7 +12,10 @@ import org.jspecify.annotations.Nullable;
 /** An update that has been decoded for a document, but not applied. */
 record DecodedUpdate(Map<ClientStructs, List<Struct>> structs, DeleteSet deleted) {
     static DecodedUpdate read(byte[] update, StructStore store) {
-        StructReader in = StructReader.format1(update);
+        return read(StructReader.format1(update), store);
+    }
+
+    static DecodedUpdate read(StructReader in, StructStore store) {
         in.in().allow(store.weightMax);
         Map<ClientStructs, List<Struct>> structs = StructCodec.read(in, store);
         DeleteSet deleted = new DeleteSet();
@@ -31,6 +36,10 @@ record DecodedUpdate(Map<ClientStructs, List<Struct>> structs, DeleteSet deleted
                     }
                     end = Math.max(end, struct.end());
                 }
+            }
+            // A skip at the end, which Yjs never writes, makes the skipped ids a dependency.
+            if (!row.getValue().isEmpty() && row.getValue().getLast().end() > end) {
+                return new StructId(row.getKey(), row.getValue().getLast().end() - 1);
             }
             ends.put(row.getKey(), end);
         }
@@ -56,5 +65,38 @@ record DecodedUpdate(Map<ClientStructs, List<Struct>> structs, DeleteSet deleted
             }
         }
         return null;
+    }
+
+    /** Returns the clock that each client must reach, with this update's own structs, so that all of it can be applied. */
+    Map<ClientStructs, Long> requiredClocks() {
+        Map<ClientStructs, Long> required = new LinkedHashMap<>();
+        structs.forEach((client, row) -> {
+            for (Struct struct : row) {
+                required.merge(client, struct.end(), Math::max);
+                if (struct instanceof Item item) {
+                    item.namedIds().forEach(id -> required.merge(id.client(), id.clock() + 1, Math::max));
+                }
+            }
+        });
+        for (ClientStructs client : deleted.clients()) {
+            DeleteSet.ClockRanges ranges = deleted.of(client);
+            required.merge(client, ranges.until(ranges.size() - 1), Math::max);
+        }
+        return required;
+    }
+
+    /** Returns the ids of the structs. */
+    DeleteSet written() {
+        DeleteSet written = new DeleteSet();
+        structs.forEach((client, all) -> all.stream()
+                .filter(struct -> !(struct instanceof SkipStruct))
+                .forEach(struct -> written.add(client, struct.clock, struct.length)));
+        return written;
+    }
+
+    byte[] write(StructWriter out) {
+        StructCodec.write(out, structs);
+        deleted.write(out);
+        return out.toBytes();
     }
 }

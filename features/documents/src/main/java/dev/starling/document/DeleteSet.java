@@ -67,6 +67,12 @@ final class DeleteSet {
 
         /** Returns whether all clocks from {@code clock} up to, but not including, {@code end} are covered. */
         boolean contains(long clock, long end) {
+            long until = endOfRange(clock);
+            return until > clock && end <= until;
+        }
+
+        /** Returns the end of the range that contains a clock, or that clock if there is none. */
+        long endOfRange(long clock) {
             normalize();
             int low = 0;
             int high = size() - 1;
@@ -77,10 +83,10 @@ final class DeleteSet {
                 } else if (from(middle) > clock) {
                     high = middle - 1;
                 } else {
-                    return end <= until(middle);
+                    return until(middle);
                 }
             }
-            return false;
+            return clock;
         }
     }
 

@@ -50,6 +50,9 @@ public final class Document {
          */
         void updated(List<byte[]> parts, @Nullable Object origin);
 
+        /** Called after a transaction has held back an update, in format 1, whose dependencies are missing. */
+        default void held(byte[] update, @Nullable Object origin) {}
+
         /** Returns the {@link #memoryBytes} beyond which a transaction with this origin is refused if it makes the document grow. */
         long memoryBytesMax(@Nullable Object origin);
     }
@@ -78,7 +81,7 @@ public final class Document {
     private final List<UpdateListener> listeners = new ArrayList<>();
     private final List<UpdateListener> listeners2 = new ArrayList<>();
     private final List<Consumer<? super SubDocuments>> subDocumentListeners = new ArrayList<>();
-    private final List<Consumer<? super Transaction>> endListeners = new ArrayList<>();
+    private final List<Consumer<? super Transaction.Section>> sectionListeners = new ArrayList<>();
     private final Deque<Transaction> finished = new ArrayDeque<>(1);
     /** Finished transactions whose cleanup is postponed until the observers of later transactions have run. */
     private final List<Transaction> uncleaned = new ArrayList<>();
@@ -248,9 +251,14 @@ public final class Document {
         subDocumentListeners.add(listener);
     }
 
-    /** Adds a listener that runs after each transaction, before garbage collection. */
-    void onEnd(Consumer<? super Transaction> listener) {
-        endListeners.add(listener);
+    /** Adds a listener that runs after each section of a transaction, before garbage collection. */
+    void onSection(Consumer<? super Transaction.Section> listener) {
+        sectionListeners.add(listener);
+    }
+
+    /** Returns the number that the next transaction gets. */
+    long nextTransaction() {
+        return transactions;
     }
 
     /**
@@ -344,16 +352,11 @@ public final class Document {
             succeeded = true;
             return result;
         } finally {
-            if (current == joined) {
-                joined.endNested(outer, succeeded);
-                if (!succeeded && joined.hasAppliedUpdate) {
-                    dropPending();
-                }
-                joined.hasAppliedUpdate |= appliedBefore;
-            } else if (!succeeded) {
-                // An undo has ended the joined transaction, so the open one began within this edit.
-                rollBack();
+            joined.endNested(outer, succeeded);
+            if (!succeeded && joined.hasAppliedUpdate) {
+                dropPending();
             }
+            joined.hasAppliedUpdate |= appliedBefore;
         }
     }
 
@@ -382,25 +385,30 @@ public final class Document {
         }
     }
 
-    /**
-     * Runs an edit in a transaction of its own. An open transaction ends before it and continues as a new one
-     * afterwards.
-     */
+    /** Runs an edit with its own origin. Within an open transaction, it forms a section, which commits or fails with the others. */
     <T> T editSeparately(Object origin, Edit<T> edit) {
-        Transaction around = current;
-        if (around == null) {
-            return edit(origin, edit);
-        }
-        try {
-            finish();
-            return edit(origin, edit);
-        } finally {
-            current = new Transaction(this, transactions++, around.origin(), around.isLocal());
-        }
+        return run(
+                origin,
+                /* local= */ true,
+                /* atomic= */ true,
+                transaction -> {
+                    if (!transaction.isNested()) {
+                        return edit.in(transaction);
+                    }
+                    endSection(transaction.cut(null));
+                    T result = edit.in(transaction);
+                    endSection(transaction.cut(origin));
+                    return result;
+                });
+    }
+
+    private void endSection(Transaction.Section section) {
+        List.copyOf(sectionListeners).forEach(listener -> listener.accept(section));
     }
 
     private void finish() {
-        finished.add(Objects.requireNonNull(current));
+        Objects.requireNonNull(current).finish();
+        finished.add(current);
         current = null;
         clean();
     }
@@ -435,8 +443,8 @@ public final class Document {
         if (observed) {
             Change.notifyObservers(completed, errors::tell);
         }
-        for (Consumer<? super Transaction> listener : List.copyOf(endListeners)) {
-            errors.tell(() -> listener.accept(completed));
+        for (Consumer<? super Transaction.Section> listener : List.copyOf(sectionListeners)) {
+            errors.tell(() -> listener.accept(completed.lastSection()));
         }
         uncleaned.add(completed);
         if (finished.isEmpty()) {
@@ -456,6 +464,10 @@ public final class Document {
             }
             notifyListeners(listeners, update, completed, errors);
             notifyListeners(listeners2, update2, completed, errors);
+        }
+        Provider storing = provider;
+        if (storing != null) {
+            completed.held().forEach(update -> errors.tell(() -> storing.held(update, completed.origin())));
         }
         if (!completed.added().isEmpty() || !completed.removed().isEmpty()) {
             SubDocuments event = new SubDocuments(Set.copyOf(completed.added()), Set.copyOf(completed.removed()));
@@ -533,8 +545,8 @@ public final class Document {
     }
 
     /**
-     * Applies an update in format 1 from another replica. Parts whose dependencies are missing stay pending until those
-     * arrive. Applying an update twice has no effect.
+     * Applies an update in format 1 from another replica. If any dependency is missing, all of the update is held back until that
+     * has arrived, and is not part of {@link #encodeState} meanwhile. Applying an update twice has no effect.
      *
      * @throws dev.starling.document.wire.MalformedUpdate if the update is invalid; none of it is then applied
      * @throws DocumentFull if the document would exceed {@link #memoryBytesMax()}
@@ -545,22 +557,21 @@ public final class Document {
 
     /** Like {@link #apply(byte[])}, with an origin that is passed to observers and listeners. */
     public void apply(byte[] update, @Nullable Object origin) {
-        apply(() -> StructReader.format1(update), origin);
+        applyOrHold(() -> StructReader.format1(update), origin);
     }
 
     /** Like {@link #apply(byte[], Object)}, for update format 2. */
     public void applyV2(byte[] update, @Nullable Object origin) {
-        apply(() -> StructReader.format2(update), origin);
+        applyOrHold(() -> StructReader.format2(update), origin);
     }
 
-    /**
-     * Like {@link #apply(byte[], Object)}, but never shows a part of the update: if any dependency is missing, all of it is held
-     * back until that has arrived. A held update is not part of {@link #encodeState}.
-     */
-    public void applyWhole(byte[] update, @Nullable Object origin) {
+    private void applyOrHold(Supplier<StructReader> opening, @Nullable Object origin) {
         runRemote(origin, transaction -> {
-            integrateOrHold(update, transaction);
+            Bytes waiting = integrateOrHold(DecodedUpdate.read(opening.get(), store), transaction);
             release(transaction);
+            if (waiting != null && held.contains(waiting)) {
+                transaction.held(waiting.backingArray());
+            }
         });
     }
 
@@ -584,17 +595,16 @@ public final class Document {
         });
     }
 
-    private void apply(Supplier<StructReader> opening, @Nullable Object origin) {
+    /**
+     * Like {@link #apply(byte[], Object)}, but as in Yjs: only the insertions and deletions that lack a dependency stay pending, so
+     * readers may see half of an edit. Use it to load the state of a replica that had pending updates.
+     */
+    public void applyPartially(byte[] update, @Nullable Object origin) {
         runRemote(origin, transaction -> {
-            StructReader in = opening.get();
-            in.in().allow(store.weightMax);
-            Map<ClientStructs, List<Struct>> structs = StructCodec.read(in, store);
-            makeRoom(StructCodec.weightOfNewStructs(structs));
+            DecodedUpdate decoded = DecodedUpdate.read(update, store);
+            makeRoom(StructCodec.weightOfNewStructs(decoded.structs()));
             transaction.hasAppliedUpdate = true;
-            pending.add(StructIntegrator.integrate(transaction, structs));
-            DeleteSet waiting = pending.takeDeletions();
-            DeleteSet.read(in, store, (client, from, length) -> delete(transaction, client, from, from + length));
-            delete(transaction, waiting);
+            integrate(decoded, transaction);
             release(transaction);
         });
     }
@@ -625,16 +635,16 @@ public final class Document {
                 });
     }
 
-    private void integrateOrHold(byte[] update, Transaction transaction) {
-        DecodedUpdate decoded = DecodedUpdate.read(update, store);
-        StructId missing = decoded.missingDependency();
-        makeRoom(StructCodec.weightOfNewStructs(decoded.structs()));
+    /** Returns the update in format 1 if it is now held back and was not before. */
+    private @Nullable Bytes integrateOrHold(DecodedUpdate update, Transaction transaction) {
+        StructId missing = update.missingDependency();
+        makeRoom(StructCodec.weightOfNewStructs(update.structs()));
         transaction.hasAppliedUpdate = true;
-        if (missing == null) {
-            integrate(decoded, transaction);
-        } else {
-            held.add(update, missing);
+        if (missing != null) {
+            return held.add(update, missing);
         }
+        integrate(update, transaction);
+        return null;
     }
 
     private void integrate(DecodedUpdate decoded, Transaction transaction) {
@@ -655,7 +665,7 @@ public final class Document {
             }
             ready = held.takeReady();
             for (Bytes update : ready) {
-                integrateOrHold(update.backingArray(), transaction);
+                integrateOrHold(DecodedUpdate.read(update.backingArray(), store), transaction);
             }
         } while (!ready.isEmpty());
         dropIfBeyond(store.weightMax);
@@ -728,7 +738,7 @@ public final class Document {
         return (!first.isDeleted() && first.clock < from) || (!last.isDeleted() && last.end() > until);
     }
 
-    /** Returns the whole document as an update in format 1, including pending updates. */
+    /** Returns the whole document as an update in format 1, including what {@link #applyPartially} has left pending. */
     public byte[] encodeState() {
         return difference(StructWriter.format1(), Map.of());
     }

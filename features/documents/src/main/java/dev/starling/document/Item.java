@@ -129,6 +129,11 @@ final class Item extends Struct {
         store().redone().put(this, again);
     }
 
+    /** Forgets the restored copy, which a failed transaction has removed. The caller removes the store's entry. */
+    void forgetRedone() {
+        redone = false;
+    }
+
     @Override
     long ownWeight() {
         return key == null ? WEIGHT : WEIGHT + ENTRY_WEIGHT + 2L * key.length();
@@ -183,6 +188,15 @@ final class Item extends Struct {
 
     /** Returns the ids of the origins and the parent that an update names for this item. The item must be integrated. */
     List<StructId> dependencies() {
+        List<StructId> ids = namedIds();
+        if (ids.isEmpty() && parentType().identity() instanceof StructId holder) {
+            ids.add(holder);
+        }
+        return ids;
+    }
+
+    /** Like {@link #dependencies}, for an item that is not integrated. */
+    List<StructId> namedIds() {
         List<StructId> ids = new ArrayList<>(2);
         if (originClient != null) {
             ids.add(new StructId(originClient, originClock));
@@ -190,7 +204,7 @@ final class Item extends Struct {
         if (rightClient != null) {
             ids.add(new StructId(rightClient, rightClock));
         }
-        if (ids.isEmpty() && parentType().identity() instanceof StructId holder) {
+        if (parent instanceof StructId holder) {
             ids.add(holder);
         }
         return ids;

@@ -7,7 +7,7 @@ import java.util.Map;
 
 /**
  * The changes of an open transaction since one point, which can be reverted without a trace. That is possible because nothing is
- * garbage-collected, merged or sent before the transaction ends. Items that were split stay split until its cleanup.
+ * garbage-collected, merged or sent before the transaction ends.
  */
 final class Rollback {
     /** The first new clock of each client. */
@@ -17,7 +17,14 @@ final class Rollback {
     /** The steps that revert the transaction's records for observers, oldest first. */
     final List<Runnable> records = new ArrayList<>(0);
 
-    Rollback(DeleteSet deleted) {
+    /** The number of steps for {@link Transaction#onRollback} that the transaction had before. */
+    final int revertsBefore;
+
+    final int splitsBefore;
+
+    Rollback(DeleteSet deleted, int revertsBefore, int splitsBefore) {
+        this.splitsBefore = splitsBefore;
+        this.revertsBefore = revertsBefore;
         this.deleted = deleted;
     }
 

@@ -47,17 +47,12 @@ public final class SyncMessages {
         ByteReader in = new ByteReader(message);
         long type = in.varUint();
         if (type == VECTOR) {
-            return Optional.of(message(DIFFERENCE, document.encodeDiff(in.block())));
+            return Optional.of(message(DIFFERENCE, Updates.integratedDifference(document, in.block())));
         }
         if (type != DIFFERENCE && type != UPDATE) {
             throw new MalformedUpdate("received a Yjs sync message of the unknown kind " + type);
         }
-        if (type == UPDATE) {
-            document.applyWhole(in.block(), origin);
-        } else {
-            // A replica adds its own pending structs to a difference, and those must not hold back the rest.
-            document.apply(in.block(), origin);
-        }
+        document.apply(in.block(), origin);
         return Optional.empty();
     }
 

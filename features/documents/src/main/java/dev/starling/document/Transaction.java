@@ -1,6 +1,9 @@
 package dev.starling.document;
 
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -31,16 +34,44 @@ final class Transaction {
         }
     }
 
+    /**
+     * The changes of a transaction that have one origin. An undo or redo within a transaction is a section of its own.
+     *
+     * @param whole whether the transaction has no other section
+     */
+    record Section(
+            Transaction transaction,
+            @Nullable Object origin,
+            boolean local,
+            boolean whole,
+            DeleteSet inserted,
+            DeleteSet deleted) {
+        boolean isEmpty() {
+            return inserted.isEmpty() && deleted.isEmpty();
+        }
+    }
+
+    /**
+     * The start of the last section.
+     *
+     * @param clocks the next clocks of the clients that had grown by then
+     * @param deleted the deletions since then
+     * @param origins the origins of the earlier sections that have changes
+     */
+    private record Cut(Map<ClientStructs, Long> clocks, DeleteSet deleted, Set<@Nullable Object> origins) {}
+
     /** The sequence number of this transaction. */
     final long number;
 
     private final Document document;
-    private final @Nullable Object origin;
+    private @Nullable Object origin;
     private boolean local;
     private boolean deletedContent;
     private final DeleteSet deleted = new DeleteSet();
     private final List<ClockAdvance> grown = new ArrayList<>(1);
     private final List<Item> split = new ArrayList<>(0);
+    /** The indices in {@code split} that stem from {@link #mayMerge}. */
+    private final BitSet notSplit = new BitSet(0);
     /** The changed keys of each type. A null key stands for the type's list. */
     private final Map<TypeNode, Set<@Nullable String>> changed = new LinkedHashMap<>();
 
@@ -50,6 +81,12 @@ final class Transaction {
     /** The changes of the innermost nested edit that is running. Without one, the fields above describe all changes. */
     private @Nullable Rollback nested;
 
+    /** The steps that revert changes outside the struct store, oldest first. */
+    private final List<Runnable> reverts = new ArrayList<>(0);
+
+    private final List<byte[]> held = new ArrayList<>(0);
+    private @Nullable Cut cut;
+    private boolean finished;
     private long addedWeight;
 
     /** The memory use of the document beyond which this transaction may not add to it. */
@@ -108,6 +145,9 @@ final class Transaction {
         if (nested != null) {
             nested.deleted.add(item.client, item.clock, item.length);
         }
+        if (cut != null) {
+            cut.deleted.add(item.client, item.clock, item.length);
+        }
         document.store().addDeleted(item);
         deletedContent |= !(item.content instanceof ItemContent.Deleted);
     }
@@ -126,11 +166,77 @@ final class Transaction {
         return weight[0];
     }
 
+    /** Records an update that the document has held back. */
+    void held(byte[] update) {
+        held.add(update);
+        onRollback(held::removeLast);
+    }
+
+    List<byte[]> held() {
+        return held;
+    }
+
+    /** Adds a step that runs if the present edit fails, before its structs are removed. */
+    void onRollback(Runnable revert) {
+        if (!finished) {
+            reverts.add(revert);
+        }
+    }
+
+    boolean isFinished() {
+        return finished;
+    }
+
+    /** Ends the edits. A transaction that consists only of an undo gets the origin of that. */
+    void finish() {
+        finished = true;
+        reverts.clear();
+        if (cut != null && cut.origins.size() == 1 && lastSection().isEmpty()) {
+            origin = cut.origins.iterator().next();
+        }
+    }
+
+    /** Returns the changes since the last {@link #cut}, or all. */
+    Section lastSection() {
+        DeleteSet inserted = new DeleteSet();
+        for (ClockAdvance growth : grown) {
+            long from = cut == null ? growth.before : cut.clocks.getOrDefault(growth.client, growth.before);
+            if (growth.client.after(this) > from) {
+                inserted.add(growth.client, from, growth.client.after(this) - from);
+            }
+        }
+        return new Section(this, origin, local, cut == null, inserted, cut == null ? deleted : cut.deleted);
+    }
+
+    /**
+     * Ends the last section and returns it.
+     *
+     * @param ownOrigin the origin of a section that does not have that of the transaction
+     */
+    Section cut(@Nullable Object ownOrigin) {
+        Section last = lastSection();
+        Object of = ownOrigin == null ? origin : ownOrigin;
+        Cut previous = cut;
+        Cut next = new Cut(
+                new HashMap<>(), new DeleteSet(), new HashSet<>(previous == null ? Set.of() : previous.origins));
+        grown.forEach(growth -> next.clocks.put(growth.client, growth.client.nextClock()));
+        if (!last.isEmpty()) {
+            next.origins.add(of);
+        }
+        cut = next;
+        onRollback(() -> cut = previous);
+        return new Section(this, of, local, /* whole= */ false, last.inserted, last.deleted);
+    }
+
+    boolean isNested() {
+        return nested != null;
+    }
+
     /** Starts a nested edit, and returns the argument for {@link #endNested}. */
     @Nullable
     Rollback beginNested() {
         Rollback outer = nested;
-        nested = new Rollback(new DeleteSet());
+        nested = new Rollback(new DeleteSet(), reverts.size(), split.size());
         return outer;
     }
 
@@ -147,7 +253,7 @@ final class Transaction {
 
     /** Reverts all changes. The transaction must still be ended. */
     void rollBack() {
-        Rollback all = new Rollback(deleted);
+        Rollback all = new Rollback(deleted, 0, 0);
         grown.forEach(growth -> all.firstClocks.put(growth.client, growth.before));
         revert(all);
         changed.clear();
@@ -157,10 +263,23 @@ final class Transaction {
 
     private void revert(Rollback changes) {
         long weight = document.store().weight();
+        while (reverts.size() > changes.revertsBefore) {
+            reverts.removeLast().run();
+        }
         changes.revert(document.store());
         addedWeight = Math.max(0, addedWeight - (weight - document.store().weight()));
         deleted.retainDeleted();
-        split.removeIf(rest -> rest.clock >= rest.client.nextClock());
+        if (cut != null) {
+            cut.deleted.retainDeleted();
+        }
+        // What an undo deletes depends on the bounds of items, as in Yjs.
+        while (split.size() > changes.splitsBefore) {
+            Item rest = split.removeLast();
+            if (!notSplit.get(split.size()) && rest.clock < rest.client.nextClock()) {
+                rest.client.revertSplit(rest, document.store());
+            }
+            notSplit.clear(split.size());
+        }
         lastList = null;
         for (ClockAdvance growth : List.copyOf(grown)) {
             if (growth.client.nextClock() == growth.before) {
@@ -186,6 +305,12 @@ final class Transaction {
     /** Records a split, whose parts the cleanup may merge again. */
     void split(Item rest) {
         split.add(rest);
+    }
+
+    /** Records an item that was not split, but that the cleanup may merge all the same. */
+    void mayMerge(Item item) {
+        notSplit.set(split.size());
+        split.add(item);
     }
 
     List<Item> split() {

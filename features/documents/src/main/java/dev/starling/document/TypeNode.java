@@ -280,7 +280,7 @@ final class TypeNode implements ItemParent {
             item.delete(transaction);
         } else if (item.clock < item.client.before(transaction)) {
             // The item was deleted earlier and is now collected with its type, so it may merge with deleted neighbours.
-            transaction.split(item);
+            transaction.mayMerge(item);
         }
     }
 

@@ -9,13 +9,14 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An undo manager, like {@code Y.UndoManager}. It reverts local edits step by step and keeps the edits of other
- * clients. Deleted content is restored as a new insertion, so other replicas see ordinary edits. Each undo and redo is
- * a transaction of its own, even within another transaction. This class is not thread-safe.
+ * clients. Deleted content is restored as a new insertion, so other replicas see ordinary edits. An undo or redo within a
+ * transaction is part of that, and if the transaction fails, the history is as before too. This class is not thread-safe.
  */
 public final class UndoHistory {
     /**
@@ -39,7 +40,12 @@ public final class UndoHistory {
     }
 
     /** The clock ranges that one step inserted and deleted. */
-    private record Step(DeleteSet inserted, DeleteSet deleted) {}
+    private record Step(DeleteSet inserted, DeleteSet deleted) {
+        void add(DeleteSet insertions, DeleteSet deletions) {
+            inserted.addAll(insertions);
+            deleted.addAll(deletions);
+        }
+    }
 
     private final Document document;
     private final Set<TypeNode> scope = new HashSet<>();
@@ -55,6 +61,10 @@ public final class UndoHistory {
      */
     private final Map<Transaction, Deque<Step>> targetStacks = new HashMap<>();
 
+    /** The stack of the last undo or redo within a transaction, which also records the edits of that transaction's observers. */
+    private @Nullable Deque<Step> lastTarget;
+
+    private long observersUntil;
     private long lastMs = Long.MIN_VALUE;
 
     /**
@@ -70,7 +80,7 @@ public final class UndoHistory {
         this.options = options;
         this.nowMs = nowMs;
         scope.forEach(type -> this.scope.add(type.node));
-        document.onEnd(this::ended);
+        document.onSection(this::ended);
     }
 
     /** Returns whether there is a step to undo. */
@@ -107,62 +117,103 @@ public final class UndoHistory {
         return false;
     }
 
-    private void ended(Transaction transaction) {
-        Deque<Step> target = targetStacks.containsKey(transaction) ? targetStacks.remove(transaction) : targetStack;
+    private void ended(Transaction.Section section) {
+        Transaction transaction = section.transaction();
+        boolean own = this.equals(section.origin());
+        if (own && transaction.isFinished() && !section.whole()) {
+            observersUntil = document.nextTransaction();
+        }
+        Deque<Step> target = transaction.isFinished() ? targetStacks.remove(transaction) : null;
+        if (target == null) {
+            target = !own && transaction.number < observersUntil ? lastTarget : targetStack;
+        }
         // A remote update may also lack an origin.
-        boolean remembered = (transaction.isLocal() || transaction.origin() != null)
-                && options.origins().contains(transaction.origin());
-        boolean ours = this.equals(transaction.origin()) || remembered;
-        if (!ours || transaction.changed().keySet().stream().noneMatch(this::concerns)) {
-            return;
+        boolean remembered = (section.local() || section.origin() != null)
+                && options.origins().contains(section.origin());
+        if ((own || remembered) && concerns(section)) {
+            record(section, target);
         }
-        DeleteSet inserted = new DeleteSet();
-        for (Transaction.ClockAdvance growth : transaction.grown()) {
-            inserted.add(growth.client, growth.before, growth.client.after(transaction) - growth.before);
-        }
+    }
+
+    private void record(Transaction.Section section, @Nullable Deque<Step> target) {
+        Transaction transaction = section.transaction();
         Deque<Step> stack = target == null ? done : target;
         long now = nowMs.getAsLong();
-        Step last = stack.peek();
-        if (target == null && last != null && lastMs != Long.MIN_VALUE && now - lastMs < options.joinMs()) {
-            last.inserted.addAll(inserted);
-            last.deleted.addAll(transaction.deleted());
-        } else {
-            DeleteSet deleted = new DeleteSet();
-            deleted.addAll(transaction.deleted());
-            stack.push(new Step(inserted, deleted));
+        long before = lastMs;
+        boolean joins = target == null && !stack.isEmpty() && before != Long.MIN_VALUE && now - before < options.joinMs();
+        if (!joins || !transaction.isFinished()) {
+            // An open transaction joins a copy of the last step, so that a failure can put that back.
+            Step step = new Step(new DeleteSet(), new DeleteSet());
+            if (joins) {
+                Step last = pop(stack, transaction);
+                step.add(last.inserted, last.deleted);
+            }
+            stack.push(step);
+            transaction.onRollback(stack::pop);
         }
+        stack.getFirst().add(section.inserted(), section.deleted());
         if (target == null) {
             lastMs = now;
-            forget(transaction, undone);
-        }
-        transaction.deleted().visit(transaction, struct -> {
-            if (struct instanceof Item item && isWithin(item)) {
-                keep(item, true);
+            transaction.onRollback(() -> lastMs = before);
+            while (!undone.isEmpty()) {
+                keep(pop(undone, transaction).deleted, false, transaction);
             }
-        });
+        }
+        keep(section.deleted(), true, transaction);
+    }
+
+    private static Step pop(Deque<Step> stack, Transaction transaction) {
+        Step step = stack.pop();
+        transaction.onRollback(() -> stack.push(step));
+        return step;
+    }
+
+    private boolean concerns(Transaction.Section section) {
+        // The transaction knows only the types that any of its sections has changed.
+        return section.transaction().changed().keySet().stream().anyMatch(this::concerns)
+                && (section.whole() || hasItemWithin(section.inserted()) || hasItemWithin(section.deleted()));
+    }
+
+    private boolean hasItemWithin(DeleteSet ids) {
+        boolean[] found = {false};
+        for (ClientStructs client : ids.clients()) {
+            ids.forEachStruct(client, struct -> found[0] |= struct instanceof Item item && isWithin(item));
+        }
+        return found[0];
     }
 
     private boolean concerns(TypeNode changed) {
         return scope.contains(changed) || (changed.holder() != null && isWithin(changed.holder()));
     }
 
-    private void forget(Transaction transaction, Deque<Step> stack) {
-        for (Step step : stack) {
-            step.deleted.visit(transaction, struct -> {
-                if (struct instanceof Item item && isWithin(item)) {
-                    keep(item, false);
-                }
-            });
-        }
-        stack.clear();
+    private void keep(DeleteSet deleted, boolean kept, Transaction transaction) {
+        deleted.visit(transaction, struct -> {
+            if (struct instanceof Item item && isWithin(item)) {
+                keep(item, kept, transaction);
+            }
+        });
     }
 
     /** Protects an item and its enclosing items from garbage collection, or removes that protection. */
-    private static void keep(Item from, boolean kept) {
+    private static void keep(Item from, boolean kept, Transaction transaction) {
         for (Item item = from;
                 item != null && item.keep != kept;
                 item = item.parentType().holder()) {
             item.keep = kept;
+            onRollback(transaction, item, part -> part.keep = !kept);
+        }
+    }
+
+    /** Reverts a change of an item if the present edit fails. The item may have been split by then. */
+    private static void onRollback(Transaction transaction, Item item, Consumer<Item> revert) {
+        if (!transaction.isFinished()) {
+            DeleteSet ids = new DeleteSet();
+            ids.add(item.client, item.clock, item.length);
+            transaction.onRollback(() -> ids.forEachStruct(item.client, struct -> {
+                if (struct instanceof Item part) {
+                    revert.accept(part);
+                }
+            }));
         }
     }
 
@@ -170,10 +221,16 @@ public final class UndoHistory {
         try {
             return document.editSeparately(this, transaction -> {
                 targetStack = other;
-                targetStacks.put(transaction, other);
+                if (transaction.isNested()) {
+                    lastTarget = other;
+                } else {
+                    targetStacks.put(transaction, other);
+                }
+                long before = lastMs;
+                transaction.onRollback(() -> lastMs = before);
                 boolean changed = false;
                 while (!changed && !stack.isEmpty()) {
-                    changed = revert(stack.pop(), transaction);
+                    changed = revert(pop(stack, transaction), transaction);
                 }
                 transaction.changed().keySet().forEach(TypeNode::clearMarkers);
                 return changed;
@@ -213,6 +270,7 @@ public final class UndoHistory {
         // Nested items are deleted before their parents.
         for (Item item : toDelete.reversed()) {
             item.delete(transaction);
+            item.parentType().clearMarkers();
             changed = true;
         }
         return changed;
@@ -255,7 +313,12 @@ public final class UndoHistory {
         }
         Item again = new Item(transaction, left, right, type, gone.key, gone.content.copy());
         gone.redoneBy(again.first());
-        keep(again, true);
+        onRollback(transaction, gone, item -> {
+            item.forgetRedone();
+            document.store().redone().remove(item);
+        });
+        type.clearMarkers();
+        keep(again, true, transaction);
         again.integrate(transaction, 0);
         return again;
     }

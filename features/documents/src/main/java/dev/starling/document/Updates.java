@@ -21,27 +21,11 @@ import java.util.function.Function;
 public final class Updates {
     private Updates() {}
 
-    private record Parts(Map<ClientStructs, List<Struct>> structs, DeleteSet deleted) {
-        static Parts read(StructReader in, StructStore store) {
-            Map<ClientStructs, List<Struct>> structs = StructCodec.read(in, store);
-            DeleteSet deleted = new DeleteSet();
-            DeleteSet.read(in, store, deleted::add);
-            return new Parts(structs, deleted);
-        }
-
-        DeleteSet written() {
-            DeleteSet written = new DeleteSet();
-            structs.forEach((client, all) -> all.stream()
-                    .filter(struct -> !(struct instanceof SkipStruct))
-                    .forEach(struct -> written.add(client, struct.clock, struct.length)));
-            return written;
-        }
-
-        byte[] write(StructWriter out) {
-            StructCodec.write(out, structs);
-            deleted.write(out);
-            return out.toBytes();
-        }
+    private static DecodedUpdate read(StructReader in, StructStore store) {
+        Map<ClientStructs, List<Struct>> structs = StructCodec.read(in, store);
+        DeleteSet deleted = new DeleteSet();
+        DeleteSet.read(in, store, deleted::add);
+        return new DecodedUpdate(structs, deleted);
     }
 
     /** Merges updates in format 1 into one update. */
@@ -59,18 +43,18 @@ public final class Updates {
         List<Map<ClientStructs, List<Struct>>> all = new ArrayList<>();
         DeleteSet deleted = new DeleteSet();
         for (byte[] update : updates) {
-            Parts parts = Parts.read(format.apply(update), store);
-            all.add(parts.structs);
-            deleted.addAll(parts.deleted);
+            DecodedUpdate parts = read(format.apply(update), store);
+            all.add(parts.structs());
+            deleted.addAll(parts.deleted());
         }
-        return new Parts(UpdateMerger.of(all), deleted).write(out);
+        return new DecodedUpdate(UpdateMerger.of(all), deleted).write(out);
     }
 
     /** Returns the part of an update in format 1 that a replica with this state vector lacks. */
     public static byte[] difference(byte[] update, byte[] stateVector) {
-        Parts parts = Parts.read(StructReader.format1(update), new StructStore(0));
+        DecodedUpdate parts = read(StructReader.format1(update), new StructStore(0));
         Map<Long, Long> known = Document.readVector(new ByteReader(stateVector));
-        return new Parts(UpdateMerger.after(parts.structs, known), parts.deleted).write(StructWriter.format1());
+        return new DecodedUpdate(UpdateMerger.after(parts.structs(), known), parts.deleted()).write(StructWriter.format1());
     }
 
     /**
@@ -82,12 +66,12 @@ public final class Updates {
         in.in().allow(document.memoryBytesMax());
         Map<Long, Long> known = Document.readVector(new ByteReader(document.stateVector()));
         Map<ClientStructs, List<Struct>> missing = UpdateMerger.after(StructCodec.read(in, new StructStore(0)), known);
-        return missing.isEmpty() ? 0 : new Parts(missing, new DeleteSet()).write(StructWriter.format1()).length;
+        return missing.isEmpty() ? 0 : new DecodedUpdate(missing, new DeleteSet()).write(StructWriter.format1()).length;
     }
 
     /** Returns an update in format 1 without its delete set. */
     public static byte[] withoutDeletions(byte[] update) {
-        return new Parts(StructCodec.read(StructReader.format1(update), new StructStore(0)), new DeleteSet())
+        return new DecodedUpdate(StructCodec.read(StructReader.format1(update), new StructStore(0)), new DeleteSet())
                 .write(StructWriter.format1());
     }
 
@@ -100,12 +84,12 @@ public final class Updates {
         DeleteSet written = new DeleteSet();
         DeleteSet deleted = new DeleteSet();
         for (byte[] other : others) {
-            Parts parts = Parts.read(StructReader.format1(other), store);
+            DecodedUpdate parts = read(StructReader.format1(other), store);
             written.addAll(parts.written());
-            deleted.addAll(parts.deleted);
+            deleted.addAll(parts.deleted());
         }
-        Parts parts = Parts.read(StructReader.format1(update), store);
-        return written.containsAll(parts.written()) && deleted.containsAll(parts.deleted);
+        DecodedUpdate parts = read(StructReader.format1(update), store);
+        return written.containsAll(parts.written()) && deleted.containsAll(parts.deleted());
     }
 
     /** Returns the digest of a document, in constant time. */
@@ -130,7 +114,7 @@ public final class Updates {
         return document.stateInParts();
     }
 
-    /** Returns the updates that {@link Document#applyWhole} holds back. */
+    /** Returns the updates that {@link Document#apply} holds back. */
     public static List<Bytes> heldUpdates(Document document) {
         return document.held().all();
     }
@@ -179,12 +163,12 @@ public final class Updates {
 
     /** Converts an update from format 1 to format 2. */
     public static byte[] toFormat2(byte[] update) {
-        return Parts.read(StructReader.format1(update), new StructStore(0)).write(StructWriter.format2());
+        return read(StructReader.format1(update), new StructStore(0)).write(StructWriter.format2());
     }
 
     /** Converts an update from format 2 to format 1. */
     public static byte[] toFormat1(byte[] update) {
-        return Parts.read(StructReader.format2(update), new StructStore(0)).write(StructWriter.format1());
+        return read(StructReader.format2(update), new StructStore(0)).write(StructWriter.format1());
     }
 
     /** Returns the state vector of a document that has applied only this update, which is in format 1. */

@@ -106,12 +106,12 @@ final class DocumentStore {
             try {
                 if (entry.length() > HELD.length()
                         && entry.slice(0, HELD.length()).equals(HELD)) {
-                    document.applyWhole(
-                            entry.slice(HELD.length(), entry.length()).backingArray(), null);
+                    document.apply(entry.slice(HELD.length(), entry.length()).backingArray());
                 } else if (hasGaps) {
-                    document.applyWhole(entry.backingArray(), null);
-                } else {
                     document.apply(entry.backingArray());
+                } else {
+                    // A snapshot of an earlier release includes the structs that were pending.
+                    document.applyPartially(entry.backingArray(), null);
                 }
             } catch (MalformedUpdate invalid) {
                 problems.report(ProblemReporter.Kind.DAMAGED);
@@ -262,11 +262,9 @@ final class DocumentStore {
     }
 
     private List<Bytes> snapshot() {
-        if (!journal.takesGroups()) {
-            return List.of(Bytes.wrap(document.encodeState()));
-        }
         List<Bytes> entries = new ArrayList<>();
-        Updates.stateInParts(document).forEach(part -> entries.add(Bytes.wrap(part)));
+        (journal.takesGroups() ? Updates.stateInParts(document) : List.of(document.encodeState()))
+                .forEach(part -> entries.add(Bytes.wrap(part)));
         Updates.heldUpdates(document).forEach(update -> entries.add(Bytes.concat(HELD, update)));
         // Without any entry, the journal would be deleted with its damaged copies.
         return entries.isEmpty() ? List.of(Bytes.wrap(document.encodeState())) : entries;
@@ -305,7 +303,7 @@ final class DocumentStore {
 
     private boolean replace(List<Bytes> snapshot) {
         if (!journal.takesGroups()) {
-            return journal.replace(snapshot.getFirst());
+            return journal.replace(snapshot.getFirst()) && journal.appendGroup(snapshot.subList(1, snapshot.size()));
         }
         journal.replaceByGroup(snapshot);
         return true;

@@ -67,7 +67,9 @@ public final class OpenDocument implements AutoCloseable {
     private static final byte PRESENCE = 2;
     /** The origin of remote updates, which are not published again. */
     private enum Origin {
-        OTHERS
+        TOPIC,
+        /** An exchange or a group. */
+        FETCHED
     }
 
     private final SharedResources shared;
@@ -173,8 +175,8 @@ public final class OpenDocument implements AutoCloseable {
     }
 
     /**
-     * Reads and edits the document under its lock, and returns the function's result. All edits form one transaction,
-     * except that an undo or redo forms its own. Remote updates wait meanwhile, so the function should be brief. Every
+     * Reads and edits the document under its lock, and returns the function's result. All edits form one transaction.
+     * Remote updates wait meanwhile, so the function should be brief. Every
      * change counts as local; to apply an update from elsewhere, use {@link #edit(Object, Consumer)}.
      *
      * <p>If the function throws, its edits are reverted, and no observer, store or peer learns of them.
@@ -394,6 +396,14 @@ public final class OpenDocument implements AutoCloseable {
             changed(parts, origin);
         }
 
+        /** A group delivers a message only once, and a browser drops what is confirmed. A neighbour would send its update again. */
+        @Override
+        public void held(byte[] update, @Nullable Object origin) {
+            if (store != null && origin != Origin.TOPIC && !(origin instanceof DocumentStore)) {
+                store.appendHeld(update);
+            }
+        }
+
         @Override
         public long memoryBytesMax(@Nullable Object origin) {
             long others = shared.documentsBytes().get() - accountedBytes;
@@ -411,7 +421,7 @@ public final class OpenDocument implements AutoCloseable {
         if (store != null) {
             store.append(parts);
         }
-        if (origin == Origin.OTHERS) {
+        if (origin instanceof Origin) {
             lastRemoteParts = parts;
         } else {
             // A browser has its own copy of its edits.
@@ -477,7 +487,7 @@ public final class OpenDocument implements AutoCloseable {
         switch (opened[0]) {
             case UPDATE -> {
                 synchronized (lock) {
-                    if (apply(() -> document.applyWhole(content, Origin.OTHERS))) {
+                    if (apply(() -> document.apply(content, Origin.TOPIC))) {
                         unannounced.onTopicUpdate(content);
                     }
                     lastRemoteParts = List.of();
@@ -615,18 +625,12 @@ public final class OpenDocument implements AutoCloseable {
      * @return false if the update is invalid or too large, or the document is closed
      */
     boolean applyDifference(byte[] difference) {
-        return applyFetched(() -> {
-            document.applyWhole(difference, Origin.OTHERS);
-            // A group delivers a message only once, also across restarts.
-            if (store != null && lastRemoteParts.isEmpty() && document.hasPendingUpdates()) {
-                store.appendHeld(difference);
-            }
-        });
+        return applyFetched(() -> document.apply(difference, Origin.FETCHED));
     }
 
     /** Like {@link #applyDifference(byte[])}, for one that has arrived in parts. */
     boolean applyDifference(StagedUpdate difference) {
-        return applyFetched(() -> difference.commit(Origin.OTHERS));
+        return applyFetched(() -> difference.commit(Origin.FETCHED));
     }
 
     private boolean applyFetched(Runnable applying) {

@@ -7,6 +7,7 @@ import dev.starling.core.Env;
 import dev.starling.core.Machine;
 import dev.starling.document.Document;
 import dev.starling.document.SyncMessages;
+import dev.starling.document.Updates;
 import dev.starling.document.wire.ByteReader;
 import dev.starling.document.wire.ByteWriter;
 import dev.starling.document.wire.MalformedUpdate;
@@ -284,7 +285,8 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
                 ByteReader in = new ByteReader(request.backingArray());
                 in.varUint();
                 in.varUint();
-                send(to, RoomMessages.message(SYNC, SyncMessages.update(document.encodeDiff(in.block()))), env);
+                byte[] difference = Updates.integratedDifference(document, in.block());
+                send(to, RoomMessages.message(SYNC, SyncMessages.update(difference)), env);
             } catch (MalformedUpdate wrong) {
                 refuse(RoomRefusal.MALFORMED, env);
             }

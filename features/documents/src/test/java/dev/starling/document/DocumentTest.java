@@ -66,8 +66,8 @@ class DocumentTest {
         ann.text("t").insert(0, "one ");
         ann.text("t").insert(4, "two ");
         ann.text("t").insert(8, "three");
-        ben.apply(updates.get(2));
-        ben.apply(updates.get(1));
+        ben.applyPartially(updates.get(2), null);
+        ben.applyPartially(updates.get(1), null);
         assertThat(ben.text("t")).hasToString("");
         assertThat(ben.isWaiting()).isTrue();
         Document cas = new Document(3);

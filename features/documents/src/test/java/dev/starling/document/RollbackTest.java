@@ -10,6 +10,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** No replica shows a part of an edit. */
@@ -126,9 +128,9 @@ class RollbackTest {
                 });
             }
             Document copy = new Document(2);
-            copy.applyWhole(updates.removeFirst(), null);
+            copy.apply(updates.removeFirst());
             while (!updates.isEmpty()) {
-                copy.applyWhole(updates.remove(random.nextInt(updates.size())), null);
+                copy.apply(updates.remove(random.nextInt(updates.size())));
                 assertThat(copy.text("t")).hasToString("" + copy.map("m").get("count"));
             }
             assertThat(copy.text("t")).hasToString("29");
@@ -144,5 +146,139 @@ class RollbackTest {
         later.redrawClientIdFrom(new ArrayList<>(List.of(7L, 8L))::removeFirst);
         later.apply(earlier.encodeState());
         assertThat(later.clientId()).isEqualTo(8);
+    }
+
+    @Test
+    void an_early_update_shows_nothing_in_either_format_or_as_a_sync_step_2() {
+        Document author = new Document(1);
+        author.map("m").set("hotel", "Seaview");
+        byte[] first = author.encodeState();
+        author.text("t").insert(0, "towel");
+        byte[] second = author.encodeState();
+        byte[] vector = author.stateVector();
+        author.map("m").set("hotel", "Hillside");
+        byte[] early = author.encodeDiff(vector);
+        byte[] step2 = SyncMessages.update(early);
+        step2[0] = 1;
+
+        for (Consumer<Document> delivery : List.<Consumer<Document>>of(
+                copy -> copy.apply(early),
+                copy -> copy.applyV2(Updates.toFormat2(early), null),
+                copy -> SyncMessages.handle(step2, copy, null))) {
+            Document copy = new Document(2);
+            copy.apply(first);
+            delivery.accept(copy);
+            assertThat(copy.encodeState()).isEqualTo(first);
+            copy.apply(second);
+            assertThat(copy.encodeState()).isEqualTo(author.encodeState());
+        }
+    }
+
+    @Test
+    void merged_updates_that_wait_for_each_other_are_applied_together() {
+        for (int seed = 0; seed < 200; seed++) {
+            SplittableRandom random = new SplittableRandom(seed);
+            List<Document> authors = List.of(new Document(1), new Document(2), new Document(3));
+            List<List<byte[]>> bundles = new ArrayList<>();
+            for (int count = 2 + random.nextInt(20); count > 0; count--) {
+                bundles.add(new ArrayList<>());
+            }
+            authors.forEach(author -> author.onUpdate((update, origin) -> {
+                if (origin == null) {
+                    bundles.get(random.nextInt(bundles.size())).add(update);
+                    authors.forEach(other -> other.apply(update, "remote"));
+                }
+            }));
+            for (int i = 0; i < 30; i++) {
+                edit(authors.get(random.nextInt(authors.size())), random);
+            }
+            Document copy = new Document(4);
+            bundles.stream().filter(bundle -> !bundle.isEmpty()).forEach(bundle -> copy.apply(Updates.merge(bundle)));
+
+            assertThat(copy.hasPendingUpdates()).as("seed %d", seed).isFalse();
+            assertThat(Updates.digest(copy)).isEqualTo(Updates.digest(authors.getFirst()));
+        }
+    }
+
+    private static UndoHistory history(Document document) {
+        return new UndoHistory(
+                document,
+                List.of(document.text("t"), document.map("m"), document.array("a")),
+                new UndoHistory.Options(),
+                () -> 0);
+    }
+
+    private static void editOrUndo(Document document, UndoHistory history, SplittableRandom random) {
+        switch (random.nextInt(5)) {
+            case 0 -> history.undo();
+            case 1 -> history.redo();
+            default -> edit(document, random);
+        }
+    }
+
+    @Test
+    @Tag("large")
+    void a_failed_edit_with_undos_changes_neither_the_document_nor_its_history() {
+        for (int seed = 0; seed < 30; seed++) {
+            Document failing = new Document(1);
+            Document plain = new Document(1);
+            UndoHistory tried = history(failing);
+            UndoHistory expected = history(plain);
+            Document copy = new Document(2);
+            failing.onUpdate((update, origin) -> copy.apply(update));
+            SplittableRandom faults = new SplittableRandom(-seed);
+            Runnable failure = () -> assertThatIllegalStateException()
+                    .isThrownBy(() -> failing.transact(() -> {
+                        for (int left = 1 + faults.nextInt(6); left > 0; left--) {
+                            editOrUndo(failing, tried, faults);
+                        }
+                        throw new IllegalStateException("planned");
+                    }))
+                    .withMessage("planned");
+            for (int step = 0; step < 100; step++) {
+                long edits = seed * 1000L + step;
+                failure.run();
+                failing.transact(() -> {
+                    editOrUndo(failing, tried, new SplittableRandom(edits));
+                    failure.run();
+                    editOrUndo(failing, tried, new SplittableRandom(-edits));
+                });
+                plain.transact(() -> {
+                    editOrUndo(plain, expected, new SplittableRandom(edits));
+                    editOrUndo(plain, expected, new SplittableRandom(-edits));
+                });
+                if (step % 3 == 0) {
+                    tried.startNewStep();
+                    expected.startNewStep();
+                }
+                assertThat(failing.encodeState()).isEqualTo(plain.encodeState());
+                assertThat(content(failing)).isEqualTo(content(plain)).isEqualTo(content(copy));
+            }
+        }
+    }
+
+    private static List<Object> content(Document document) {
+        return List.of(
+                document.text("t").toString(),
+                document.map("m").toPlain(),
+                document.array("a").toPlain());
+    }
+
+    @Test
+    void an_edit_with_an_undo_is_one_update_and_an_undo_alone_keeps_its_origin() {
+        Document document = new Document(1);
+        UndoHistory history = history(document);
+        document.text("t").insert(0, "one");
+        List<String> updates = new ArrayList<>();
+        document.onUpdate((update, origin) -> updates.add(history.equals(origin) ? "history" : "edit"));
+        document.transact(() -> {
+            document.map("other").set("before", true);
+            history.undo();
+            document.map("other").set("after", true);
+        });
+        document.transact(history::redo);
+
+        assertThat(updates).containsExactly("edit", "history");
+        assertThat(document.text("t")).hasToString("one");
     }
 }

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import dev.starling.core.Bytes;
 import dev.starling.document.Document;
 import dev.starling.document.SyncMessages;
+import dev.starling.document.Updates;
 import dev.starling.documents.Browser;
 import dev.starling.documents.BrowserRooms;
 import dev.starling.documents.Documents;
@@ -264,5 +265,24 @@ class DurableDocumentsTest {
         world.run(ofHours(1));
         assertThat(onHost(() -> files("doc-"))).isEmpty();
         assertThat(count(open(start()))).isZero();
+    }
+
+    @Test
+    void a_confirmed_edit_of_a_browser_survives_although_it_is_held_back() {
+        Peer keeper = start();
+        Page page = new Page(new ArrayList<>());
+        Visit visit = onHost(() -> BrowserRooms.on(keeper).joinRoom("notes", "secret", page));
+        Document own = new Document(1);
+        own.array("notes").push("first");
+        byte[] first = own.encodeState();
+        own.array("notes").push("second");
+        byte[] second = own.encodeDiff(Updates.stateVector(first));
+        visit.onMessage(Bytes.concat(Bytes.of((byte) 0), Bytes.wrap(SyncMessages.update(second))));
+        visit.onMessage(Bytes.concat(Bytes.of((byte) 0), Bytes.wrap(SyncMessages.syncStep1(own))));
+        assertThat(world.runUntil(() -> page.kinds.contains(1), TIMEOUT)).isTrue();
+
+        OpenDocument reopened = open(start());
+        reopened.edit(document -> document.apply(first));
+        assertThat(count(reopened)).isEqualTo(2);
     }
 }

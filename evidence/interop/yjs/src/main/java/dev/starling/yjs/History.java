@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What several people did, event by event. Clients of Yjs tidy up formats of others and send that as updates of their own; we do not,
- * and take over the recorded ones.
+ * and take over the recorded ones. The recorded edits refer to what Yjs showed, including parts of updates that arrived early.
  */
 final class History {
     private static final String REMOTE = "remote";
@@ -63,15 +63,15 @@ final class History {
             return;
         }
         if (event.get("r") != null) {
-            list(event.get("r")).forEach(update -> document.apply(log.get(number(update)), REMOTE));
+            list(event.get("r")).forEach(update -> document.applyPartially(log.get(number(update)), REMOTE));
         } else {
             Document source = documents.get(number(event.get("s")));
-            document.apply(source.encodeDiff(document.stateVector()), REMOTE);
+            document.applyPartially(source.encodeDiff(document.stateVector()), REMOTE);
         }
         if (event.get("u") != null) {
             for (Object update : list(event.get("u"))) {
                 byte[] tidied = Vectors.unhex(update);
-                document.apply(tidied, REMOTE);
+                document.applyPartially(tidied, REMOTE);
                 emitted.add(Vectors.hex(tidied));
                 log.add(tidied);
             }

@@ -1,6 +1,7 @@
 package dev.starling.node.profile;
 
 import dev.starling.document.Document;
+import dev.starling.document.Updates;
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
 import dev.starling.identity.Identity;
@@ -128,7 +129,7 @@ public final class RoomCopies implements AutoCloseable {
         try (Peer reader = world.peer(
                         options -> options.srp(false).listenByDefault(false).store(store));
                 OpenDocument stored = Documents.on(reader).onProblem(warnings).open(name, secret)) {
-            return stored.withLock(Document::encodeState);
+            return stored.withLock(document -> Updates.integratedDifference(document, new Document(0).stateVector()));
         }
     }
 

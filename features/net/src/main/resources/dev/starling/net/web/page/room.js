@@ -515,7 +515,13 @@ export class Room extends EventTarget {
     const { doc, Y } = this.#doc
     // An invited page learns the room's password only from the peer.
     if (this.#link) this.#outbox.adopt(JSON.stringify([this.name, this.password]), update => Y.applyUpdate(doc, update, this))
-    this.#sendSync(STEP_2, Y.encodeStateAsUpdate(doc, this.#exchange.vector))
+    // A peer holds back all of a message with a missing dependency, so restored edits that lack one follow separately.
+    const { store } = doc, { pendingStructs, pendingDs } = store
+    store.pendingStructs = store.pendingDs = null
+    const integrated = Y.encodeStateAsUpdate(doc, this.#exchange.vector)
+    Object.assign(store, { pendingStructs, pendingDs })
+    this.#sendSync(STEP_2, integrated)
+    if (pendingStructs || pendingDs) this.#sendSync(UPDATE, Y.encodeStateAsUpdate(doc, this.#exchange.vector))
     this.#exchange.answered = true
     this.#requestAcknowledgement()
   }
