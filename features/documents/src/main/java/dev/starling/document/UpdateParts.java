@@ -52,7 +52,7 @@ final class UpdateParts implements PartSource {
         }
     }
 
-    private UpdateParts(Document document, Map<Long, Long> known) {
+    UpdateParts(Document document, Map<Long, Long> known) {
         for (ClientStructs client : document.store().writers()) {
             add(new Cursor(client, known.getOrDefault(client.id, 0L), client.nextClock()));
         }
@@ -90,6 +90,11 @@ final class UpdateParts implements PartSource {
 
     @Override
     public byte[] next(int bytesMax) {
+        return new DecodedUpdate(nextStructs(bytesMax), new DeleteSet()).write(StructWriter.format1());
+    }
+
+    /** Like {@link #next}, without encoding the part. */
+    Map<ClientStructs, List<Struct>> nextStructs(int bytesMax) {
         Map<ClientStructs, List<Struct>> part = new HashMap<>();
         long left = bytesMax;
         while (left > 0 && hasNext()) {
@@ -105,10 +110,7 @@ final class UpdateParts implements PartSource {
             cursor.next = slice.end();
             left -= HEADER_BYTES + (slice instanceof Item item ? item.weight() - Struct.WEIGHT : 0);
         }
-        StructWriter out = StructWriter.format1();
-        StructCodec.write(out, part);
-        new DeleteSet().write(out);
-        return out.toBytes();
+        return part;
     }
 
     private @Nullable Goal unmetDependency(Struct struct) {

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -47,7 +48,56 @@ public final class Updates {
             all.add(parts.structs());
             deleted.addAll(parts.deleted());
         }
-        return new DecodedUpdate(UpdateMerger.of(all), deleted).write(out);
+        Map<ClientStructs, List<Struct>> merged = UpdateMerger.of(all);
+        all.forEach(update -> update.forEach((client, row) -> {
+            if (!row.isEmpty()) {
+                skipUntil(merged, client, row.getLast().end());
+            }
+        }));
+        return new DecodedUpdate(merged, deleted).write(out);
+    }
+
+    /** Ends a client's structs with a skip, so that a document holds the update back until the client has reached the clock. */
+    private static void skipUntil(Map<ClientStructs, List<Struct>> structs, ClientStructs client, long clock) {
+        List<Struct> row = structs.computeIfAbsent(client, any -> new ArrayList<>());
+        long end = row.isEmpty() ? Math.max(0, clock - 1) : row.getLast().end();
+        if (end < clock) {
+            row.add(new SkipStruct(client, end, clock - end));
+        }
+    }
+
+    /**
+     * Replaces updates that a document has applied by what remains of them, without the content that has been deleted since. Each part of
+     * the result has all deletions and depends on the document's whole state, so a replica applies all parts together.
+     *
+     * @param partBytes the approximate size of a part
+     * @return at least one part, or empty if they need more than {@code bytesMax}, or one needs twice {@code partBytes}
+     */
+    public static Optional<List<byte[]>> condense(
+            List<byte[]> updates, Document document, int partBytes, long bytesMax) {
+        StructStore ids = new StructStore(0);
+        Map<Long, Long> known = Document.readVector(new ByteReader(document.stateVector()));
+        for (byte[] update : updates) {
+            StructCodec.read(StructReader.format1(update), ids).forEach((client, row) -> {
+                if (!row.isEmpty() && !(row.getFirst() instanceof SkipStruct)) {
+                    known.merge(client.id, row.getFirst().clock, Math::min);
+                }
+            });
+        }
+        UpdateParts source = new UpdateParts(document, known);
+        DeleteSet deleted = DeleteSet.deletedIn(document.store());
+        List<byte[]> parts = new ArrayList<>();
+        long bytes = 0;
+        do {
+            Map<ClientStructs, List<Struct>> structs = source.nextStructs(partBytes);
+            document.store().writers().forEach(client -> skipUntil(structs, client, client.nextClock()));
+            parts.add(new DecodedUpdate(structs, deleted).write(StructWriter.format1()));
+            bytes += parts.getLast().length;
+            if (bytes > bytesMax || parts.getLast().length >= 2L * partBytes) {
+                return Optional.empty();
+            }
+        } while (source.hasNext());
+        return Optional.of(parts);
     }
 
     /** Returns the part of an update in format 1 that a replica with this state vector lacks. */

@@ -126,7 +126,7 @@ final class DocumentJournals {
         synchronized (this) {
             used.put(name, use);
         }
-        Journal journal = journal(name);
+        Journal journal = journal(store, name);
         boolean empty = journal.isEmpty();
         synchronized (this) {
             use.journal = journal;
@@ -141,9 +141,18 @@ final class DocumentJournals {
         return journal;
     }
 
-    private Journal journal(String name) {
+    /** Opens the journal of a shelf. It may block on the disk. */
+    static Journal journal(PeerStore store, String name) {
         ProtocolStore shelf = store.protocolStore(name);
         return shelf instanceof Journal.Source ? new ShelfJournal(shelf) : new OverflowJournal(store, name);
+    }
+
+    /** Releases the shelves of a {@link #journal}. */
+    static void release(PeerStore store, String name, @Nullable Journal journal) {
+        if (journal instanceof OverflowJournal overflow) {
+            overflow.close();
+        }
+        store.releaseProtocolStore(name);
     }
 
     /** Removes a document from the guests, because the local application has opened it. */
@@ -205,7 +214,7 @@ final class DocumentJournals {
         }
         for (int i = 0; guestBytes + more > bytesMax; i++) {
             String name = old.get(i).getKey();
-            journal(name).replace(Bytes.EMPTY);
+            journal(store, name).replace(Bytes.EMPTY);
             store.releaseProtocolStore(name);
             guests.remove(name);
             guestBytes -= old.get(i).getValue().bytes;
@@ -225,11 +234,8 @@ final class DocumentJournals {
 
     synchronized void close(String name) {
         Use use = used.remove(name);
-        if (use != null && use.journal instanceof OverflowJournal overflow) {
-            overflow.close();
-        }
         visited(name);
-        store.releaseProtocolStore(name);
+        release(store, name, use == null ? null : use.journal);
     }
 
     /** Deletes a document that is not open, and returns whether anything was stored. It may block on the disk. */

@@ -57,10 +57,10 @@ final class EditBacklog implements Linger.Backlog {
         return edits;
     }
 
-    /** Records that one edit has left this document. Other peers can apply it only if they have all earlier ones. */
-    synchronized void onSent(long edit) {
-        if (edit == sent + 1) {
-            sent = edit;
+    /** Records that a range of edits has left this document. Other peers can apply them only if they have all earlier ones. */
+    synchronized void onSent(long first, long last) {
+        if (first <= sent + 1) {
+            sent = Math.max(sent, last);
         }
     }
 

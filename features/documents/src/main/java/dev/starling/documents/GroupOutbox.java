@@ -6,24 +6,30 @@ import dev.starling.document.wire.ByteReader;
 import dev.starling.document.wire.ByteWriter;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerStore;
-import dev.starling.peer.ProtocolStore;
 import dev.starling.peer.Publication;
+import dev.starling.peer.journal.Journal;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The local updates of a document that no other peer of a group is known to hold. They are published in batches, and again before
  * those expire or after a restart, because every later edit depends on them. This class is thread-safe.
+ *
+ * <p>No update is dropped. Whenever a long backlog has grown by half, the document's present content replaces it if that is at most half
+ * as large. The store gets each update once, and is rewritten when half of it is obsolete, so the cost is linear in the edits.
  */
 final class GroupOutbox {
     private static final String PREFIX = "out";
     private static final int BATCH_BYTES_MAX = 512 << 10;
-    private static final long BYTES_MAX = 8 << 20;
+    /** Half of a group's cache, from which a holder fetches the batches. Further updates wait for a confirmation. */
+    private static final long WINDOW_BYTES = 8 << 20;
     /** An estimate of what a queued update needs beside its content. */
     private static final int ENTRY_BYTES = 64;
 
@@ -37,25 +43,42 @@ final class GroupOutbox {
     /** An empty outbox is like one that never existed, so a deletion looks at this many in any case. */
     private static final int USUAL_GROUPS_MAX = 16;
 
-    private record Queued(byte[] update, Runnable published) {}
+    /** An update, with the {@link EditBacklog}'s numbers of the edits that it completes, or 0. */
+    private record Queued(byte[] update, long firstEdit, long lastEdit) {
+        Queued(byte[] update) {
+            this(update, 0, 0);
+        }
+    }
 
     private record Batch(byte[] update, Publication publication, long publishedMs) {}
 
+    private final OpenDocument document;
     private final ProtocolHost host;
     private final String shelfName;
-    private final @Nullable ProtocolStore shelf;
+    private final @Nullable Journal journal;
     private final Function<byte[], Publication> publish;
     private final ProblemReporter problems;
 
     private final Deque<Queued> queued = new ArrayDeque<>(0);
     private final Deque<Batch> unconfirmed = new ArrayDeque<>(0);
     private long bytes;
+    private long unconfirmedBytes;
+    private long nextCheckBytes = WINDOW_BYTES;
     /** The batch whose holders are requested. A holder also fetches the earlier ones from this peer's cache. */
     private @Nullable Batch watched;
 
     private long watchedFromMs;
     private long savedMs;
-    private boolean unsaved;
+    /** The updates that the journal lacks. */
+    private final List<byte[]> unsaved = new ArrayList<>(0);
+    /** The size of the updates in the journal and in {@link #unsaved}, including the confirmed ones. */
+    private long journalBytes;
+
+    private boolean journalIsEmpty = true;
+    /** Whether the next write replaces the journal, in which case {@link #unsaved} stays empty. */
+    private boolean obsolete;
+
+    private boolean closed;
 
     /**
      * Loads the updates that an earlier run has left. It may block on the disk.
@@ -63,20 +86,39 @@ final class GroupOutbox {
      * @param index the number of groups through which the document is already replicated
      */
     GroupOutbox(
+            OpenDocument document,
             ProtocolHost host,
             DocumentKeys keys,
             int index,
             Function<byte[], Publication> publish,
             ProblemReporter problems) {
+        this.document = document;
         this.host = host;
         this.publish = publish;
         this.problems = problems;
         shelfName = shelfName(DocumentJournals.nameOf(keys), index);
-        shelf = host.store().map(store -> store.protocolStore(shelfName)).orElse(null);
-        ByteReader in =
-                new ByteReader(shelf == null ? new byte[0] : shelf.readBlob().backingArray());
-        while (in.hasMore()) {
-            add(in.block(), () -> {});
+        journal = host.store()
+                .map(store -> DocumentJournals.journal(store, shelfName))
+                .orElse(null);
+        if (journal != null) {
+            journal.read(new Loader());
+        }
+        journalBytes = bytes;
+    }
+
+    private final class Loader implements Journal.Reader {
+        @Override
+        public void onDamage(boolean repaired) {
+            obsolete = repaired;
+            problems.report(repaired ? ProblemReporter.Kind.REPAIRED : ProblemReporter.Kind.DAMAGED);
+        }
+
+        @Override
+        public void onEntry(Bytes entry) {
+            journalIsEmpty = false;
+            for (ByteReader in = new ByteReader(entry.backingArray()); in.hasMore(); ) {
+                enqueue(new Queued(in.block()));
+            }
         }
     }
 
@@ -90,69 +132,120 @@ final class GroupOutbox {
         boolean found = true;
         for (int index = 0; found || index < USUAL_GROUPS_MAX; index++) {
             String name = shelfName(documentShelf, index);
-            ProtocolStore stored = store.protocolStore(name);
-            found = !stored.readBlob().isEmpty();
+            Journal stored = DocumentJournals.journal(store, name);
+            found = !stored.isEmpty();
             if (found) {
-                stored.writeBlob(Bytes.EMPTY);
+                stored.replace(Bytes.EMPTY);
             }
-            store.releaseProtocolStore(name);
+            DocumentJournals.release(store, name, stored);
         }
     }
 
-    /** Queues an update, and returns whether it starts a batch. {@code published} runs once the group has taken it. */
-    synchronized boolean add(byte[] update, Runnable published) {
-        queued.add(new Queued(update, published));
-        bytes += ENTRY_BYTES + update.length;
-        unsaved = true;
-        while (bytes > BYTES_MAX && !unconfirmed.isEmpty()) {
-            bytes -= ENTRY_BYTES + unconfirmed.removeFirst().update.length;
+    private static long size(byte[] update) {
+        return ENTRY_BYTES + update.length;
+    }
+
+    private void enqueue(Queued update) {
+        queued.add(update);
+        bytes += size(update.update);
+    }
+
+    /** Queues the update of an edit, and returns whether it starts a batch. The caller holds the document's lock. */
+    synchronized boolean add(byte[] update, long edit) {
+        boolean starts = queued.isEmpty();
+        enqueue(new Queued(update, edit, edit));
+        if (journal != null && !obsolete) {
+            unsaved.add(update);
+            journalBytes += size(update);
         }
-        while (bytes > BYTES_MAX && queued.size() > 1) {
-            bytes -= ENTRY_BYTES + queued.removeFirst().update.length;
-            problems.report(ProblemReporter.Kind.GROUP_BEHIND);
+        if (bytes > nextCheckBytes) {
+            document.locked(open -> Updates.condense(updates(), open, BATCH_BYTES_MAX, bytes / 2))
+                    .ifPresent(this::replaceBy);
+            nextCheckBytes = bytes + Math.max(WINDOW_BYTES, bytes / 2);
         }
-        return queued.size() == 1;
+        return starts;
+    }
+
+    /** Returns the memory in bytes that the updates need. */
+    synchronized long memoryBytes() {
+        return bytes;
+    }
+
+    private List<byte[]> updates() {
+        return Stream.concat(
+                        unconfirmed.stream().map(Batch::update), queued.stream().map(Queued::update))
+                .toList();
+    }
+
+    private void replaceBy(List<byte[]> parts) {
+        long first = queued.stream()
+                .mapToLong(Queued::firstEdit)
+                .filter(edit -> edit > 0)
+                .min()
+                .orElse(0);
+        long last = queued.stream().mapToLong(Queued::lastEdit).max().orElse(0);
+        clear();
+        parts.subList(0, parts.size() - 1).forEach(part -> enqueue(new Queued(part)));
+        enqueue(new Queued(parts.getLast(), first, last));
+    }
+
+    private void clear() {
+        queued.clear();
+        unconfirmed.clear();
+        watched = null;
+        bytes = 0;
+        unconfirmedBytes = 0;
+        markObsolete();
+    }
+
+    private void markObsolete() {
+        obsolete = journal != null;
+        unsaved.clear();
     }
 
     /** Publishes the queued updates, as far as the group takes them now. */
     void flush() {
-        for (List<Queued> all = takeBatch(); !all.isEmpty(); all = takeBatch()) {
+        for (List<Queued> all = nextBatch(); !all.isEmpty(); all = nextBatch()) {
             byte[] merged = Updates.merge(all.stream().map(Queued::update).toList());
             try {
-                onPublished(new Batch(
-                        merged, publish.apply(merged), host.eventLoop().epochMs()));
-                all.forEach(each -> each.published.run());
+                Batch batch = new Batch(
+                        merged, publish.apply(merged), host.eventLoop().epochMs());
+                dequeue(all, Optional.of(batch));
+                all.forEach(each -> document.backlog().onSent(each.firstEdit, each.lastEdit));
             } catch (PeerException refused) {
                 if (refused.code() != PeerException.Code.TOO_LARGE) {
-                    putBack(all);
                     return;
                 }
+                dequeue(all, Optional.empty());
                 problems.report(ProblemReporter.Kind.TOO_LONG_FOR_GROUP);
             }
         }
     }
 
-    private synchronized List<Queued> takeBatch() {
+    /** The updates stay queued while they are published, so that a write to the store includes them. */
+    private synchronized List<Queued> nextBatch() {
         List<Queued> batch = new ArrayList<>();
         long size = 0;
-        while (!queued.isEmpty() && (batch.isEmpty() || size + queued.getFirst().update.length <= BATCH_BYTES_MAX)) {
-            batch.add(queued.removeFirst());
-            size += batch.getLast().update.length;
+        for (Queued next : queued) {
+            size += next.update.length;
+            if (unconfirmedBytes >= WINDOW_BYTES || (size > BATCH_BYTES_MAX && !batch.isEmpty())) {
+                break;
+            }
+            batch.add(next);
         }
-        bytes -= size + (long) ENTRY_BYTES * batch.size();
         return batch;
     }
 
-    private synchronized void putBack(List<Queued> batch) {
-        for (Queued each : batch.reversed()) {
-            queued.addFirst(each);
-            bytes += ENTRY_BYTES + each.update.length;
+    @SuppressWarnings("ReferenceEquality") // Another thread may have replaced or published the entries meanwhile.
+    private synchronized void dequeue(List<Queued> all, Optional<Batch> published) {
+        if (queued.peekFirst() == all.getFirst()) {
+            all.forEach(each -> bytes -= size(queued.removeFirst().update));
+            published.ifPresent(batch -> {
+                unconfirmed.add(batch);
+                bytes += size(batch.update);
+                unconfirmedBytes += size(batch.update);
+            });
         }
-    }
-
-    private synchronized void onPublished(Batch batch) {
-        unconfirmed.add(batch);
-        bytes += ENTRY_BYTES + batch.update.length;
     }
 
     /** Runs every second. */
@@ -164,17 +257,15 @@ final class GroupOutbox {
     private synchronized void maintain(long nowMs) {
         if (!unconfirmed.isEmpty() && Math.abs(nowMs - unconfirmed.getFirst().publishedMs) >= RENEWAL_MS) {
             while (!unconfirmed.isEmpty()) {
-                queued.addFirst(new Queued(unconfirmed.removeLast().update, () -> {}));
+                queued.addFirst(new Queued(unconfirmed.removeLast().update));
             }
+            unconfirmedBytes = 0;
             watched = null;
         }
         if (watched != null && watched.publication.holders() > 0) {
-            while (unconfirmed.contains(watched)) {
-                bytes -= ENTRY_BYTES + unconfirmed.removeFirst().update.length;
-            }
+            confirmUpTo(watched);
             watched = null;
-            unsaved = true;
-            if (shelf == null || shelf.readBlob().isEmpty()) {
+            if (journalIsEmpty) {
                 savedMs = nowMs;
             }
         }
@@ -184,7 +275,7 @@ final class GroupOutbox {
             // The first call requests the confirmations.
             watched.publication.holders();
         }
-        if (!unsaved) {
+        if (!obsolete && unsaved.isEmpty()) {
             savedMs = nowMs;
         } else if (Math.abs(nowMs - savedMs) >= SAVE_MS) {
             savedMs = nowMs;
@@ -192,23 +283,44 @@ final class GroupOutbox {
         }
     }
 
-    /** Writes the changes at once, so that the store's next flush covers them. */
-    synchronized void saveNow() {
-        if (unsaved) {
-            save();
+    @SuppressWarnings("ReferenceEquality") // Each batch is one publication.
+    private void confirmUpTo(Batch last) {
+        Batch batch;
+        do {
+            batch = unconfirmed.removeFirst();
+            bytes -= size(batch.update);
+            unconfirmedBytes -= size(batch.update);
+        } while (batch != last);
+        nextCheckBytes = Math.min(nextCheckBytes, 2 * bytes + WINDOW_BYTES);
+        if (journalBytes > 2 * bytes) {
+            markObsolete();
         }
     }
 
-    private void save() {
-        unsaved = false;
-        if (shelf != null
-                && bytes <= BYTES_MAX
-                && (bytes > 0 || !shelf.readBlob().isEmpty())) {
-            ByteWriter out = new ByteWriter();
-            unconfirmed.forEach(batch -> out.block(batch.update));
-            queued.forEach(each -> out.block(each.update));
-            shelf.writeBlob(Bytes.wrap(out.toBytes()));
+    /** Writes the changes at once, so that the store's next flush covers them. */
+    synchronized void save() {
+        if (journal == null || closed) {
+            return;
         }
+        if (obsolete || journal.isLost() || (!unsaved.isEmpty() && !journal.append(entry(unsaved)))) {
+            Bytes all = entry(updates());
+            // A store with size limits refuses a long replacement, but continues a long append on further shelves.
+            if ((bytes > 0 || !journalIsEmpty) && !journal.replace(all)) {
+                journal.append(all);
+            }
+            journalBytes = bytes;
+        } else if (!journalIsEmpty) {
+            journal.verify();
+        }
+        journalIsEmpty = journalBytes == 0;
+        obsolete = false;
+        unsaved.clear();
+    }
+
+    private static Bytes entry(List<byte[]> updates) {
+        ByteWriter out = new ByteWriter();
+        updates.forEach(out::block);
+        return Bytes.wrap(out.toBytes());
     }
 
     /** Publishes the last batch, and stores what is unconfirmed. */
@@ -216,10 +328,11 @@ final class GroupOutbox {
         flush();
         synchronized (this) {
             save();
-            queued.clear();
-            unconfirmed.clear();
-            bytes = 0;
+            clear();
+            closed = true;
+            if (journal != null) {
+                DocumentJournals.release(host.store().orElseThrow(), shelfName, journal);
+            }
         }
-        host.store().ifPresent(store -> store.releaseProtocolStore(shelfName));
     }
 }

@@ -146,7 +146,7 @@ final class GroupReplicator {
         event = "document " + keys.id().hex().substring(0, EVENT_CHARS);
         eventHash = Bytes.wrap(Hashes.sha256(Bytes.utf8(event).backingArray()));
         PublishOptions options = PublishOptions.DEFAULT.event(event);
-        outbox = new GroupOutbox(host, keys, index, batch -> group.publish(options, sealed(UPDATE, batch)), problems);
+        outbox = new GroupOutbox(document, host, keys, index, batch -> group.publish(options, sealed(UPDATE, batch)), problems);
         tasks = host.inbox("group of " + keys.name(), this::run, task -> 0, ended -> {});
         // A published message counts as read when its handler returns, so it must not wait in a queue that may drop it.
         subscriptions = List.of(
@@ -182,16 +182,21 @@ final class GroupReplicator {
         }
     }
 
-    /** Queues a local update, and runs {@code published} once the group has taken it. It may be called from any thread. */
-    void changed(byte[] update, Runnable published) {
-        if (outbox.add(update, published)) {
+    /** Queues the update of the {@link EditBacklog}'s edit with this number. The caller holds the document's lock. */
+    void changed(byte[] update, long edit) {
+        if (outbox.add(update, edit)) {
             after(BATCH_DELAY.toNanos(), outbox::flush);
         }
     }
 
     /** Passes the updates that no other peer holds to the store. It may be called from any thread. */
     void saveOutbox() {
-        outbox.saveNow();
+        outbox.save();
+    }
+
+    /** Returns the memory in bytes of the updates that no other peer holds. It may be called from any thread. */
+    long outboxBytes() {
+        return outbox.memoryBytes();
     }
 
     private void after(long delayNs, Runnable task) {

@@ -407,6 +407,11 @@ public final class OpenDocument implements AutoCloseable {
         @Override
         public long memoryBytesMax(@Nullable Object origin) {
             long others = shared.documentsBytes().get() - accountedBytes;
+            if (!(origin instanceof Origin)) {
+                for (GroupReplicator group : groups) {
+                    others += group.outboxBytes();
+                }
+            }
             return origin instanceof DocumentStore ? Long.MAX_VALUE : shared.documentsBytesMax() - others;
         }
     }
@@ -446,12 +451,12 @@ public final class OpenDocument implements AutoCloseable {
                 || announcementDue
                 || !publish(UPDATE, update, sent -> {
                     if (sent) {
-                        backlog.onSent(edit);
+                        backlog.onSent(edit, edit);
                     }
                 });
         announceIfDue();
         if (update != null) {
-            groups.forEach(group -> group.changed(update, () -> backlog.onSent(edit)));
+            groups.forEach(group -> group.changed(update, edit));
         } else if (!groups.isEmpty()) {
             problems.report(ProblemReporter.Kind.TOO_LONG_FOR_GROUP);
         }

@@ -39,14 +39,6 @@ final class ProblemReporter {
                 "has received edits that depend on missing ones, and holds them back. They appear once a peer with a"
                         + " complete copy is online",
                 null),
-        GROUP_BEHIND(
-                "has more edits than its group takes, so the oldest were not published. Members request them from this peer"
-                        + " while it is online",
-                new Limit(
-                        "document-group-backlog",
-                        "did not send to a group a change of",
-                        "8 MiB of edits that wait for the group",
-                        "edit more slowly, or connect the members through libp2p")),
         TOO_LONG_FOR_GROUP(
                 "has a change that exceeds a group's limit of 1 MiB, so only peers with a libp2p connection receive it",
                 new Limit(

@@ -281,4 +281,29 @@ class RollbackTest {
         assertThat(updates).containsExactly("edit", "history");
         assertThat(document.text("t")).hasToString("one");
     }
+
+    @Test
+    void the_parts_that_replace_a_backlog_are_applied_together_in_any_order() {
+        for (int seed = 0; seed < 20; seed++) {
+            SplittableRandom random = new SplittableRandom(seed);
+            Document author = new Document(1);
+            Document copy = new Document(2);
+            edit(author, random);
+            copy.apply(author.encodeState());
+            List<byte[]> backlog = new ArrayList<>();
+            author.onUpdate((update, origin) -> backlog.add(update));
+            for (int i = 0; i < 60; i++) {
+                edit(author, random);
+            }
+            List<byte[]> parts = new ArrayList<>(
+                    Updates.condense(backlog, author, 200, Long.MAX_VALUE).orElseThrow());
+            parts.add(Updates.merge(List.of(parts.removeFirst(), parts.removeFirst())));
+            List<Object> before = content(copy);
+            while (!parts.isEmpty()) {
+                assertThat(content(copy)).isEqualTo(before);
+                copy.apply(parts.remove(random.nextInt(parts.size())));
+            }
+            assertThat(Updates.digest(copy)).isEqualTo(Updates.digest(author));
+        }
+    }
 }

@@ -285,4 +285,23 @@ class DurableDocumentsTest {
         reopened.edit(document -> document.apply(first));
         assertThat(count(reopened)).isEqualTo(2);
     }
+
+    @Test
+    void storing_an_edit_only_appends_to_what_waits_for_a_group() {
+        host.crash();
+        Peer peer = onHost(() -> {
+            StateFolder folder = StateFolder.open(host.folder(), warning -> {});
+            return world.peer(options -> options.store(folder.store()));
+        });
+        OpenDocument notes = onHost(() ->
+                Documents.on(peer).open("notes", "secret").replicateThrough(peer.joinGroup("notes", "secret")));
+        byte[] before = {};
+        for (int i = 0; i < 5; i++) {
+            addNotes(notes, 10);
+            byte[] stored = onHost(() -> Files.readAllBytes(files("out0").getFirst().resolve("journal")));
+            assertThat(stored.length).isGreaterThan(before.length);
+            assertThat(Arrays.copyOf(stored, before.length)).isEqualTo(before);
+            before = stored;
+        }
+    }
 }

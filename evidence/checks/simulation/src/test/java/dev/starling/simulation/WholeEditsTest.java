@@ -7,6 +7,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.document.Updates;
+import dev.starling.document.sync.Digest;
 import dev.starling.documents.Documents;
 import dev.starling.documents.History;
 import dev.starling.documents.OpenDocument;
@@ -243,5 +244,43 @@ class WholeEditsTest {
         OpenDocument read = openInGroup(peer());
         world.sleep(ofMinutes(5));
         assertThat(trip(read)).as("reader").containsOnlyKeys("bread", "milk");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, false", "3, true", "36, false", "36, true"})
+    void ten_mebibytes_of_offline_edits_reach_the_group_whole(int keys, boolean restarts) {
+        Peer author = peer();
+        OpenDocument written = openInGroup(author);
+        Peer reader = peer();
+        PeerGroup group = reader.joinGroup("trip", "secret");
+        world.sleep(ofSeconds(10));
+        world.host(author).disconnect(ofMinutes(2));
+        for (int step = 0; step < 36; step++) {
+            int number = step;
+            written.edit(document -> {
+                document.map("files").set("f" + number % keys, new byte[300_000]);
+                document.map("trip").set("files", Math.min(keys, number + 1));
+            });
+            world.sleep(ofSeconds(1));
+        }
+        assertThat(written.awaitStored(ofSeconds(5))).isTrue();
+        Digest expected = written.withLock(Updates::digest);
+        if (restarts) {
+            Absent away = world.crash(author);
+            world.sleep(ofHours(14));
+            author = world.restart(away);
+            openInGroup(author);
+        }
+        world.sleep(ofMinutes(15));
+        world.leave(author);
+
+        OpenDocument read = open(reader);
+        List<Boolean> whole = new ArrayList<>();
+        read.edit(open -> open.onUpdate((update, origin) -> whole.add(
+                Long.valueOf(open.map("files").size()).equals(open.map("trip").get("files")))));
+        read.replicateThrough(group);
+        world.sleep(ofMinutes(1));
+        assertThat(read.withLock(Updates::digest)).isEqualTo(expected);
+        assertThat(whole).containsOnly(true);
     }
 }
