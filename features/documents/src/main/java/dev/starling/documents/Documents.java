@@ -258,6 +258,11 @@ public final class Documents {
         return this;
     }
 
+    /** Returns a document that is open on a peer. */
+    static Optional<OpenDocument> find(ProtocolHost host, DocumentKeys keys) {
+        return host.findProtocol(PeerState.class).map(state -> state.documents.get(keys.id()));
+    }
+
     /** Releases one reference, and returns whether it was the last. */
     private boolean release(Bytes id, OpenDocument document) {
         OpenDocument present =

@@ -6,6 +6,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
+import dev.starling.peer.serving.Succession;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -62,7 +63,7 @@ final class NeighbourSync {
             if (spread) {
                 schedule.requestAllWithout(digest);
             }
-            waiters.forEach(waiter -> waiter.next(neighbours).ifPresent(schedule::demand));
+            waiters.forEach(waiter -> waiter.next(witnesses(neighbours)).ifPresent(schedule::demand));
         });
     }
 
@@ -81,9 +82,18 @@ final class NeighbourSync {
         update(neighbours -> {
             SyncWaiter waiter = new SyncWaiter(result, exchanges, retries);
             waiters.add(waiter);
-            waiter.next(neighbours).ifPresent(schedule::demand);
+            waiter.next(witnesses(neighbours)).ifPresent(schedule::demand);
         });
         return result;
+    }
+
+    private List<PeerId> witnesses(List<PeerId> neighbours) {
+        return neighbours.stream().filter(this::isWitness).toList();
+    }
+
+    /** An edit that only this process's other peer has is not delivered. */
+    private boolean isWitness(PeerId neighbour) {
+        return !Succession.isPartner(peer.host(), neighbour);
     }
 
     private interface Change {
@@ -102,7 +112,7 @@ final class NeighbourSync {
             due = closed ? List.of() : schedule.takeDue(nowNs);
             if (!waiters.isEmpty()) {
                 hopeless = waiters.stream()
-                        .filter(waiter -> closed || waiter.isHopeless(neighbours))
+                        .filter(waiter -> closed || waiter.isHopeless(witnesses(neighbours)))
                         .toList();
             }
         }
@@ -194,7 +204,7 @@ final class NeighbourSync {
             } else if (initiated || outcome.result != SyncResult.BUSY) {
                 schedule.onIncomplete(neighbour, outcome.result, nowNs);
             }
-            for (SyncWaiter waiter : waiters) {
+            for (SyncWaiter waiter : isWitness(neighbour) ? waiters : List.<SyncWaiter>of()) {
                 if (waiter.onResult(number, neighbour, outcome.result)) {
                     satisfied.add(waiter);
                 } else if (outcome.result == SyncResult.COMPLETE) {

@@ -85,6 +85,9 @@ public final class OpenDocument implements AutoCloseable {
     private final Ticker ticker;
     private final Runnable tick = this::tick;
     private final @Nullable DocumentStore store;
+    /** The peer of this process whose successor this peer is, if that has a store. */
+    private final @Nullable ProtocolHost storingPredecessor;
+
     private final ProblemReporter problems;
     private final long loaded;
 
@@ -146,6 +149,10 @@ public final class OpenDocument implements AutoCloseable {
         ephemeral = new EphemeralStreams(shared, keys, this::toPresence);
         long empty = document.memoryBytes();
         store = storeFactory.apply(document);
+        storingPredecessor = Succession.predecessorOf(host)
+                .map(ProtocolHost::of)
+                .filter(predecessor -> predecessor.store().isPresent())
+                .orElse(null);
         loaded = document.memoryBytes() - empty;
         account(document.memoryBytes());
         document.provider(new Replication());
@@ -296,14 +303,24 @@ public final class OpenDocument implements AutoCloseable {
         return store != null && (store.isComplete() || store.isBehind());
     }
 
-    /** Returns whether this peer may confirm its present state to others: it is durable, or the peer has no store. */
+    /** Returns whether this peer may confirm its present state to others: it is durable, or the process has no store for it. */
     boolean isConfirmable() {
-        return store == null || store.isDurable();
+        return store != null ? store.isDurable() : storingPredecessor == null;
     }
 
     /** Blocks until this peer may confirm the state that it had at this call, and returns false if it cannot. */
     boolean awaitConfirmable(Duration timeout) {
-        return isConfirmable() || awaitStored(timeout);
+        if (store != null || storingPredecessor == null) {
+            return isConfirmable() || awaitStored(timeout);
+        }
+        OpenDocument stored = Documents.find(storingPredecessor, keys).orElse(null);
+        if (stored == null) {
+            return false;
+        }
+        byte[] vector = stored.locked(Document::stateVector);
+        byte[] difference = locked(own -> Updates.integratedDifference(own, vector));
+        return stored.applyDifference(difference)
+                && stored.awaitConfirmable(timeout);
     }
 
     /** Makes the edits durable for a close without neighbours. */

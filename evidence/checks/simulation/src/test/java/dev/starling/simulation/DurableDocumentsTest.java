@@ -19,8 +19,10 @@ import dev.starling.documents.Visit;
 import dev.starling.net.StateFolder;
 import dev.starling.peer.Peer;
 import dev.starling.peer.Pending;
+import dev.starling.peer.serving.Succession;
 import dev.starling.sim.SimulatedHost;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.topics.Gossip;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -303,5 +305,52 @@ class DurableDocumentsTest {
             assertThat(Arrays.copyOf(stored, before.length)).isEqualTo(before);
             before = stored;
         }
+    }
+
+    /** Continues a peer under another id, as a command does after another process has taken over its identity. */
+    private Peer successorOf(Peer predecessor) {
+        return onHost(() -> {
+            Peer successor = world.peer(options -> options.srp(false).listen("/ip4/0.0.0.0/tcp/4002"));
+            Succession.link(predecessor, successor);
+            predecessor.connect(successor.addresses(), TIMEOUT);
+            Gossip.on(predecessor).explicitPeer(successor.peerId(), true);
+            Gossip.on(successor).explicitPeer(predecessor.peerId(), true);
+            return successor;
+        });
+    }
+
+    @Test
+    void a_successor_confirms_only_what_its_predecessor_has_stored() {
+        Peer keeper = start();
+        open(keeper);
+        Peer successor = successorOf(keeper);
+        open(successor);
+        Peer remote = world.peer(options -> options.srp(false));
+        remote.connect(successor.addresses(), TIMEOUT);
+        OpenDocument author = Documents.on(remote).open("notes", "secret");
+        assertThat(author.awaitSynced(TIMEOUT)).isTrue();
+        host.fillDisk(ofMinutes(2));
+        author.edit(document -> document.array("notes").push("x".repeat(10_000)));
+
+        assertThat(author.awaitSynced(TIMEOUT)).isFalse();
+        world.run(ofMinutes(5));
+        assertThat(author.awaitSynced(TIMEOUT)).isTrue();
+        author.close();
+        assertThat(count(open(start()))).isEqualTo(1);
+    }
+
+    @Test
+    void a_successor_does_not_count_as_the_other_peer_that_has_an_edit() {
+        Peer writer = world.peer(options -> options.srp(false).listen("/ip4/0.0.0.0/tcp/4001"));
+        OpenDocument notes = Documents.on(writer).open("notes", "secret");
+        open(successorOf(writer));
+        Peer remote = world.peer(options -> options.srp(false));
+        remote.connect(writer.addresses(), TIMEOUT);
+        Documents.on(remote).open("notes", "secret");
+        assertThat(notes.awaitSynced(TIMEOUT)).isTrue();
+        world.host(remote).disconnect(ofMinutes(5));
+        notes.edit(document -> document.array("notes").push("bread"));
+
+        assertThat(notes.awaitSynced(ofSeconds(10))).isFalse();
     }
 }
