@@ -302,10 +302,13 @@ final class DocumentStore {
     }
 
     private boolean replace(List<Bytes> snapshot) {
-        if (!journal.takesGroups()) {
-            return journal.replace(snapshot.getFirst()) && journal.appendGroup(snapshot.subList(1, snapshot.size()));
+        if (journal.takesGroups()) {
+            journal.replaceByGroup(snapshot);
+        } else if (!journal.replace(snapshot.getFirst())) {
+            return false;
+        } else if (journal instanceof OverflowJournal limited) {
+            limited.appendAnyway(snapshot.subList(1, snapshot.size()));
         }
-        journal.replaceByGroup(snapshot);
         return true;
     }
 

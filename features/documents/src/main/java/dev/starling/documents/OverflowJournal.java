@@ -92,9 +92,20 @@ final class OverflowJournal implements Journal {
                 return false;
             }
         }
+        overflow(entries);
+        return true;
+    }
+
+    /** Appends entries that no snapshot can replace. */
+    void appendAnyway(List<Bytes> entries) {
+        if (!entries.isEmpty() && !appendGroup(entries)) {
+            overflow(entries);
+        }
+    }
+
+    private void overflow(List<Bytes> entries) {
         replaced = null;
         entries.forEach(entry -> UpdateRecords.split(entry).forEach(this::add));
-        return true;
     }
 
     private void add(Bytes record) {

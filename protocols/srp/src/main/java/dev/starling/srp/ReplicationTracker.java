@@ -327,6 +327,11 @@ final class ReplicationTracker {
             checkBeforeExpiry();
         }
         receipts.removeIf(receipt -> receipt.askedNs() + WATCH_NS <= context.now());
+        for (Watch watch : watches.values()) {
+            if (watch.untilNs <= context.now() && watch.holders == 0) {
+                context.emit(new SrpEvent.Holders(watch.token, 0));
+            }
+        }
         watches.values().removeIf(watch -> watch.untilNs <= context.now() || watch.holders >= HOLDERS_MAX);
         for (Watch watch : watches.values()) {
             if (context.now() >= watch.nextNs) {

@@ -88,7 +88,7 @@ public sealed interface SrpEvent {
     /** The message is encrypted and cached. The event lists its packet ids, head first. */
     record Published(long token, List<Bytes> packetIds) implements SrpEvent {}
 
-    /** The given number of other peers have proven that they hold the whole message. */
+    /** The given number of other peers have proven that they hold the whole message. It is 0 if the search has ended without one. */
     record Holders(long token, int count) implements SrpEvent {}
 
     /** A command has failed. After {@link Published}, the message has left the cache unconfirmed, or is no longer tracked. */

@@ -22,6 +22,7 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.serving.Succession;
 import dev.starling.sim.SimulatedHost;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.testing.accounts.EndsBusy;
 import dev.starling.topics.Gossip;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -289,6 +290,7 @@ class DurableDocumentsTest {
     }
 
     @Test
+    @EndsBusy("no other peer takes the edits")
     void storing_an_edit_only_appends_to_what_waits_for_a_group() {
         host.crash();
         Peer peer = onHost(() -> {

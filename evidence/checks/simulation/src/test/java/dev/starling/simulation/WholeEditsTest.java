@@ -246,8 +246,14 @@ class WholeEditsTest {
         assertThat(trip(read)).as("reader").containsOnlyKeys("bread", "milk");
     }
 
+    @Test
+    void ten_mebibytes_of_overwritten_offline_edits_reach_the_group_whole() {
+        ten_mebibytes_of_offline_edits_reach_the_group_whole(3, /* restarts= */ true);
+    }
+
+    @Tag("slow")
     @ParameterizedTest
-    @CsvSource({"3, false", "3, true", "36, false", "36, true"})
+    @CsvSource({"3, false", "36, false", "36, true"})
     void ten_mebibytes_of_offline_edits_reach_the_group_whole(int keys, boolean restarts) {
         Peer author = peer();
         OpenDocument written = openInGroup(author);

@@ -101,6 +101,8 @@ final class PendingCommands {
 
         private void holders(int count) {
             holders = Math.max(holders, count);
+            // The protocol has stopped looking, so the next call requests the confirmations again.
+            confirming = confirming && holders > 0;
             waitPoint.signal();
         }
 
