@@ -8,9 +8,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
-import org.bouncycastle.crypto.digests.SHA256Digest;
-import org.bouncycastle.crypto.generators.PKCS5S2ParametersGenerator;
-import org.bouncycastle.crypto.params.KeyParameter;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,17 +16,11 @@ import org.jspecify.annotations.Nullable;
  * Instances are thread-safe.
  */
 public final class PasswordSeal {
-    static {
-        BouncyCastle.initialize();
-    }
-
     /** The length of a nonce in bytes. The caller must choose a random nonce for each message. */
     public static final int IV_BYTES = 12;
 
     private static final String CIPHER = "AES/GCM/NoPadding";
-    private static final int KEY_BITS = 256;
     private static final int TAG_BITS = 128;
-    private static final int ROUNDS = 100_000;
 
     private final byte[] key;
 
@@ -45,9 +36,7 @@ public final class PasswordSeal {
      * @param salt a value that separates different uses of one password, such as the name of a room
      */
     public PasswordSeal(String password, String salt) {
-        PKCS5S2ParametersGenerator generator = new PKCS5S2ParametersGenerator(new SHA256Digest());
-        generator.init(Bytes.utf8(password).toArray(), Bytes.utf8(salt).toArray(), ROUNDS);
-        key = ((KeyParameter) generator.generateDerivedParameters(KEY_BITS)).getKey();
+        key = StretchedKeys.pbkdf2(password, salt);
         try {
             provider = Cipher.getInstance(CIPHER).getProvider();
         } catch (GeneralSecurityException everyJdkHasIt) {

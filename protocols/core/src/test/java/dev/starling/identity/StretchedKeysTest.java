@@ -2,6 +2,10 @@ package dev.starling.identity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.core.Bytes;
+import java.security.GeneralSecurityException;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -9,9 +13,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StretchedKeysTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 64, 65})
-    void the_key_is_that_of_bouncycastles_pbkdf2(int length) {
+    void the_key_is_that_of_the_jdks_pbkdf2(int length) throws GeneralSecurityException {
         String secret = "ß".repeat(length);
-        assertThat(StretchedKeys.derive(secret, "sält")).isEqualTo(new PasswordSeal(secret, "sält").key());
+        byte[] expected = SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256", "SunJCE")
+                .generateSecret(new PBEKeySpec(secret.toCharArray(), Bytes.utf8("sält").toArray(), 100_000, 256))
+                .getEncoded();
+        assertThat(StretchedKeys.derive(secret, "sält"))
+                .isEqualTo(Bytes.wrap(expected))
+                .isEqualTo(new PasswordSeal(secret, "sält").key());
     }
 
     @Test
