@@ -87,7 +87,7 @@ final class RoomSecurityTest extends RoomFixture {
     }
 
     @Test
-    void the_page_keeps_a_secret_out_of_urls_unless_its_server_is_too_old_for_that() throws IOException {
+    void the_page_keeps_a_secret_out_of_urls() throws IOException {
         String secret = "größe (1+1)?";
         Site blog = site();
         Server peer = serve("den", "--secret-file", secretFile(secret), "--origin", blog.origin(), "--ice", STUN);
@@ -105,25 +105,6 @@ final class RoomSecurityTest extends RoomFixture {
         assertThat(requests)
                 .filteredOn(Pattern.compile("ice\\.json|invite\\.svg|^ws:").asPredicate())
                 .hasSizeGreaterThanOrEqualTo(7);
-
-        // Like a released server, this one never sees the password and selects the first subprotocol.
-        Page ben = open(peer.url(), """
-                window.WebSocket = class extends WebSocket {
-                  constructor(url, protocols) { super(url, protocols?.slice(0, 1)); }
-                };""");
-        if (Firefox.SELECTED) {
-            // Firefox may recognize such a server only after a failover, so the same server also stands in for another
-            // peer.
-            await(ben, "starlingRoom.connected || starlingRoom.failure?.kind === 'forbidden'");
-            js(ben, """
-                    {
-                      if (starlingRoom.connected) return;
-                      starlingRoom.doors[0] = location.origin.replace('127.0.0.1', '127.1');
-                      starlingRoom.again(starlingRoom.password);
-                    }""");
-        }
-        await(ben, "starlingRoom.needsQuery");
-        usesIceAndSignalling(ben);
         assertThat(browser.errors()).isEmpty();
     }
 

@@ -286,7 +286,7 @@ class WebDoorTest {
         Client ben = new Client();
         connect("/plan?password=secret", ann);
         WebSocket socket = http.newWebSocketBuilder()
-                .subprotocols("starling.query", "starling.password", "starling.password.c2VjcmV0")
+                .subprotocols("starling.password", "starling.password.c2VjcmV0")
                 .buildAsync(URI.create("ws://127.0.0.1:" + door.port() + "/plan"), ben)
                 .join();
         byte[] state = {1, 6, 1, 77, 1, 2, '{', '}'};

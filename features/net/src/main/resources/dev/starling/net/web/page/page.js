@@ -98,9 +98,9 @@ $('share').addEventListener('click', async () => {
   const origin = (forCall && selfSigned) || ordinary
   $('invite-warning').hidden = origin !== selfSigned
   const url = `${origin}/${encodeURIComponent(name)}${location.hash}`
-  const peerHasCode = origin !== selfSigned && (!announced || announced === origin) && !room.needsQuery
+  const peerHasCode = origin !== selfSigned && (!announced || announced === origin)
   const svg = await (peerHasCode ? textOf(room.fetchWithPassword(`invite.svg?room=${encodeURIComponent(encodeURIComponent(name))}`)) : encodeQr(url))
-  const query = `room=${encodeURIComponent(name)}${room.password ? `${room.needsQuery ? '&password=' : '#'}${encodeURIComponent(room.password)}` : ''}`
+  const query = `room=${encodeURIComponent(name)}${room.password ? `#${encodeURIComponent(room.password)}` : ''}`
   $('embed').value = `<script type="module" src="${ordinary}/-/cursors.js?${query.replaceAll('&', '&amp;')}"></` + 'script>'
   showInvitation(url, svg)
 })

@@ -34,8 +34,8 @@ const TAKEN_AT_ONCE = 3
 const UNSEEN_MS = 6000
 const LATEST_MAX = 32, LINES_LOOKED_AT = 200
 const WHOLE_TEXT_CHARS_MAX = 100000
-// A server that reads the password from the subprotocols selects the second of these. An older one selects the first.
-const PASSWORD_IN_QUERY = 'starling.query', PASSWORD_READ = 'starling.password'
+// The server selects this subprotocol when it has read the password from the other one.
+const PASSWORD_READ = 'starling.password'
 const text = new TextEncoder()
 const plain = new TextDecoder()
 
@@ -121,8 +121,6 @@ export class Room extends EventTarget {
   #unseen = new Map()
   #doc = null
   #link
-  /** The servers that take a password only in the query. */
-  #older = new Set()
 
   /**
    * @param server where to begin, as http://HOST:PORT; others are found when it is gone
@@ -154,11 +152,6 @@ export class Room extends EventTarget {
 
   // ---- the connection
 
-  /** Whether the current server takes a password only in the query of a URL, where proxies may log it. */
-  get needsQuery() {
-    return this.#older.has(this.server)
-  }
-
   #encodedPassword() {
     return btoa(String.fromCharCode(...text.encode(this.password))).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '')
   }
@@ -172,8 +165,7 @@ export class Room extends EventTarget {
   #webSocket(path) {
     const url = `${this.#serverForPassword.replace(/^http/, 'ws')}/${path}`
     if (!this.password) return new WebSocket(url)
-    if (this.needsQuery) return new WebSocket(`${url}?password=${encodeURIComponent(this.password)}`)
-    return new WebSocket(url, [PASSWORD_IN_QUERY, PASSWORD_READ, `${PASSWORD_READ}.${this.#encodedPassword()}`])
+    return new WebSocket(url, [PASSWORD_READ, `${PASSWORD_READ}.${this.#encodedPassword()}`])
   }
 
   /** Fetches a resource below /-/ from the current server, with the password in a header. */
@@ -199,14 +191,7 @@ export class Room extends EventTarget {
     this.#socket = socket
     this.#exchange = {}
     this.#heardMs = performance.now()
-    const server = this.server
     socket.onopen = () => {
-      if (socket.protocol === PASSWORD_IN_QUERY) {
-        // This server has not seen the password, so it may have opened another room. Nothing must be sent to it.
-        this.#older.add(server)
-        socket.close()
-        return socket === this.#socket && this.#connect()
-      }
       if (this.#link) this.password = this.#link.password
       this.connected = true
       // A peer that is leaving can still accept a connection, so only its first message shows that it has returned.
@@ -238,12 +223,6 @@ export class Room extends EventTarget {
     this.#socket = null
     this.connected = false
     this.#markUnseen()
-    if (code === FORBIDDEN && !wasConnected && this.password && this.server !== this.#first && !this.needsQuery) {
-      // Firefox reports no subprotocol if the server closes at once. Another peer of the room has the same password,
-      // so this one is too old to have read it.
-      this.#older.add(this.server)
-      return this.#connect()
-    }
     if (code >= 4400 && code < 4500) {
       this.failure = { kind: code === FORBIDDEN ? 'forbidden' : 'refused', detail: reason }
       if (code !== FORBIDDEN) this.#outbox.reject()
@@ -431,7 +410,7 @@ export class Room extends EventTarget {
   /** Returns this peer's STUN and TURN servers, for the application's own RTCPeerConnection. */
   async iceServers() {
     if (this.#link) return this.#link.iceServers
-    const answer = await (this.needsQuery ? fetch(`${this.#serverForPassword}/-/ice.json?password=${encodeURIComponent(this.password)}`) : this.fetchWithPassword('ice.json'))
+    const answer = await this.fetchWithPassword('ice.json')
     return answer.ok ? answer.json() : []
   }
 
