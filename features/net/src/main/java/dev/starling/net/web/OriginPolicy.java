@@ -4,6 +4,7 @@ import dev.starling.display.SettingHint;
 import dev.starling.net.http.HttpExchange;
 import dev.starling.net.http.RequestGuard;
 import dev.starling.net.http.RequestTarget;
+import java.net.InetAddress;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -13,13 +14,16 @@ final class OriginPolicy {
     static final String ICE = "/-/ice.json";
 
     private final RequestGuard guard;
+    private final Predicate<InetAddress> thisMachine;
 
     /**
      * Creates the policy.
      *
      * @param peers tests whether an origin belongs to another peer in the same rooms
+     * @param thisMachine tests whether a client's request has crossed no network
      */
-    OriginPolicy(Set<String> origins, Predicate<String> peers) {
+    OriginPolicy(Set<String> origins, Predicate<String> peers, Predicate<InetAddress> thisMachine) {
+        this.thisMachine = thisMachine;
         guard = RequestGuard.forOrigins(origins, peers);
     }
 
@@ -53,9 +57,9 @@ final class OriginPolicy {
      * Tests whether a request has crossed no network in the clear, or has come through a TLS proxy. A client could forge those headers,
      * but the purpose is only that a wrong URL fails at once, instead of exposing the password with each connection.
      */
-    private static boolean isEncrypted(HttpExchange request) {
+    private boolean isEncrypted(HttpExchange request) {
         return request.isEncrypted()
-                || request.remote().getAddress().isLoopbackAddress()
+                || thisMachine.test(request.remote().getAddress())
                 || request.head().has("x-forwarded-proto", "https")
                 || request.header("origin").orElse("").startsWith("https://");
     }

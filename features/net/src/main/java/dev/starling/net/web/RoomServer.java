@@ -17,6 +17,7 @@ import dev.starling.net.websocket.WebSocketConnection;
 import dev.starling.net.websocket.WsHandshake;
 import dev.starling.peer.flow.HeapBudgets;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.security.SecureRandom;
 import java.util.LinkedHashMap;
@@ -32,6 +33,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The room server for browsers. It serves pages over HTTP, {@code y-websocket} at
@@ -122,13 +124,13 @@ public final class RoomServer implements AutoCloseable {
             new SynchronousQueue<>(),
             Thread.ofPlatform().name("starling-rooms").daemon().factory());
 
-    private RoomServer(ServerSocket listening, Settings settings, BrowserRooms rooms, Site site, MemoryBudget backlog) {
+    private RoomServer(ServerSocket listening, Settings settings, BrowserRooms rooms, Site site, MemoryBudget backlog, Predicate<InetAddress> thisMachine) {
         this.backlog = backlog;
         server = new HttpServer(List.of(listening), ServerLimits.forNetwork(CONNECTIONS_MAX, CONNECTIONS_MAX));
         this.settings = settings;
         this.rooms = rooms;
         this.site = site;
-        originPolicy = new OriginPolicy(settings.origins(), rooms::isPeerOrigin);
+        originPolicy = new OriginPolicy(settings.origins(), rooms::isPeerOrigin, thisMachine);
         addresses = addresses(listening);
     }
 
@@ -156,7 +158,12 @@ public final class RoomServer implements AutoCloseable {
     }
 
     static RoomServer open(BrowserRooms rooms, Settings settings, Site site, MemoryBudget backlog) throws IOException {
-        return start(rooms, settings, site, backlog, Identity.generate(new SecureRandom()));
+        return start(rooms, settings, site, backlog, Identity.generate(new SecureRandom()), InetAddress::isLoopbackAddress);
+    }
+
+    /** Starts a server that takes every client for another machine, which a test on loopback cannot be otherwise. */
+    static RoomServer openForOtherMachines(BrowserRooms rooms, Settings settings, Site site) throws IOException {
+        return start(rooms, settings, site, defaultBacklog(), Identity.generate(new SecureRandom()), address -> false);
     }
 
     /**
@@ -164,7 +171,7 @@ public final class RoomServer implements AutoCloseable {
      */
     public static RoomServer openWithHttps(BrowserRooms rooms, Settings settings, Site site, Identity identity)
             throws IOException {
-        return start(rooms, settings, site, defaultBacklog(), identity);
+        return start(rooms, settings, site, defaultBacklog(), identity, InetAddress::isLoopbackAddress);
     }
 
     private static MemoryBudget defaultBacklog() {
@@ -172,9 +179,9 @@ public final class RoomServer implements AutoCloseable {
     }
 
     private static RoomServer start(
-            BrowserRooms rooms, Settings settings, Site site, MemoryBudget backlog, Identity tls) throws IOException {
+            BrowserRooms rooms, Settings settings, Site site, MemoryBudget backlog, Identity tls, Predicate<InetAddress> thisMachine) throws IOException {
         ServerSocket socket = ListeningSocket.open(settings.host(), settings.port());
-        RoomServer opened = new RoomServer(socket, settings, rooms, site, backlog);
+        RoomServer opened = new RoomServer(socket, settings, rooms, site, backlog, thisMachine);
         opened.server.acceptTls(tls);
         rooms.updateListenUrls(opened.addresses, true);
         opened.server.start("room server", opened.new Requests());

@@ -2,6 +2,7 @@ package dev.starling.net.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.document.Document;
 import dev.starling.document.SyncMessages;
@@ -311,5 +312,27 @@ class WebDoorTest {
         assertThat(RawHttp.send(door.port(), "GET" + head + "Starling-Password: *\r\n\r\n")
                         .status())
                 .isEqualTo(400);
+    }
+
+    @Test
+    void another_machine_may_send_a_password_only_through_tls() throws IOException {
+        door.close();
+        door = RoomServer.openForOtherMachines(
+                BrowserRooms.on(peer),
+                new RoomServer.Settings("127.0.0.1", 0, Set.of(), refused::add),
+                request -> new WebAnswer.Content(200, "text/plain", new byte[0]));
+
+        for (String password : List.of(
+                "?password=secret HTTP/1.1\r\n",
+                " HTTP/1.1\r\nStarling-Password: c2VjcmV0\r\n",
+                " HTTP/1.1\r\nSec-WebSocket-Protocol: starling.password, starling.password.c2VjcmV0\r\n")) {
+            String request = "GET /plan" + password + "Host: 127.0.0.1\r\nConnection: close\r\n";
+            assertThat(RawHttp.send(door.port(), request + "\r\n").status()).isEqualTo(403);
+            assertThat(RawHttp.send(door.port(), request + "X-Forwarded-Proto: https\r\n\r\n").status())
+                    .isEqualTo(200);
+        }
+        assertThatThrownBy(() -> connect("/plan?password=secret", new Client()))
+                .hasCauseInstanceOf(WebSocketHandshakeException.class);
+        assertThat(refused).hasSize(4).allMatch(reason -> reason.contains("password unencrypted"));
     }
 }
