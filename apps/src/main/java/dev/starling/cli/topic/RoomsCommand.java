@@ -9,10 +9,11 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.profile.OptionTraits;
 import dev.starling.display.SizeText;
-import dev.starling.node.profile.NameFolder;
-import dev.starling.node.profile.RoomCopies;
+import dev.starling.node.profile.StoredRoom;
 import dev.starling.node.profile.UserFolders;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -24,7 +25,8 @@ import picocli.CommandLine.Option;
             "'chat' and 'cursors' store each room in your profile, with its generated secret. Deleting a room removes both from"
                     + " this machine; other members keep their copies. A folder of --state has its own copy of both, which stays.",
             "",
-            "With --json {\"event\":\"room\",\"room\",\"bytes\",\"folder\"} for each room, or {\"event\":\"deleted\",\"room\"}."
+            "With --json {\"event\":\"room\",\"room\",\"id\",\"access\",\"used\",\"bytes\",\"folder\"} for each room, or"
+                    + " {\"event\":\"deleted\",\"room\",\"id\"}."
         },
         footer = {"  starling rooms", "  starling rooms --delete kitchen"})
 public final class RoomsCommand extends CliCommand {
@@ -36,6 +38,14 @@ public final class RoomsCommand extends CliCommand {
             description = "Delete this room's content and secret. The next use of its name starts a new room.")
     private @Nullable String delete;
 
+    @OptionTraits({})
+    @Option(
+            names = "--id",
+            paramLabel = "ID",
+            order = 2,
+            description = "Which room to delete if several have that name. The list shows the id after the name.")
+    private @Nullable String id;
+
     public RoomsCommand(Shell shell) {
         super(shell);
     }
@@ -45,12 +55,15 @@ public final class RoomsCommand extends CliCommand {
         if (delete != null && delete.isEmpty()) {
             throw usage("--delete needs the name of a room; 'starling rooms' lists them");
         }
+        if (id != null && (delete == null || id.isEmpty())) {
+            throw usage("--id needs the id of a room, and --delete with its name; 'starling rooms' lists both");
+        }
     }
 
     @Override
     public int run(Console console) {
         checkValues();
-        List<NameFolder> rooms = NameFolder.list(UserFolders.required(shell().environment()), NameFolder.Kind.ROOM);
+        List<StoredRoom> rooms = StoredRoom.list(UserFolders.required(shell().environment()));
         if (delete != null) {
             delete(delete, rooms, console);
         } else if (rooms.isEmpty()) {
@@ -61,23 +74,39 @@ public final class RoomsCommand extends CliCommand {
         return ExitCode.DONE;
     }
 
-    private static void delete(String name, List<NameFolder> rooms, Console console) {
-        RoomCopies.delete(rooms.stream()
-                .filter(room -> room.name().equals(name))
-                .findFirst()
-                .orElseThrow(() ->
-                        new CommandFailed("no room named \"" + name + "\" is stored; 'starling rooms' lists them")));
+    private void delete(String name, List<StoredRoom> rooms, Console console) {
+        List<StoredRoom> named = rooms.stream()
+                .filter(room -> room.name().equals(name) && (id == null || room.id().equals(id)))
+                .toList();
+        if (named.isEmpty()) {
+            throw new CommandFailed("no room named \"" + name + "\"" + (id == null ? "" : " with the id " + id)
+                    + " is stored; 'starling rooms' lists them");
+        }
+        if (named.size() > 1) {
+            throw new CommandFailed(named.size() + " rooms are named \"" + name + "\", so none was deleted; add --id with one of "
+                    + String.join(", ", named.stream().map(StoredRoom::id).toList())
+                    + ", which 'starling rooms' describes");
+        }
+        StoredRoom room = named.getFirst();
+        room.delete();
         console.result(
-                () -> JsonLine.event("deleted").with("room", name), () -> "deleted " + TerminalText.inline(name));
+                () -> JsonLine.event("deleted").with("room", name).with("id", room.id()),
+                () -> "deleted " + TerminalText.inline(name));
     }
 
-    private static void print(NameFolder room, Console console) {
-        long bytes = RoomCopies.bytes(room);
+    private static void print(StoredRoom room, Console console) {
+        long bytes = room.bytes();
+        String access = room.access().name().toLowerCase(Locale.ROOT);
+        String used = room.lastUsed().truncatedTo(ChronoUnit.SECONDS).toString();
         console.result(
                 () -> JsonLine.event("room")
                         .with("room", room.name())
+                        .with("id", room.id())
+                        .with("access", access)
+                        .with("used", used)
                         .with("bytes", bytes)
-                        .with("folder", room.path().toString()),
-                () -> TerminalText.inline(room.name() + "  " + SizeText.of((double) bytes) + "  " + room.path()));
+                        .with("folder", room.folder().toString()),
+                () -> TerminalText.inline(String.join(
+                        "  ", room.name(), room.id(), access, used, SizeText.of((double) bytes), room.folder().toString())));
     }
 }

@@ -111,14 +111,27 @@ public record NameFolder(UserFolders profile, Kind kind, String name) {
         }
     }
 
+    static String content(Path secretFile) {
+        try {
+            return new String(Files.readAllBytes(secretFile), UTF_8).strip();
+        } catch (IOException e) {
+            throw failure("read", secretFile, e);
+        }
+    }
+
+    /** Deletes files of secrets. After the last one, the next use of the name generates a new secret. */
+    void forget(List<Path> files) throws IOException {
+        if (!files.isEmpty() && files.containsAll(secretFiles())) {
+            Files.deleteIfExists(marker());
+        }
+        for (Path file : files) {
+            Files.deleteIfExists(file);
+        }
+    }
+
     /** A damaged secret is refused, because any other would select another room, group or job. */
     private String read(Path file) {
-        String secret;
-        try {
-            secret = new String(Files.readAllBytes(file), UTF_8).strip();
-        } catch (IOException e) {
-            throw failure("read", file, e);
-        }
+        String secret = content(file);
         if (!isGenerated(secret)) {
             throw refusal("the secret in " + file + " is damaged; restore it from a backup or an invitation");
         }
@@ -140,7 +153,7 @@ public record NameFolder(UserFolders profile, Kind kind, String name) {
         } else if (files.size() > 1) {
             throw refusal(
                     "there are " + files.size() + " " + kind.noun() + "s of this name, whose secrets are, from the"
-                            + " oldest to the newest, in " + files + "; delete the files of those that you have left");
+                            + " oldest to the newest, in " + files + "; delete " + (kind == Kind.ROOM ? "those that you have left, which 'starling rooms' lists" : "the files of those that you have left"));
         }
         return read(files.getFirst());
     }

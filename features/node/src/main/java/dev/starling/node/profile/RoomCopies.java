@@ -8,24 +8,18 @@ import dev.starling.identity.Identity;
 import dev.starling.identity.KeyFormat;
 import dev.starling.net.KeyFile;
 import dev.starling.net.StateFolder;
-import dev.starling.net.disk.FileSync;
-import dev.starling.net.disk.FileTrees;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerStore;
 import dev.starling.peer.World;
-import java.io.File;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * The stored copies of a room in a user's profile. Only one process can use a state folder, but a user may run {@code cursors} and
@@ -52,7 +46,7 @@ public final class RoomCopies implements AutoCloseable {
     /** Locks a copy for this process, and creates one if all are in use. */
     public static RoomCopies open(NameFolder room, String secret, Consumer<String> warnings) {
         room.create();
-        Path folder = room.path().resolve(NameFolder.secretName(room.name(), secret));
+        Path folder = folder(room, secret);
         room.profile().create(folder);
         for (int index = 0; ; index++) {
             try {
@@ -65,11 +59,15 @@ public final class RoomCopies implements AutoCloseable {
         }
     }
 
+    static Path folder(NameFolder room, String secret) {
+        return room.path().resolve(NameFolder.secretName(room.name(), secret));
+    }
+
     private static Path copy(Path folder, int index) {
         return folder.resolve(Integer.toString(index));
     }
 
-    private static List<Path> copies(Path folder) {
+    static List<Path> copies(Path folder) {
         return IntStream.range(0, COPIES_MAX)
                 .mapToObj(index -> copy(folder, index))
                 .filter(Files::isDirectory)
@@ -130,42 +128,6 @@ public final class RoomCopies implements AutoCloseable {
                         options -> options.srp(false).listenByDefault(false).store(store));
                 OpenDocument stored = Documents.on(reader).onProblem(warnings).open(name, secret)) {
             return stored.withLock(document -> Updates.integratedDifference(document, new Document(0).stateVector()));
-        }
-    }
-
-    /** Returns the size of all that is stored under a room's name. */
-    public static long bytes(NameFolder room) {
-        try (Stream<Path> files = Files.walk(room.path())) {
-            return files.map(Path::toFile)
-                    .filter(File::isFile)
-                    .mapToLong(File::length)
-                    .sum();
-        } catch (IOException e) {
-            throw NameFolder.failure("read", room.path(), e);
-        }
-    }
-
-    /** Deletes all that is stored under a room's name, including its secret. It deletes nothing if a process uses a copy. */
-    public static void delete(NameFolder room) {
-        List<StateFolder> locked = new ArrayList<>();
-        try {
-            try (Stream<Path> secrets = Files.list(room.path())) {
-                secrets.flatMap(folder -> copies(folder).stream())
-                        .forEach(copy -> locked.add(StateFolder.open(copy, _ -> {})));
-            } finally {
-                // Windows cannot delete a locked file.
-                locked.forEach(StateFolder::close);
-            }
-            // The name goes last, so that a room stays listed if its deletion is interrupted.
-            try (Stream<Path> entries = Files.list(room.path())) {
-                for (Path entry : entries.filter(path -> !path.endsWith("name")).toList()) {
-                    FileTrees.delete(entry);
-                }
-            }
-            FileTrees.delete(room.path());
-            FileSync.folder(room.kind().folderIn(room.profile()));
-        } catch (IOException e) {
-            throw NameFolder.failure("delete", room.path(), e);
         }
     }
 
