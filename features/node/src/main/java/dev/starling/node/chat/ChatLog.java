@@ -28,7 +28,8 @@ import java.util.function.Consumer;
  *
  * <p>The first line is {@code starling-chat 1} and 16 random hexadecimal digits, which change when the file is rewritten. Every other line
  * begins with the CRC-32C of its remainder, as 8 hexadecimal digits, and a space. A damaged line is skipped and reported, and the
- * file is copied to {@code CONTACT.log.damaged} before it is rewritten. An incomplete last line is overwritten.
+ * file is copied to {@code CONTACT.log.damaged} before it is rewritten. The same holds for missing lines at the end
+ * that the lock file proves to have been durable. Any other incomplete last line is overwritten.
  *
  * <ul>
  *   <li>{@code out ID TIME TEXT}: An own message. A backslash or a control character is written as a backslash and three octal digits.

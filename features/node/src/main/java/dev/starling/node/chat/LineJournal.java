@@ -21,19 +21,24 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A file of checksummed text lines to which several processes append. Each process follows it from where it last read. The first line has
- * a random number that changes when the file is rewritten. An instance is not thread-safe, and a process has one for each file.
+ * a random number that changes when the file is rewritten. After each sync, the lock file gets that line and the file's length, which tells
+ * a cut from an interrupted append. It is never synced itself, so it may be stale or invalid, but never claims too much. An instance is not thread-safe, and a process has one for each file.
  */
 final class LineJournal {
     private static final String FORMAT = "starling-chat ";
     private static final String VERSION = FORMAT + "1 ";
     private static final int HEAD_BYTES = VERSION.length() + 17;
     private static final int CHECKSUM_CHARS = 9;
+    private static final int LENGTH_CHARS = 16;
+    private static final int PROOF_BYTES = CHECKSUM_CHARS + LENGTH_CHARS + 1 + HEAD_BYTES;
     /** More than the limits of {@link ChatLog} allow, even if every character is escaped. */
     private static final int FILE_BYTES_MAX = 64 << 20;
 
@@ -66,6 +71,11 @@ final class LineJournal {
     /** Whether the file has damaged lines, which a copy must preserve before it is rewritten. */
     private boolean damaged;
 
+    /** Whether durable lines at the end of the file are missing. */
+    private boolean cut;
+
+    private @Nullable FileChannel locked;
+
     LineJournal(World world, Path file, Reader reader) {
         this.world = world;
         this.file = file;
@@ -95,7 +105,7 @@ final class LineJournal {
             folderSynced = true;
         }
         Path lockFile = file.resolveSibling(file.getFileName() + ".lock");
-        FileChannel channel = FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        FileChannel channel = FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
         try {
             for (int attempt = 0; !tryLock(channel); attempt++) {
                 if (attempt == LOCK_ATTEMPTS) {
@@ -103,6 +113,7 @@ final class LineJournal {
                 }
                 world.sleep(LOCK_POLL_INTERVAL);
             }
+            locked = channel;
             follow();
             return channel;
         } catch (IOException | RuntimeException e) {
@@ -134,9 +145,39 @@ final class LineJournal {
                 if (end < size && end > 0) {
                     completeLastLine(read(channel, end, size - end));
                 }
+                // A file is created with its first line, so a shorter one is cut too.
+                boolean missing = size < HEAD_BYTES || end < provenLength();
+                if (missing && !cut) {
+                    reader.damaged(1);
+                }
+                cut = missing;
             }
         }
         version = now;
+    }
+
+    private String proof(long length) {
+        return HexFormat.of().toHexDigits(length) + " " + new String(head, UTF_8).strip();
+    }
+
+    /** Returns a length up to which the file has been durable, or 0. */
+    private long provenLength() throws IOException {
+        FileChannel channel = Objects.requireNonNull(locked);
+        String line = new String(read(channel, 0, Math.min(channel.size(), PROOF_BYTES)), UTF_8).strip();
+        if (line.length() != PROOF_BYTES - 1 || !isIntact(line)) {
+            return 0;
+        }
+        long length = HexFormat.fromHexDigitsToLong(line, CHECKSUM_CHARS, CHECKSUM_CHARS + LENGTH_CHARS);
+        return line.endsWith(proof(length)) ? length : 0;
+    }
+
+    private void onSynced() {
+        syncedEnd = end;
+        try {
+            Objects.requireNonNull(locked).write(ByteBuffer.wrap(encode("", List.of(proof(end)))), 0);
+        } catch (IOException laterAgain) {
+            // The lines are durable, and the next sync records them too.
+        }
     }
 
     /** Restores the line break of a last line that is otherwise intact. */
@@ -192,6 +233,7 @@ final class LineJournal {
         syncedEnd = 0;
         head = first;
         damaged = end == 0 && first.length > 0;
+        cut = false;
         reader.reset();
     }
 
@@ -250,6 +292,9 @@ final class LineJournal {
     void append(List<String> lines) throws IOException {
         if (end == 0) {
             replace(List.of());
+        } else if (cut) {
+            preserve();
+            cut = false;
         }
         ByteBuffer bytes = ByteBuffer.wrap(encode("", lines));
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
@@ -273,7 +318,7 @@ final class LineJournal {
             }
         }
         applyLines(bytes.array());
-        syncedEnd = end;
+        onSynced();
     }
 
     /**
@@ -295,13 +340,13 @@ final class LineJournal {
 
     /** Replaces the file atomically, and reads it again. */
     void replace(List<String> lines) throws IOException {
-        if (damaged) {
+        if (damaged || (cut && end > 0)) {
             preserve();
             damaged = false;
         }
         String first = VERSION + HexFormat.of().toHexDigits(world.random().nextLong()) + "\n";
         StagedFile.replace(file, encode(first, lines), StagedFile.Access.OWNER_ONLY);
         follow();
-        syncedEnd = end;
+        onSynced();
     }
 }

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -148,5 +149,34 @@ class ChatLogTest {
         assertThatThrownBy(() -> log.write("\u00e9".repeat(ChatMessage.TEXT_BYTES_MAX)))
                 .hasMessageContaining("at most 65536 bytes");
         assertThat(log.messages()).isEmpty();
+    }
+
+    @Test
+    void a_file_that_is_cut_at_any_byte_is_reported_once_and_kept() throws IOException {
+        List.of("first", "second").forEach(log::write);
+        Path lock = file.resolveSibling(file.getFileName() + ".lock");
+        Path kept = file.resolveSibling(file.getFileName() + ".damaged");
+        byte[] whole = Files.readAllBytes(file);
+        byte[] proof = Files.readAllBytes(lock);
+        for (int length = 1; length < whole.length - 1; length += 7) {
+            Files.write(file, Arrays.copyOf(whole, length));
+            Files.write(lock, proof);
+            Files.deleteIfExists(kept);
+            notes.clear();
+            anotherProcess().write("third");
+
+            assertThat(anotherProcess().messages().getLast().text()).isEqualTo("third");
+            assertThat(notes).as("%d bytes", length).singleElement().asString().contains("damaged");
+            assertThat(Files.readAllBytes(kept)).startsWith(Arrays.copyOf(whole, length));
+        }
+    }
+
+    @Test
+    void an_interrupted_append_is_no_damage() throws IOException {
+        log.write("first");
+        Files.writeString(file, "0badc0de out 00", StandardOpenOption.APPEND);
+        anotherProcess().write("second");
+        assertThat(anotherProcess().messages()).hasSize(2);
+        assertThat(notes).isEmpty();
     }
 }
