@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class IpfsBlockFolder implements BlockStorage {
     private static final String TEMPORARY = "incoming";
+    private static final String SYNCING = "syncing-";
     private static final int ROOT = 1;
     private static final int BLOCK = 2;
     private static final int HASH_BYTES_MAX = 192;
@@ -244,12 +245,26 @@ final class IpfsBlockFolder implements BlockStorage {
                 needed.add(blockFile(hash));
                 needed.add(Objects.requireNonNull(blockFile(hash).getParent()));
             }
-            FileSync.all(needed);
+            sync(root, blocks, needed);
             replace(pinFile(root), ByteBuffer.wrap(pin.bytes(ROOT, root.bytes()).toArray()), /* durable= */ true);
             FileSync.folder(folder.resolve("pins"));
         } catch (IOException e) {
             throw failure(folder, e);
         }
+    }
+
+    /** A marker outlasts a sync that fails or is interrupted. Until that pin succeeds, every pin writes its blocks again. */
+    private void sync(Cid root, List<Multihash> blocks, Set<Path> needed) throws IOException {
+        try (DirectoryStream<Path> markers = Files.newDirectoryStream(folder, entry -> String.valueOf(entry.getFileName()).startsWith(SYNCING))) {
+            if (markers.iterator().hasNext()) {
+                for (Multihash hash : blocks) {
+                    FileSync.rewrite(blockFile(hash));
+                }
+            }
+        }
+        Path marker = Files.write(folder.resolve(SYNCING + pinFile(root).getFileName()), new byte[0]);
+        FileSync.all(needed);
+        Files.delete(marker);
     }
 
     @Override

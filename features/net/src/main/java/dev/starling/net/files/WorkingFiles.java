@@ -32,6 +32,9 @@ import java.util.stream.IntStream;
 final class WorkingFiles implements Closeable {
     private static final String PART = ".part";
     private static final String RECORD = ".part.has";
+    /** Stands in the record in the place of a piece once an attempt has begun to sync the result, which may have failed. */
+    private static final int SYNC_BEGUN = -1;
+
     private static final int HEAD_BYTES = 32;
     private static final int RECORD_BYTES_MAX = 1 << 30;
     private static final int PLAUSIBLE_PIECES = 1 << 24;
@@ -42,6 +45,7 @@ final class WorkingFiles implements Closeable {
     private final BitSet present = new BitSet();
     private final BitSet added = new BitSet();
     private final boolean resumed;
+    private boolean syncBegun;
 
     /**
      * Claims the working files of a target, and reads the record if an earlier attempt at the same listing left one.
@@ -129,6 +133,7 @@ final class WorkingFiles implements Closeable {
                 if (piece >= 0 && piece < pieces) {
                     present.set(piece);
                 }
+                syncBegun |= piece == SYNC_BEGUN;
             }
             channel.position(all.position());
             return true;
@@ -161,7 +166,7 @@ final class WorkingFiles implements Closeable {
                 && IntStream.range(0, HEAD_BYTES).map(all::get).distinct().count() >= HEAD_BYTES / 2
                 && IntStream.range(HEAD_BYTES / Integer.BYTES, all.limit() / Integer.BYTES)
                         .map(index -> all.getInt(index * Integer.BYTES))
-                        .allMatch(piece -> piece >= 0 && piece < PLAUSIBLE_PIECES);
+                        .allMatch(piece -> piece >= SYNC_BEGUN && piece < PLAUSIBLE_PIECES);
     }
 
     /** Pieces keep their positions as long as this hash stays the same. */
@@ -241,6 +246,11 @@ final class WorkingFiles implements Closeable {
 
     /** Moves the result, which is the part or lies in it, durably to the target, and removes the working files. */
     void publish(Path result, Path target) throws IOException {
+        if (syncBegun) {
+            FileSync.rewrite(result);
+        } else {
+            append(ByteBuffer.allocate(Integer.BYTES).putInt(SYNC_BEGUN).flip());
+        }
         // Otherwise the rename could reach the disk before the data.
         FileSync.tree(result);
         checkVacant(target);

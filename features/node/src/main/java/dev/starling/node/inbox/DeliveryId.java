@@ -67,7 +67,9 @@ final class DeliveryId implements AutoCloseable {
         // A power cut can leave zeros, or a shorter file. Such an id was never sent.
         if (opened.read(stored, 0) == id.length && !Bytes.wrap(stored.array()).isZero()) {
             stored.get(0, id);
-        } else if (opened.write(ByteBuffer.wrap(id), 0) < id.length) {
+        }
+        // A stored id is written again, because an earlier process may have failed to sync it.
+        if (opened.write(ByteBuffer.wrap(id), 0) < id.length) {
             throw new IOException("the disk is full");
         }
         opened.force(true);

@@ -36,6 +36,7 @@ public final class LineLog {
         try (FileChannel all = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             all.truncate(endOfLastLine(all));
         }
+        FileSync.rewrite(file);
         // A power cut can leave zeros in place of the lines that were not synced.
         try (BufferedReader in =
                 new BufferedReader(new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8))) {

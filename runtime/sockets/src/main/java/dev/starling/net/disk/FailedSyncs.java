@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -40,8 +42,14 @@ final class FailedSyncs {
         if (!isMarked(file)) {
             return;
         }
+        rewrite(file);
+        mark(file, false);
+    }
+
+    /** Writes a file over itself, even if it is read-only. */
+    static void rewrite(Path file) throws IOException {
         FileTime modified = Files.getLastModifiedTime(file);
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+        try (FileChannel channel = openForWriting(file)) {
             ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
             for (long position = 0; channel.read(buffer.clear(), position) > 0; ) {
                 buffer.flip();
@@ -49,11 +57,26 @@ final class FailedSyncs {
                     position += channel.write(buffer, position);
                 }
             }
-        } catch (AccessDeniedException readOnly) {
-            throw new IOException(file + " is read-only, and may not have reached the disk; delete it", readOnly);
         }
         Files.setLastModifiedTime(file, modified);
-        mark(file, false);
+    }
+
+    private static FileChannel openForWriting(Path file) throws IOException {
+        try {
+            return FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE);
+        } catch (AccessDeniedException readOnly) {
+            PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
+            if (view == null) {
+                throw new IOException(file + " is read-only, and may not have reached the disk; delete it", readOnly);
+            }
+            Set<PosixFilePermission> mode = view.readAttributes().permissions();
+            view.setPermissions(Set.of(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE));
+            try {
+                return FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE);
+            } finally {
+                view.setPermissions(mode);
+            }
+        }
     }
 
     private static synchronized boolean isMarked(Path file) {

@@ -34,13 +34,27 @@ public final class FileSync {
 
     /** Syncs a file, or a folder with all its content. Links are not followed. */
     public static void tree(Path top) throws IOException {
-        List<Path> paths;
+        all(walk(top));
+    }
+
+    /**
+     * Writes a file, or all files in a folder, over themselves. Call this for files that an earlier process may have failed to sync: Linux
+     * then keeps their data readable, but no later sync writes it. The caller must hold no lock on them, because closing a file releases that.
+     */
+    public static void rewrite(Path top) throws IOException {
+        for (Path path : walk(top)) {
+            if (Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS).isRegularFile()) {
+                FailedSyncs.rewrite(path);
+            }
+        }
+    }
+
+    private static List<Path> walk(Path top) throws IOException {
         try (Stream<Path> walk = Files.walk(top)) {
-            paths = walk.toList();
+            return walk.toList();
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
-        all(paths);
     }
 
     /** Syncs files and the entries of folders on one volume, in any order. */

@@ -99,6 +99,11 @@ final class FileJournal implements Journal {
                 lock.unlock();
             }
             unwritten.forEach(frame -> reader.onEntry(frame.entry()));
+            if (readable && !replaced && damage == null && covered < length) {
+                // An earlier release has written no parity, or the process ended before it.
+                verify();
+                changed.run();
+            }
         } finally {
             fileLock.unlock();
         }
@@ -369,7 +374,7 @@ final class FileJournal implements Journal {
             }
             if (!frames.isEmpty() || !linked) {
                 file.truncate(length);
-                if (!linked && covered > 0) {
+                if (!linked) {
                     // An earlier process may have failed to sync these bytes, and a further sync would skip them.
                     copy(covered, length, file);
                 }

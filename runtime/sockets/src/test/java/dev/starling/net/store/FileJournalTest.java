@@ -256,4 +256,34 @@ class FileJournalTest {
         assertThat(folder.read("journal.damaged", 1000)).isEqualTo(damaged);
         assertThat(open(folder).entries()).containsExactly(SNAPSHOT);
     }
+
+    @Test
+    void a_journal_without_parity_gets_it_when_it_is_read() throws IOException {
+        byte[] old = encode(List.of(FIRST, SECOND));
+        folder.plant("journal", old);
+        FileJournal journal = open(folder);
+        journal.entries();
+        journal.write();
+
+        old[14] ^= 1;
+        folder.plant("journal", old);
+        assertThat(open(folder).entries()).containsExactly(FIRST, SECOND);
+    }
+
+    @Test
+    void the_next_process_writes_again_what_a_failed_sync_has_left_only_in_the_cache() throws IOException {
+        folder.plant("journal", encode(List.of(FIRST)));
+        FileJournal failing = open(folder);
+        failing.append(SECOND);
+        folder.mode(FaultyFolder.Mode.FORCE_FAILS);
+        assertThatIOException().isThrownBy(failing::write);
+        folder.mode(FaultyFolder.Mode.FINE);
+
+        FileJournal next = open(folder);
+        assertThat(next.entries()).containsExactly(FIRST, SECOND);
+        next.append(THIRD);
+        next.write();
+        folder.powerFailure();
+        assertThat(open(folder).entries()).containsExactly(FIRST, SECOND, THIRD);
+    }
 }
