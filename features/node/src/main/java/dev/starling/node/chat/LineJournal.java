@@ -222,7 +222,7 @@ final class LineJournal {
 
     private static int headLength(byte[] first) throws IOException {
         String text = new String(first, UTF_8);
-        if (text.startsWith(FORMAT) && !text.startsWith(VERSION)) {
+        if (text.startsWith(FORMAT) && !text.startsWith(VERSION) && !VERSION.startsWith(text)) {
             throw new IOException("a newer version of Starling has written it");
         }
         return text.startsWith(VERSION) && text.endsWith("\n") ? first.length : 0;

@@ -99,11 +99,6 @@ final class FileJournal implements Journal {
                 lock.unlock();
             }
             unwritten.forEach(frame -> reader.onEntry(frame.entry()));
-            if (readable && !replaced && damage == null && covered < length) {
-                // An earlier release has written no parity, or the process ended before it.
-                verify();
-                changed.run();
-            }
         } finally {
             fileLock.unlock();
         }
@@ -181,6 +176,11 @@ final class FileJournal implements Journal {
         covered = Math.min(proven, length);
         if (reader != null) {
             JournalFormat.read(file, length, reader::onEntry);
+            // An earlier release has written no parity. An unfinished end stays untouched until there is something to append.
+            if (damage == null && covered < length && length == size) {
+                verify();
+                changed.run();
+            }
         }
     }
 
