@@ -105,6 +105,9 @@ final class SegmentLog implements Closeable {
     private @Nullable Tail tail;
     private @Nullable Segment previousRunSegment;
     private int previousRunBytes;
+    /** The length up to which that segment is known to be durable. */
+    private int provenBytes;
+
     private long evictions;
     private long mismatches;
     private long copied;
@@ -198,6 +201,7 @@ final class SegmentLog implements Closeable {
                 segment.size = found.goodBytes();
                 previousRunSegment = segment;
                 previousRunBytes = segment.size;
+                provenBytes = durableBytes;
                 unfinished = data.length - found.goodBytes();
             } else {
                 segment.size = data.length;
@@ -457,6 +461,11 @@ final class SegmentLog implements Closeable {
         tail = new Tail(newest.number, newest.size);
         active = folder.openExisting(newest.name());
         active.truncate(newest.size);
+        if (provenBytes < newest.size) {
+            // The previous run may have failed to sync these records, and a further sync would skip them.
+            byte[] doubtful = folder.read(newest.name(), provenBytes, newest.size - provenBytes);
+            active.write(ByteBuffer.wrap(doubtful), provenBytes);
+        }
         // The previous run may not have synced the data or the directory entry, so the next sync includes both.
         unforced = true;
         activeIsNew = true;

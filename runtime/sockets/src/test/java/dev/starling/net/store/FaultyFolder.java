@@ -127,7 +127,7 @@ final class FaultyFolder implements LogFolder {
             byte[] content = inode.durable;
             for (Change change : inode.unforced) {
                 Change what = damaged(change);
-                content = what == null ? content : what.applyTo(content);
+                content = what == null ? content : withSameBytes(content, change, what.applyTo(content));
             }
             inode.unforced.clear();
             inode.durable = content;
@@ -135,6 +135,18 @@ final class FaultyFolder implements LogFolder {
         }
         openFiles = 0;
         operationsLeft = Long.MAX_VALUE;
+    }
+
+    /** A byte that a write leaves as it is has that value in both the old and the new version of its sector. */
+    private static byte[] withSameBytes(byte[] before, Change intended, byte[] after) {
+        byte[] data = intended.data();
+        int start = (int) intended.position();
+        for (int i = 0; data != null && i < data.length && start + i < before.length; i++) {
+            if (data[i] == before[start + i]) {
+                after[start + i] = data[i];
+            }
+        }
+        return after;
     }
 
     private @Nullable Change damaged(Change change) {

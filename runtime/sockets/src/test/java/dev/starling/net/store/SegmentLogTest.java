@@ -401,4 +401,21 @@ class SegmentLogTest {
         assertThatIllegalArgumentException().isThrownBy(() -> log.append(new byte[4097]));
         assertThatIllegalArgumentException().isThrownBy(() -> new SegmentLog.Limits(1000, 4));
     }
+
+    @Test
+    void the_next_process_writes_again_what_a_failed_sync_has_left_only_in_the_cache() throws IOException {
+        SegmentLog failing = open();
+        failing.append(value(1));
+        failing.force();
+        failing.append(value(2));
+        folder.mode(FaultyFolder.Mode.FORCE_FAILS);
+        assertThatIOException().isThrownBy(failing::force);
+        folder.mode(FaultyFolder.Mode.FINE);
+
+        SegmentLog next = open();
+        next.append(value(3));
+        next.force();
+        folder.powerFailure();
+        assertThat(texts(open())).containsExactly("value 1", "value 2", "value 3");
+    }
 }
