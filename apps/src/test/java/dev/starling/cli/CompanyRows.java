@@ -142,7 +142,10 @@ final class CompanyRows {
                                 row("chat x --relay-url 192.0.2.7:4000", "192.0.2.7:4000", "ws://"),
                                 row("chat x --secret-file " + EMPTY, "--secret-file")),
                         inCompany("compute x.wasm --inputs x --out y"),
-                        Stream.of(row("rooms --delete " + EMPTY, "--delete"), row("rooms --id 1", "--id"), row("rooms extra", "extra")),
+                        Stream.of(
+                                row("rooms --delete " + EMPTY, "--delete"),
+                                row("rooms --id 1", "--id"),
+                                row("rooms extra", "extra")),
                         Stream.of(
                                 row("groups --delete " + EMPTY, "--delete"),
                                 row("groups --state " + EMPTY, "--state"),

@@ -76,14 +76,16 @@ public final class RoomsCommand extends CliCommand {
 
     private void delete(String name, List<StoredRoom> rooms, Console console) {
         List<StoredRoom> named = rooms.stream()
-                .filter(room -> room.name().equals(name) && (id == null || room.id().equals(id)))
+                .filter(room ->
+                        room.name().equals(name) && (id == null || room.id().equals(id)))
                 .toList();
         if (named.isEmpty()) {
             throw new CommandFailed("no room named \"" + name + "\"" + (id == null ? "" : " with the id " + id)
                     + " is stored; 'starling rooms' lists them");
         }
         if (named.size() > 1) {
-            throw new CommandFailed(named.size() + " rooms are named \"" + name + "\", so none was deleted; add --id with one of "
+            throw new CommandFailed(named.size() + " rooms are named \"" + name
+                    + "\", so none was deleted; add --id with one of "
                     + String.join(", ", named.stream().map(StoredRoom::id).toList())
                     + ", which 'starling rooms' describes");
         }
@@ -107,6 +109,12 @@ public final class RoomsCommand extends CliCommand {
                         .with("bytes", bytes)
                         .with("folder", room.folder().toString()),
                 () -> TerminalText.inline(String.join(
-                        "  ", room.name(), room.id(), access, used, SizeText.of((double) bytes), room.folder().toString())));
+                        "  ",
+                        room.name(),
+                        room.id(),
+                        access,
+                        used,
+                        SizeText.of((double) bytes),
+                        room.folder().toString())));
     }
 }

@@ -162,7 +162,9 @@ class PrivateRoomsTest {
     }
 
     private String idOf(String user, String access) {
-        return as(user).call("rooms", "--json").out().lines()
+        return as(user).call("rooms", "--json")
+                .out()
+                .lines()
                 .map(Json::object)
                 .filter(room -> access.equals(room.get("access")))
                 .map(room -> String.valueOf(room.get("id")))
@@ -176,18 +178,23 @@ class PrivateRoomsTest {
         String own = idOf("ben", "private");
         as("ben").reads("for all\n").call("chat", "kitchen", "--open", "--timeout", "100ms");
         Cli guest = new Cli()
-                .variables(Map.of("STARLING_HOME", folder.resolve("ben").toString(), "STARLING_SECRET", "a".repeat(26)));
+                .variables(
+                        Map.of("STARLING_HOME", folder.resolve("ben").toString(), "STARLING_SECRET", "a".repeat(26)));
         writeAlone(guest, "for the others");
         assertThat(as("ben").call("rooms", "--delete", "kitchen").exitCode()).isOne();
         assertThat(as("ben").call("rooms").out().lines()).hasSize(3);
 
-        assertThat(as("ben").call("rooms", "--delete", "kitchen", "--id", own).exitCode()).isZero();
+        assertThat(as("ben").call("rooms", "--delete", "kitchen", "--id", own).exitCode())
+                .isZero();
         Member invited = join(as("ben"));
         assertThat(invited.chat().until("for the others")).doesNotContain("only for me");
         invited.chat().stop();
 
         as("ben").call("rooms", "--delete", "kitchen", "--id", idOf("ben", "private"));
-        assertThat(as("ben").call("rooms").out().lines()).singleElement().asString().contains(idOf("ben", "open"));
+        assertThat(as("ben").call("rooms").out().lines())
+                .singleElement()
+                .asString()
+                .contains(idOf("ben", "open"));
         Member fresh = join(as("ben"));
         assertThat(fresh.secret()).isNotEqualTo(invited.secret());
         fresh.chat().stop();

@@ -157,7 +157,8 @@ final class HeldUpdates {
 
     private static @Nullable ClientStructs lackingClient(Held held, Map<ClientStructs, Long> reached) {
         for (Map.Entry<ClientStructs, Long> need : held.required.entrySet()) {
-            if (need.getValue() > reached.getOrDefault(need.getKey(), need.getKey().nextClock())) {
+            if (need.getValue()
+                    > reached.getOrDefault(need.getKey(), need.getKey().nextClock())) {
                 return need.getKey();
             }
         }
@@ -167,7 +168,8 @@ final class HeldUpdates {
     private @Nullable Source source(ClientStructs client, long clock) {
         NavigableMap<Long, Set<Held>> byClock = byRangeStart.byClient.get(client);
         if (byClock != null) {
-            for (Set<Held> candidates : byClock.headMap(clock, true).descendingMap().values()) {
+            for (Set<Held> candidates :
+                    byClock.headMap(clock, true).descendingMap().values()) {
                 for (Held held : candidates) {
                     long until = held.written.of(client).endOfRange(clock);
                     if (until > clock) {

@@ -140,7 +140,8 @@ public final class UndoHistory {
         Deque<Step> stack = target == null ? done : target;
         long now = nowMs.getAsLong();
         long before = lastMs;
-        boolean joins = target == null && !stack.isEmpty() && before != Long.MIN_VALUE && now - before < options.joinMs();
+        boolean joins =
+                target == null && !stack.isEmpty() && before != Long.MIN_VALUE && now - before < options.joinMs();
         if (!joins || !transaction.isFinished()) {
             // An open transaction joins a copy of the last step, so that a failure can put that back.
             Step step = new Step(new DeleteSet(), new DeleteSet());

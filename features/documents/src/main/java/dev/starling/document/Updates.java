@@ -104,7 +104,8 @@ public final class Updates {
     public static byte[] difference(byte[] update, byte[] stateVector) {
         DecodedUpdate parts = read(StructReader.format1(update), new StructStore(0));
         Map<Long, Long> known = Document.readVector(new ByteReader(stateVector));
-        return new DecodedUpdate(UpdateMerger.after(parts.structs(), known), parts.deleted()).write(StructWriter.format1());
+        return new DecodedUpdate(UpdateMerger.after(parts.structs(), known), parts.deleted())
+                .write(StructWriter.format1());
     }
 
     /**

@@ -146,7 +146,8 @@ final class GroupReplicator {
         event = "document " + keys.id().hex().substring(0, EVENT_CHARS);
         eventHash = Bytes.wrap(Hashes.sha256(Bytes.utf8(event).backingArray()));
         PublishOptions options = PublishOptions.DEFAULT.event(event);
-        outbox = new GroupOutbox(document, host, keys, index, batch -> group.publish(options, sealed(UPDATE, batch)), problems);
+        outbox = new GroupOutbox(
+                document, host, keys, index, batch -> group.publish(options, sealed(UPDATE, batch)), problems);
         tasks = host.inbox("group of " + keys.name(), this::run, task -> 0, ended -> {});
         // A published message counts as read when its handler returns, so it must not wait in a queue that may drop it.
         subscriptions = List.of(

@@ -319,8 +319,7 @@ public final class OpenDocument implements AutoCloseable {
         }
         byte[] vector = stored.locked(Document::stateVector);
         byte[] difference = locked(own -> Updates.integratedDifference(own, vector));
-        return stored.applyDifference(difference)
-                && stored.awaitConfirmable(timeout);
+        return stored.applyDifference(difference) && stored.awaitConfirmable(timeout);
     }
 
     /** Makes the edits durable for a close without neighbours. */

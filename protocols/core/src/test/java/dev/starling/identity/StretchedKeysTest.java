@@ -16,7 +16,8 @@ class StretchedKeysTest {
     void the_key_is_that_of_the_jdks_pbkdf2(int length) throws GeneralSecurityException {
         String secret = "ß".repeat(length);
         byte[] expected = SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256", "SunJCE")
-                .generateSecret(new PBEKeySpec(secret.toCharArray(), Bytes.utf8("sält").toArray(), 100_000, 256))
+                .generateSecret(
+                        new PBEKeySpec(secret.toCharArray(), Bytes.utf8("sält").toArray(), 100_000, 256))
                 .getEncoded();
         assertThat(StretchedKeys.derive(secret, "sält"))
                 .isEqualTo(Bytes.wrap(expected))

@@ -297,12 +297,13 @@ class DurableDocumentsTest {
             StateFolder folder = StateFolder.open(host.folder(), warning -> {});
             return world.peer(options -> options.store(folder.store()));
         });
-        OpenDocument notes = onHost(() ->
-                Documents.on(peer).open("notes", "secret").replicateThrough(peer.joinGroup("notes", "secret")));
+        OpenDocument notes = onHost(
+                () -> Documents.on(peer).open("notes", "secret").replicateThrough(peer.joinGroup("notes", "secret")));
         byte[] before = {};
         for (int i = 0; i < 5; i++) {
             addNotes(notes, 10);
-            byte[] stored = onHost(() -> Files.readAllBytes(files("out0").getFirst().resolve("journal")));
+            byte[] stored =
+                    onHost(() -> Files.readAllBytes(files("out0").getFirst().resolve("journal")));
             assertThat(stored.length).isGreaterThan(before.length);
             assertThat(Arrays.copyOf(stored, before.length)).isEqualTo(before);
             before = stored;

@@ -255,7 +255,8 @@ final class IpfsBlockFolder implements BlockStorage {
 
     /** A marker outlasts a sync that fails or is interrupted. Until that pin succeeds, every pin writes its blocks again. */
     private void sync(Cid root, List<Multihash> blocks, Set<Path> needed) throws IOException {
-        try (DirectoryStream<Path> markers = Files.newDirectoryStream(folder, entry -> String.valueOf(entry.getFileName()).startsWith(SYNCING))) {
+        try (DirectoryStream<Path> markers = Files.newDirectoryStream(
+                folder, entry -> String.valueOf(entry.getFileName()).startsWith(SYNCING))) {
             if (markers.iterator().hasNext()) {
                 for (Multihash hash : blocks) {
                     FileSync.rewrite(blockFile(hash));

@@ -124,7 +124,13 @@ public final class RoomServer implements AutoCloseable {
             new SynchronousQueue<>(),
             Thread.ofPlatform().name("starling-rooms").daemon().factory());
 
-    private RoomServer(ServerSocket listening, Settings settings, BrowserRooms rooms, Site site, MemoryBudget backlog, Predicate<InetAddress> thisMachine) {
+    private RoomServer(
+            ServerSocket listening,
+            Settings settings,
+            BrowserRooms rooms,
+            Site site,
+            MemoryBudget backlog,
+            Predicate<InetAddress> thisMachine) {
         this.backlog = backlog;
         server = new HttpServer(List.of(listening), ServerLimits.forNetwork(CONNECTIONS_MAX, CONNECTIONS_MAX));
         this.settings = settings;
@@ -158,7 +164,8 @@ public final class RoomServer implements AutoCloseable {
     }
 
     static RoomServer open(BrowserRooms rooms, Settings settings, Site site, MemoryBudget backlog) throws IOException {
-        return start(rooms, settings, site, backlog, Identity.generate(new SecureRandom()), InetAddress::isLoopbackAddress);
+        return start(
+                rooms, settings, site, backlog, Identity.generate(new SecureRandom()), InetAddress::isLoopbackAddress);
     }
 
     /** Starts a server that takes every client for another machine, which a test on loopback cannot be otherwise. */
@@ -179,7 +186,13 @@ public final class RoomServer implements AutoCloseable {
     }
 
     private static RoomServer start(
-            BrowserRooms rooms, Settings settings, Site site, MemoryBudget backlog, Identity tls, Predicate<InetAddress> thisMachine) throws IOException {
+            BrowserRooms rooms,
+            Settings settings,
+            Site site,
+            MemoryBudget backlog,
+            Identity tls,
+            Predicate<InetAddress> thisMachine)
+            throws IOException {
         ServerSocket socket = ListeningSocket.open(settings.host(), settings.port());
         RoomServer opened = new RoomServer(socket, settings, rooms, site, backlog, thisMachine);
         opened.server.acceptTls(tls);

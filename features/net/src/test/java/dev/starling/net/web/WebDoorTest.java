@@ -328,7 +328,8 @@ class WebDoorTest {
                 " HTTP/1.1\r\nSec-WebSocket-Protocol: starling.password, starling.password.c2VjcmV0\r\n")) {
             String request = "GET /plan" + password + "Host: 127.0.0.1\r\nConnection: close\r\n";
             assertThat(RawHttp.send(door.port(), request + "\r\n").status()).isEqualTo(403);
-            assertThat(RawHttp.send(door.port(), request + "X-Forwarded-Proto: https\r\n\r\n").status())
+            assertThat(RawHttp.send(door.port(), request + "X-Forwarded-Proto: https\r\n\r\n")
+                            .status())
                     .isEqualTo(200);
         }
         assertThatThrownBy(() -> connect("/plan?password=secret", new Client()))

@@ -105,7 +105,8 @@ final class LineJournal {
             folderSynced = true;
         }
         Path lockFile = file.resolveSibling(file.getFileName() + ".lock");
-        FileChannel channel = FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+        FileChannel channel = FileChannel.open(
+                lockFile, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
         try {
             for (int attempt = 0; !tryLock(channel); attempt++) {
                 if (attempt == LOCK_ATTEMPTS) {

@@ -151,9 +151,11 @@ public record NameFolder(UserFolders profile, Kind kind, String name) {
             throw refusal("the secret in " + path() + " is missing; restore it, join with an invitation, or delete that"
                     + " folder to start a new " + kind.noun());
         } else if (files.size() > 1) {
-            throw refusal(
-                    "there are " + files.size() + " " + kind.noun() + "s of this name, whose secrets are, from the"
-                            + " oldest to the newest, in " + files + "; delete " + (kind == Kind.ROOM ? "those that you have left, which 'starling rooms' lists" : "the files of those that you have left"));
+            throw refusal("there are " + files.size() + " " + kind.noun()
+                    + "s of this name, whose secrets are, from the" + " oldest to the newest, in " + files + "; delete "
+                    + (kind == Kind.ROOM
+                            ? "those that you have left, which 'starling rooms' lists"
+                            : "the files of those that you have left"));
         }
         return read(files.getFirst());
     }

@@ -116,7 +116,8 @@ public record StoredRoom(NameFolder named, Path folder, List<Path> secretFiles) 
             named.forget(secretFiles);
             if (last) {
                 try (Stream<Path> entries = Files.list(named.path())) {
-                    for (Path entry : entries.filter(path -> !path.endsWith("name")).toList()) {
+                    for (Path entry :
+                            entries.filter(path -> !path.endsWith("name")).toList()) {
                         FileTrees.delete(entry);
                     }
                 }

@@ -43,7 +43,8 @@ public final class FileSync {
      */
     public static void rewrite(Path top) throws IOException {
         for (Path path : walk(top)) {
-            if (Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS).isRegularFile()) {
+            if (Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
+                    .isRegularFile()) {
                 FailedSyncs.rewrite(path);
             }
         }

@@ -176,7 +176,8 @@ final class FileJournal implements Journal {
         covered = Math.min(proven, length);
         if (reader != null) {
             JournalFormat.read(file, length, reader::onEntry);
-            // An earlier release has written no parity. An unfinished end stays untouched until there is something to append.
+            // An earlier release has written no parity. An unfinished end stays untouched until there is something to
+            // append.
             if (damage == null && covered < length && length == size) {
                 verify();
                 changed.run();
