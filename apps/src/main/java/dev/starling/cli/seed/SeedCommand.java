@@ -20,9 +20,8 @@ import dev.starling.cli.session.PeerStatusLine;
 import dev.starling.cli.session.SrpNetworkOptions;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
-import dev.starling.net.StateFolder;
 import dev.starling.netcheck.AddressScope;
-import dev.starling.node.profile.SeedFolders;
+import dev.starling.node.profile.SeedFolder;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.peer.PeerException;
 import dev.starling.seed.Seed;
@@ -164,7 +163,7 @@ public final class SeedCommand extends CliCommand {
         Optional<Endpoint> metrics = operations.metrics(this);
         try (NodeLog log = openLog(console, settings)) {
             warning.ifPresent(console::note);
-            try (StateFolder folder = openFolderInProfile(console, listen.port());
+            try (SeedFolder folder = openFolderInProfile(console, listen.port());
                     SeedSupervisor supervisor = new SeedSupervisor(shell(), log, metrics, settings)) {
                 serve(console, plan, log, supervisor, folder);
                 return ExitCode.DONE;
@@ -285,12 +284,12 @@ public final class SeedCommand extends CliCommand {
     }
 
     /** Returns null if the options name another place for the state, or none. */
-    private @Nullable StateFolder openFolderInProfile(Console console, int port) {
+    private @Nullable SeedFolder openFolderInProfile(Console console, int port) {
         if (ephemeral || network.state != null) {
             return null;
         }
         try {
-            return SeedFolders.open(UserFolders.required(shell().environment()), port, console::note);
+            return SeedFolder.open(UserFolders.required(shell().environment()), port, console::note);
         } catch (PeerException e) {
             throw new CommandFailed("the seed on port " + port + " cannot store its state: " + e.getMessage()
                     + ". --state DIR names another folder, and --ephemeral stores nothing");
@@ -298,7 +297,7 @@ public final class SeedCommand extends CliCommand {
     }
 
     private void serve(
-            Console console, Plan plan, NodeLog log, SeedSupervisor supervisor, @Nullable StateFolder folder) {
+            Console console, Plan plan, NodeLog log, SeedSupervisor supervisor, @Nullable SeedFolder folder) {
         AtomicReference<Seed> started = new AtomicReference<>();
         try (PeerSession session = open(console, plan.listen, folder, (world, identity, common, stop) -> {
             shell().worlds().logProblems(world, (level, line) -> logProblem(console, log, level, line));
@@ -383,7 +382,7 @@ public final class SeedCommand extends CliCommand {
     }
 
     private PeerSession open(
-            Console console, Endpoint listen, @Nullable StateFolder folder, PeerSession.PeerFactory factory) {
+            Console console, Endpoint listen, @Nullable SeedFolder folder, PeerSession.PeerFactory factory) {
         try {
             return PeerSession.serving(shell(), console, network, folder, factory);
         } catch (PeerException e) {

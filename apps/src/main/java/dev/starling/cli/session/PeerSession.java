@@ -9,8 +9,8 @@ import dev.starling.cli.frame.TlsFiles;
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Identity;
-import dev.starling.net.StateFolder;
 import dev.starling.node.profile.RunningCommands;
+import dev.starling.node.profile.SeedFolder;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
@@ -88,7 +88,7 @@ public final class PeerSession implements AutoCloseable {
             Shell shell,
             Console console,
             SrpNetworkOptions network,
-            @Nullable StateFolder inProfile,
+            @Nullable SeedFolder inProfile,
             PeerFactory factory) {
         return open(shell, console, network, /* serves= */ true, inProfile, factory);
     }
@@ -103,7 +103,7 @@ public final class PeerSession implements AutoCloseable {
             Console console,
             SrpNetworkOptions network,
             boolean serves,
-            @Nullable StateFolder inProfile,
+            @Nullable SeedFolder inProfile,
             PeerFactory factory) {
         StopSignal stop = new StopSignal();
         shell.worlds().signalsTo(stop);
@@ -155,7 +155,7 @@ public final class PeerSession implements AutoCloseable {
     }
 
     /** Returns the identity in a seed's folder. An earlier run without one may have had the identity that derives from the profile's. */
-    private static Identity seedIdentity(Shell shell, Console console, StateFolder folder) {
+    private static Identity seedIdentity(Shell shell, Console console, SeedFolder folder) {
         boolean isNew = !folder.hasIdentity();
         Identity identity = folder.identity();
         if (isNew && UserFolders.required(shell.environment()).hasIdentity()) {

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @NullMarked
 @Timeout(60)
 class LostSettingsTest {
-    private static final String SEED = "seed --listen 127.0.0.1:0 --relay";
+    private static final String SEED = "seed --ephemeral --listen 127.0.0.1:0 --relay";
 
     private final Path config;
     private final Cli cli;

@@ -1,0 +1,66 @@
+package dev.starling.node.profile;
+
+import dev.starling.identity.Identity;
+import dev.starling.net.StateFolder;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.PeerStore;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+
+/**
+ * The state folder of a seed in a user's profile. A seed on a fixed port has {@code seeds.d/PORT}, so that it finds its state again
+ * when the machine's address changes. A seed on port 0 has the first of {@code seeds.d/any-0}, {@code any-1} and so on that is not in use.
+ */
+public final class SeedFolder implements AutoCloseable {
+    private static final int ANY_PORT_FOLDERS_MAX = 256;
+
+    private final StateFolder folder;
+
+    private SeedFolder(StateFolder folder) {
+        this.folder = folder;
+    }
+
+    /**
+     * Locks the folder of a seed, and creates it if necessary.
+     *
+     * @throws PeerException with {@code STORAGE} if it cannot be created, or if another seed has the same port
+     */
+    public static SeedFolder open(UserFolders profile, int port, Consumer<String> warnings) {
+        Path parent = profile.data().resolve("seeds.d");
+        profile.create(parent);
+        for (int index = 0; ; index++) {
+            try {
+                Path path = parent.resolve(port == 0 ? "any-" + index : Integer.toString(port));
+                return new SeedFolder(StateFolder.open(path, warnings));
+            } catch (PeerException inUse) {
+                if (port != 0 || index == ANY_PORT_FOLDERS_MAX - 1) {
+                    throw inUse;
+                }
+            }
+        }
+    }
+
+    /** Returns whether the seed has a key of its own, instead of the identity that derives from the profile's. */
+    public boolean hasIdentity() {
+        return folder.hasIdentity();
+    }
+
+    /** Returns the seed's own identity, and creates it if the folder has never had one. */
+    public Identity identity() {
+        return folder.identity();
+    }
+
+    /** Returns the seed's store. Call it once. */
+    public PeerStore store() {
+        return folder.store();
+    }
+
+    public Path path() {
+        return folder.path();
+    }
+
+    @Override
+    public void close() {
+        folder.close();
+    }
+}
