@@ -399,7 +399,7 @@ class HostWavesTest {
                                         world.sleep(ofSeconds(1));
                                         return Verdict.values()[verdicts.getAndIncrement() % Verdict.values().length];
                                     }))) {
-                        topic.subscribe(received::add);
+                        topic.subscribe(received::add).onFailure(lost -> {});
                         assertThat(topics.getFirst().awaitPeers(1, TIMEOUT)).isTrue();
                         IntStream.range(0, 3 * judged)
                                 .forEach(i -> topics.getFirst().publish(new byte[100 * i]));
