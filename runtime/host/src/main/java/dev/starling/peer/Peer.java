@@ -421,6 +421,9 @@ public interface Peer extends AutoCloseable {
      * reset if a write was refused because of the shutdown. The wait ends after 30 seconds without progress, or after
      * 10 minutes in total. Undelivered data is counted in {@code host.undelivered-bytes} and reported to the world's
      * failure handler.
+     *
+     * @throws PeerException with {@code UNREACHABLE} after the peer has closed, if a group message is lost because neither a store nor
+     *     another peer holds it, and the application has not asked for its {@linkplain Publication#holders holders}
      */
     @Override
     void close();

@@ -172,6 +172,8 @@ public interface World extends AutoCloseable {
      *
      * <p>Every loop around a wait ends. In the real world, waits return at once as if they had timed out, so that cleanup can run, and a
      * thread that keeps waiting gets a {@link PeerException} with {@code CLOSED}. A simulation unwinds its tasks.
+     *
+     * @throws PeerException as {@link Peer#close} does, except in a simulation, which leaves no peer that could miss a message
      */
     @Override
     void close();

@@ -11,6 +11,7 @@ import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.TextServer;
 import dev.starling.peer.serving.Drain;
+import dev.starling.peer.serving.Linger;
 import dev.starling.sim.OpenPeers.OpenPeer;
 import dev.starling.sim.concurrent.VirtualExecutor;
 import dev.starling.sim.concurrent.VirtualLock;
@@ -371,15 +372,15 @@ public final class SimulatedWorld implements World {
     }
 
     /**
-     * Closes a peer gracefully with {@link Peer#close}, during which virtual time may pass. Call this from a handler or
-     * from the driving thread.
+     * Closes a peer gracefully with {@link Peer#close}, during which virtual time may pass, but only logs the messages that
+     * it loses. Call this from a handler or from the driving thread.
      *
      * @return the handle for {@link #restart}
      * @throws PeerException with {@code UNKNOWN_PEER} if the peer is not open in this world
      */
     public Absent leave(Peer peer) {
         OpenPeer openPeer = peers.get(peer);
-        peer.close();
+        Linger.thenClose(List.of(peer), peer::close);
         return openPeer.absent();
     }
 

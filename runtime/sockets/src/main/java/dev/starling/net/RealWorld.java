@@ -371,7 +371,7 @@ public final class RealWorld implements World {
         closed = true;
         executors.forEach(ScheduledExecutorService::shutdownNow);
         waits.close();
-        Linger.thenClose(peers, this::closeNow);
+        Linger.thenCloseOrFail(peers, this::closeNow);
     }
 
     private void closeNow() {

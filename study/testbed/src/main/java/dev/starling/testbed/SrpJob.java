@@ -70,7 +70,14 @@ public final class SrpJob extends AbstractJob<SrpJob.Member> implements MainJob 
         void close() {
             bank.close();
             pinger.close();
-            peer.close();
+            try {
+                peer.close();
+            } catch (PeerException lost) {
+                // The checkers report the messages that a departing peer has not delivered.
+                if (lost.code() != PeerException.Code.UNREACHABLE) {
+                    throw lost;
+                }
+            }
         }
 
         void closeChannels(Member other) {

@@ -3,10 +3,14 @@ package dev.starling.simulation;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
 import dev.starling.peer.Peer;
+import dev.starling.sim.MemoryStore;
+import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerGroup;
 import dev.starling.seed.Seed;
 import dev.starling.sim.NatKind;
@@ -111,8 +115,37 @@ class LingerTest {
         world.sleep(ofMinutes(1));
         world.host(writer).disconnect(ofMinutes(5));
         data.write(writer, "second");
-        writer.close();
+        world.leave(writer);
         assertThat(losses).singleElement().asString().startsWith("closed with 1 " + data.item);
+    }
+
+    @Test
+    void a_close_that_loses_a_group_message_fails_and_still_closes() {
+        Peer writer = peer(NatKind.PRC);
+        world.crash(seed.peer());
+        PeerGroup group = writer.joinGroup("birds", "nest");
+        assertThat(group.publish("awaited").awaitHolders(1, ofSeconds(1))).isFalse();
+        group.publish("forgotten");
+        assertThatExceptionOfType(PeerException.class)
+                .isThrownBy(writer::close)
+                .returns(PeerException.Code.UNREACHABLE, PeerException::code)
+                .withMessageContaining("1 group message");
+        assertThatExceptionOfType(PeerException.class)
+                .isThrownBy(() -> group.publish("late"))
+                .returns(PeerException.Code.CLOSED, PeerException::code);
+        writer.close();
+    }
+
+    @Test
+    void a_close_succeeds_if_a_store_holds_the_group_message_or_the_application_knows_its_fate() {
+        Peer informed = peer(NatKind.PRC);
+        Peer storing = world.peer(options -> options.bootstrap(seed.address()).store(new MemoryStore()));
+        world.crash(seed.peer());
+        assertThat(informed.joinGroup("birds", "nest").publish("hello").awaitHolders(1, ofSeconds(1)))
+                .isFalse();
+        storing.joinGroup("birds", "nest").publish("hello");
+        assertThatNoException().isThrownBy(informed::close);
+        assertThatNoException().isThrownBy(storing::close);
     }
 
     @Test
@@ -164,7 +197,7 @@ class LingerTest {
         Peer writer = world.peer(options -> options.protocol(SharedData.logLosses(losses::add)));
         writeAll(writer);
         world.sleep(ofSeconds(1));
-        assertThat(timeOf(writer::close)).isZero();
+        assertThat(timeOf(() -> world.leave(writer))).isZero();
         assertThat(losses).hasSize(SharedData.values().length);
     }
 

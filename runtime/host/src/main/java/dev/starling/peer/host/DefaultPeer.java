@@ -420,7 +420,7 @@ final class DefaultPeer
 
     @Override
     public void close() {
-        Linger.thenClose(List.of(this), this::closeNow);
+        Linger.thenCloseOrFail(List.of(this), this::closeNow);
     }
 
     private void closeNow() {

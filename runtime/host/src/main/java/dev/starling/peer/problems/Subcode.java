@@ -34,7 +34,7 @@ public enum Subcode {
     TOO_MANY_BYTES,
     /** A download needs another target path. */
     UNUSABLE_TARGET,
-    /** A transfer has ended, but some entries of the folder were left out. */
+    /** An operation has ended, but has left out some entries of a folder or lost some messages. */
     INCOMPLETE,
     /** The operation cannot use the user's SOCKS proxy. */
     PROXY_BYPASSED,

@@ -5,6 +5,7 @@ import dev.starling.peer.DrainReport.CutOff;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.problems.ProblemLog;
+import dev.starling.peer.problems.Subcode;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,9 +52,19 @@ public final class Linger {
         default long unstoredSize() {
             return size();
         }
+
+        /** Returns the number of items that a close would lose although the application relies on their delivery. */
+        default long promisedSize() {
+            return 0;
+        }
     }
 
-    private record Entry(String item, String place, Backlog backlog) {}
+    private record Entry(String item, String place, Backlog backlog) {
+        String describe(long size) {
+            return "closed with " + size + " " + item + (size == 1 ? "" : "s") + place
+                    + " that no other peer has confirmed; check that another peer is reachable before closing";
+        }
+    }
 
     /** The longest wait without progress. It includes joining the network from behind a NAT. */
     private static final Duration STALL = Duration.ofSeconds(5);
@@ -140,8 +151,7 @@ public final class Linger {
             if (size > 0) {
                 items.addAll(Collections.nCopies(
                         (int) Math.min(size, REPORTED_MAX), new CutOff(entry.item, Optional.empty(), true)));
-                log.warn("closed with " + size + " " + entry.item + (size == 1 ? "" : "s") + entry.place
-                        + " that no other peer has confirmed; check that another peer is reachable before closing");
+                log.warn(entry.describe(size));
             }
         }
         return items;
@@ -156,6 +166,40 @@ public final class Linger {
         }
     }
 
+    /**
+     * Like {@link #thenClose}, for an application's call of {@code close}.
+     *
+     * @throws PeerException after the close, if a {@linkplain Backlog#promisedSize promised} item is lost
+     */
+    public static void thenCloseOrFail(Collection<? extends Peer> peers, Runnable close) {
+        Optional<PeerException> loss;
+        try {
+            List<Linger> all = ofAll(peers);
+            poll(all, Linger::owners, STALL, LONGEST);
+            loss = all.stream().flatMap(linger -> linger.loss().stream()).findFirst();
+            abandonAll(all);
+        } finally {
+            close.run();
+        }
+        if (loss.isPresent()) {
+            throw loss.get();
+        }
+    }
+
+    /** An exception on an event loop would not reach the application, so only the log reports such a loss. */
+    private Optional<PeerException> loss() {
+        if (disabled || !mayWait()) {
+            return Optional.empty();
+        }
+        for (Entry entry : entriesOf(owners())) {
+            long size = entry.backlog.promisedSize();
+            if (size > 0) {
+                return Optional.of(Subcode.INCOMPLETE.exception(PeerException.Code.UNREACHABLE, entry.describe(size)));
+            }
+        }
+        return Optional.empty();
+    }
+
     /** Waits for the backlogs of all peers until the timeout, and abandons the rest. */
     static DrainReport finish(Collection<? extends Peer> peers, Duration timeout) {
         return finish(peers, timeout, timeout);
@@ -164,6 +208,10 @@ public final class Linger {
     private static DrainReport finish(Collection<? extends Peer> peers, Duration stall, Duration longest) {
         List<Linger> all = ofAll(peers);
         poll(all, Linger::owners, stall, longest);
+        return abandonAll(all);
+    }
+
+    private static DrainReport abandonAll(List<Linger> all) {
         List<CutOff> abandoned = new ArrayList<>();
         for (Linger linger : all) {
             linger.disable();

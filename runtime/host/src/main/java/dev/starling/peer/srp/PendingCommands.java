@@ -35,6 +35,7 @@ final class PendingCommands {
         private final WaitPoint waitPoint;
         private volatile boolean confirming;
         private volatile boolean accepted;
+        private volatile boolean inspected;
         private volatile int holders;
         private volatile @Nullable PeerException failure;
 
@@ -66,6 +67,7 @@ final class PendingCommands {
         }
 
         private synchronized void confirm() {
+            inspected = true;
             if (!confirming && failure == null) {
                 peer.requests().track(this);
                 peer.command(new SrpCommand.Confirm(token));
@@ -127,6 +129,13 @@ final class PendingCommands {
                         oldest.confirming = false;
                     });
         }
+    }
+
+    /** Returns the number of publications without a holder whose holders the application has asked for. */
+    synchronized long knownWithoutHolders() {
+        return publications.values().stream()
+                .filter(one -> one.inspected && one.holders == 0)
+                .count();
     }
 
     /** Forgets a publication whose command could not be queued. */

@@ -27,7 +27,19 @@ final class PublicationBacklog implements Linger.Backlog {
     /** A copy of the machine's count. */
     private volatile int unsentPackets;
 
-    PublicationBacklog(Supplier<SrpMachine> srp, Supplier<DatagramRun<SrpCommand>> run, int packetsMax) {
+    /** Whether the messages outlive a close. */
+    private final boolean stored;
+
+    private final PendingCommands commands;
+
+    PublicationBacklog(
+            Supplier<SrpMachine> srp,
+            Supplier<DatagramRun<SrpCommand>> run,
+            PendingCommands commands,
+            boolean stored,
+            int packetsMax) {
+        this.commands = commands;
+        this.stored = stored;
         this.srp = srp;
         this.run = run;
         this.packetsMax = packetsMax;
@@ -76,6 +88,12 @@ final class PublicationBacklog implements Linger.Backlog {
     @Override
     public long size() {
         return (long) queued.get() + unconfirmed;
+    }
+
+    /** An application that has asked for the holders of a message knows that it has none. */
+    @Override
+    public long promisedSize() {
+        return stored ? 0 : size() - commands.knownWithoutHolders();
     }
 
     /** Signing and encrypting a burst takes seconds in a new JVM, during which no message is confirmed. */

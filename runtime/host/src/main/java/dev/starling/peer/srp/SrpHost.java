@@ -121,7 +121,8 @@ public final class SrpHost {
         this.driver = driver;
         store = options.store();
         this.linger = linger;
-        backlog = new PublicationBacklog(this::srp, this::run, SrpMachine.unsentPacketsMax(options.srp()));
+        backlog = new PublicationBacklog(
+                this::srp, this::run, requests, store != null, SrpMachine.unsentPacketsMax(options.srp()));
         dispatcher = new MessageDispatcher(
                 driver, deliveryLog, options.srp().limits().cacheBytes(), this::handlerIsSlow);
         linger.add(backlog, "group message", "", backlog);
