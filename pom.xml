@@ -31,15 +31,11 @@
     <module>features/ipfs</module>
     <module>features/torrent</module>
     <module>features/webrtc</module>
-    <module>dist/aggregates/protocols</module>
-    <module>dist/aggregates/peer</module>
-    <module>dist/aggregates/sim</module>
     <module>protocols/overlays</module>
     <module>features/net</module>
     <module>features/seed</module>
     <module>features/inspector</module>
     <module>features/junit</module>
-    <module>dist/placeholders</module>
     <module>dist/library</module>
     <module>runtime/micrometer</module>
     <module>dist/bom</module>
@@ -241,17 +237,7 @@
       </dependency>
       <dependency>
         <groupId>dev.starling</groupId>
-        <artifactId>starling-protocols</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.starling</groupId>
         <artifactId>starling-overlays</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.starling</groupId>
-        <artifactId>starling-peer</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -271,11 +257,6 @@
       <dependency>
         <groupId>dev.starling</groupId>
         <artifactId>starling-net</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.starling</groupId>
-        <artifactId>starling-sim</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -38,10 +38,10 @@ function Find-Jdk {
 # This is build_is_stale of layout.sh. A missing file has a time in the year 1601.
 function Test-Stale {
     $built = [IO.File]::GetLastWriteTimeUtc("$app/built")
-    $modules = @($root, "$root/apps") + @('protocols', 'runtime', 'features', 'study', 'launcher', 'dist/aggregates' |
+    $modules = @($root, "$root/apps") + @('protocols', 'runtime', 'features', 'study', 'launcher' |
         Where-Object { [IO.Directory]::Exists("$root/$_") } | ForEach-Object { [IO.Directory]::GetDirectories("$root/$_") })
     foreach ($module in $modules) {
-        foreach ($source in "$module/pom.xml", "$module/src/main", "$module/src/build") {
+        foreach ($source in "$module/pom.xml", "$module/src/main") {
             if ([IO.File]::GetLastWriteTimeUtc($source) -gt $built) { return $true }
             if (-not [IO.Directory]::Exists($source)) { continue }
             foreach ($entry in ([IO.DirectoryInfo] $source).GetFileSystemInfos('*', [IO.SearchOption]::AllDirectories)) {

@@ -123,27 +123,12 @@
       </dependency>
       <dependency>
         <groupId>dev.starling</groupId>
-        <artifactId>starling-protocols</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.starling</groupId>
         <artifactId>starling-overlays</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>dev.starling</groupId>
-        <artifactId>starling-peer</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.starling</groupId>
         <artifactId>starling-net</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.starling</groupId>
-        <artifactId>starling-sim</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -20,7 +20,7 @@
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>starling-sim</artifactId>
+      <artifactId>starling-simulator</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>
@@ -33,41 +33,6 @@
     <dependency>
       <groupId>dev.starling</groupId>
       <artifactId>starling-seed</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.starling</groupId>
-      <artifactId>starling-placeholders</artifactId>
-      <version>${project.version}</version>
-      <classifier>linux-x86_64</classifier>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.starling</groupId>
-      <artifactId>starling-placeholders</artifactId>
-      <version>${project.version}</version>
-      <classifier>linux-aarch_64</classifier>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.starling</groupId>
-      <artifactId>starling-placeholders</artifactId>
-      <version>${project.version}</version>
-      <classifier>osx-x86_64</classifier>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.starling</groupId>
-      <artifactId>starling-placeholders</artifactId>
-      <version>${project.version}</version>
-      <classifier>osx-aarch_64</classifier>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.starling</groupId>
-      <artifactId>starling-placeholders</artifactId>
-      <version>${project.version}</version>
-      <classifier>windows-x86_64</classifier>
-      <scope>runtime</scope>
     </dependency>
   </dependencies>
   <build>

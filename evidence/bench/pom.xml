@@ -11,7 +11,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>starling-sim</artifactId>
+      <artifactId>starling-simulator</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>

@@ -32,7 +32,7 @@ update_test_build() {
 needs_maven() {
   local module inputs=("$ROOT"/{pom.xml,evidence/runner/src/main,apps/src/main/resources})
   while read -r module; do
-    inputs+=("$ROOT/$module"/{pom.xml,src/build,src/main/java/module-info.java})
+    inputs+=("$ROOT/$module"/{pom.xml,src/main/java/module-info.java})
   done <"$TEST_BUILD/modules"
   # The class paths are absolute, so they do not survive a move of the checkout.
   [[ $(<"$TEST_BUILD/started") != "$ROOT" ]] || outdated "$TEST_BUILD/started" "${inputs[@]}" 2>/dev/null

@@ -22,7 +22,7 @@
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>starling-peer</artifactId>
+      <artifactId>starling-documents</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>

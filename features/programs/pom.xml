@@ -21,17 +21,13 @@
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>starling-peer</artifactId>
+      <artifactId>starling-transfer</artifactId>
     </dependency>
     <!-- This artifact was released with the BitTorrent client, and still provides it. -->
-    <dependency>
-      <groupId>dev.starling</groupId>
-      <artifactId>starling-torrent</artifactId>
-    </dependency>
     <!-- Tests run programs in both worlds; the programs themselves see neither. -->
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>starling-sim</artifactId>
+      <artifactId>starling-simulator</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

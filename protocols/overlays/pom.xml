@@ -13,7 +13,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>starling-protocols</artifactId>
+      <artifactId>starling-bittorrent</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>

@@ -57,37 +57,6 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <!-- For programs that were compiled against the Traced of a release, whose signatures Java 21 cannot express. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.1.0</version>
-        <executions>
-          <execution>
-            <id>released-methods</id>
-            <phase>process-classes</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <target>
-                <!-- Starting the program takes over half a second, so it runs only for a class that lacks the methods. -->
-                <apply executable="${java.home}/bin/java" addsourcefile="false" failonerror="true">
-                  <arg value="-XX:TieredStopAtLevel=1"/>
-                  <arg value="${project.basedir}/src/build/ReleasedMethods.java"/>
-                  <arg value="host"/>
-                  <arg value="${project.build.outputDirectory}"/>
-                  <fileset file="${project.build.outputDirectory}/dev/starling/peer/Traced.class">
-                    <not>
-                      <contains text="ScopedValue$CallableOp;)" encoding="ISO-8859-1"/>
-                    </not>
-                  </fileset>
-                </apply>
-              </target>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 </project>

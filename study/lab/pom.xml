@@ -17,7 +17,11 @@
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>starling-sim</artifactId>
+      <artifactId>starling-simulator</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>starling-snapshot</artifactId>
     </dependency>
     <dependency>
       <groupId>org.knowm.xchart</groupId>
@@ -30,39 +34,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-  <build>
-    <plugins>
-      <plugin>
-        <!-- For programs that were compiled when this was a part of the testbed. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.1.0</version>
-        <executions>
-          <execution>
-            <id>released-methods</id>
-            <phase>process-classes</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <target>
-                <!-- Starting the program takes over half a second, so it runs only for a class that lacks the methods. -->
-                <apply executable="${java.home}/bin/java" addsourcefile="false" failonerror="true">
-                  <arg value="-XX:TieredStopAtLevel=1"/>
-                  <arg value="${project.basedir}/../../runtime/host/src/build/ReleasedMethods.java"/>
-                  <arg value="lab"/>
-                  <arg value="${project.build.outputDirectory}"/>
-                  <fileset file="${project.build.outputDirectory}/dev/starling/testbed/lab/Laboratory.class">
-                    <not>
-                      <contains text="Ldev/starling/testbed/Progress;" encoding="ISO-8859-1"/>
-                    </not>
-                  </fileset>
-                </apply>
-              </target>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -28,7 +28,7 @@
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>starling-sim</artifactId>
+      <artifactId>starling-simulator</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>

@@ -11,7 +11,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>starling-protocols</artifactId>
+      <artifactId>starling-documents</artifactId>
     </dependency>
   </dependencies>
   <build>

@@ -14,6 +14,6 @@ module dev.starling {
     requires transitive dev.starling.net;
     requires transitive dev.starling.seed;
     requires transitive dev.starling.services;
-    requires transitive dev.starling.sim;
+    requires transitive dev.starling.simulator;
     requires transitive dev.starling.webrtc;
 }

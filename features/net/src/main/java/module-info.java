@@ -3,7 +3,7 @@
 module dev.starling.net {
     requires static transitive org.jspecify;
     requires transitive dev.starling.ipfs;
-    requires transitive dev.starling.peer;
+    requires transitive dev.starling.documents;
     requires transitive dev.starling.sockets;
     requires transitive dev.starling.torrent;
     requires jdk.zipfs; // magic-wormhole sends folders as zip files with permissions.

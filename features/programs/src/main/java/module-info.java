@@ -6,8 +6,7 @@ module dev.starling.programs {
     requires static transitive org.jspecify;
     requires transitive dev.starling.compute;
     requires transitive dev.starling.overlays;
-    requires transitive dev.starling.peer;
-    requires transitive dev.starling.torrent; // This module was released with the BitTorrent client.
+    requires transitive dev.starling.transfer;
 
     exports dev.starling.overlayhost to
             dev.starling.apps,

@@ -4,7 +4,7 @@
  */
 module dev.starling.overlays {
     requires static transitive org.jspecify;
-    requires transitive dev.starling.protocols;
+    requires transitive dev.starling.bittorrent;
 
     exports dev.starling.epidemic;
     exports dev.starling.epidemic.antientropy;

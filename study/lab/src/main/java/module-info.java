@@ -3,8 +3,8 @@
 module dev.starling.lab {
     requires static transitive org.jspecify;
     requires transitive dev.starling.overlays;
-    requires transitive dev.starling.protocols;
-    requires transitive dev.starling.sim;
+    requires transitive dev.starling.simulator;
+    requires transitive dev.starling.snapshot;
     requires java.desktop;
     requires org.knowm.xchart;
 

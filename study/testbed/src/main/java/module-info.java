@@ -3,10 +3,9 @@
 module dev.starling.testbed {
     requires static transitive org.jspecify;
     requires transitive dev.starling.overlays;
-    requires transitive dev.starling.peer;
     requires transitive dev.starling.lab;
     requires transitive dev.starling.programs;
-    requires transitive dev.starling.sim;
+    requires transitive dev.starling.simulator;
     requires transitive dev.starling.trace;
     requires transitive dev.starling.net;
     requires dev.starling.inspector;

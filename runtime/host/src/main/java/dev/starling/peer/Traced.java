@@ -132,43 +132,6 @@ public final class Traced implements Span {
         }
     }
 
-    /**
-     * Runs a {@code ScopedValue.CallableOp} within this span, which ends with it. Earlier releases declared that parameter type, which
-     * Java 21 lacks. The build adds the old signature as a synthetic bridge to this method, so compiled programs also keep working.
-     *
-     * @deprecated pass a lambda or an {@link Operation}
-     */
-    @Deprecated
-    @SuppressWarnings("TypeParameterUnusedInFormals")
-    public <T> T within(Object callableOp) {
-        return within(() -> Traced.<T, RuntimeException>invoke(callableOp));
-    }
-
-    /**
-     * Like {@link #within(Object)}, but the span continues afterwards.
-     *
-     * @deprecated pass a lambda or an {@link Operation}
-     */
-    @Deprecated
-    @SuppressWarnings("TypeParameterUnusedInFormals")
-    public <T> T in(Object callableOp) {
-        return in(() -> Traced.<T, RuntimeException>invoke(callableOp));
-    }
-
-    // The operation's result and exception pass through unchanged, whatever their types.
-    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
-    private static <T, X extends Throwable> T invoke(Object callableOp) throws X {
-        try {
-            return (T) Class.forName("java.lang.ScopedValue$CallableOp")
-                    .getMethod("call")
-                    .invoke(callableOp);
-        } catch (InvocationTargetException thrown) {
-            throw (X) Objects.requireNonNull(thrown.getCause());
-        } catch (ReflectiveOperationException missing) {
-            throw new LinkageError("ScopedValue.CallableOp cannot be called on this JDK", missing);
-        }
-    }
-
     /** Returns the context of this span, which can be the parent of spans on other threads or peers. */
     public TraceContext context() {
         return context;

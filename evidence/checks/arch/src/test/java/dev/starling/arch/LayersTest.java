@@ -25,8 +25,8 @@ final class LayersTest {
     private record Artifact(String folder, List<String> dependencies) {}
 
     @Test
-    void only_overlays_depends_on_higher_layers_through_the_aggregate_that_it_was_released_with() {
-        assertThat(upwardDependencies(ARTIFACTS)).containsExactly("overlays -> protocols");
+    void no_module_depends_on_a_higher_layer() {
+        assertThat(upwardDependencies(ARTIFACTS)).isEmpty();
     }
 
     @Test

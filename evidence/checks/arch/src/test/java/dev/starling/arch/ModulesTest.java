@@ -25,7 +25,7 @@ final class ModulesTest {
     /** Libraries by module name, for the rooms that are limited to their own. */
     private static final Set<String> ANNOTATIONS = Set.of("java.base", "org.jspecify");
 
-    /** The modules that are not named after a layer, and the aggregates, with everything that each may require. */
+    /** The modules that are not named after a layer, with everything that each may require. */
     private static final Map<String, Set<String>> FEATURES = Map.ofEntries(
             Map.entry("nat", Set.of("core", "java.xml")),
             Map.entry("srp", Set.of("core", "nat", "tools.jackson.core")),
@@ -52,18 +52,13 @@ final class ModulesTest {
             Map.entry("chat", Set.of("documents", "transfer", "webrtc")),
             Map.entry("ipfs", Set.of("host", "tools.jackson.core")),
             Map.entry("torrent", Set.of("host", "bittorrent", "transfer")),
-            Map.entry("services", Set.of("host", "tools.jackson.core", "jdk.httpserver")),
-            Map.entry(
-                    "protocols",
-                    Set.of("core", "nat", "srp", "libp2p", "bittorrent", "snapshot", "documents", "transfer")),
-            Map.entry("peer", Set.of("host", "protocols")),
-            Map.entry("sim", Set.of("simulator", "peer")));
+            Map.entry("services", Set.of("host", "tools.jackson.core", "jdk.httpserver")));
 
     @Test
     void every_module_of_the_house_is_found() {
         assertThat(descriptors())
                 .extracting(ModuleDescriptor::name)
-                .contains("dev.starling.core", "dev.starling.protocols", "dev.starling.peer")
+                .contains("dev.starling.core", "dev.starling.libp2p", "dev.starling.host")
                 .allMatch(name -> room(name).isPresent() || FEATURES.containsKey(shortName(name)), "is a known module");
     }
 
@@ -77,16 +72,16 @@ final class ModulesTest {
     void a_module_that_requires_something_else_is_found() {
         ModuleDescriptor core = ModuleDescriptor.newModule("dev.starling.core")
                 .requires("org.bouncycastle.provider")
-                .requires("dev.starling.peer")
+                .requires("dev.starling.host")
                 .requires("java.net.http")
                 .build();
         assertThat(breaches(core))
                 .containsExactlyInAnyOrder(
-                        "dev.starling.core requires dev.starling.peer", "dev.starling.core requires java.net.http");
-        ModuleDescriptor sim = ModuleDescriptor.newModule("dev.starling.sim")
+                        "dev.starling.core requires dev.starling.host", "dev.starling.core requires java.net.http");
+        ModuleDescriptor sim = ModuleDescriptor.newModule("dev.starling.simulator")
                 .requires("dev.starling.net")
                 .build();
-        assertThat(breaches(sim)).containsExactly("dev.starling.sim requires dev.starling.net");
+        assertThat(breaches(sim)).containsExactly("dev.starling.simulator requires dev.starling.net");
         ModuleDescriptor testbed = ModuleDescriptor.newModule("dev.starling.testbed")
                 .requires("dev.starling.apps")
                 .requires("dev.starling.net")
@@ -131,9 +126,6 @@ final class ModulesTest {
             return ANNOTATIONS.contains(required) || listed.contains(shortName(required));
         }
         Room room = room(module).orElseThrow();
-        if (required.equals(PREFIX + "ipfs") || required.equals(PREFIX + "torrent")) {
-            return room.mayImport().contains(Room.PEER);
-        }
         if (required.startsWith(PREFIX)) {
             return room(required)
                     .filter(other -> other == room || room.mayImport().contains(other))
@@ -144,15 +136,17 @@ final class ModulesTest {
     }
 
     private static Optional<Room> room(String module) {
-        if (module.equals(PREFIX + "sockets")) {
-            return Optional.of(Room.NET);
-        }
-        if (module.equals(PREFIX + "webrtc") || module.equals(PREFIX + "host")) {
-            return Optional.of(Room.PEER);
-        }
-        return Stream.of(Room.values())
-                .filter(room -> module.equals(PREFIX + room.name().toLowerCase(Locale.ROOT)))
-                .findFirst();
+        String name = shortName(module);
+        return switch (name) {
+            case "bittorrent", "snapshot" -> Optional.of(Room.PROTOCOLS);
+            case "host", "documents", "transfer", "ipfs", "torrent", "webrtc" -> Optional.of(Room.PEER);
+            case "sockets" -> Optional.of(Room.NET);
+            case "simulator" -> Optional.of(Room.SIM);
+            default ->
+                Stream.of(Room.values())
+                        .filter(room -> room.name().toLowerCase(Locale.ROOT).equals(name))
+                        .findFirst();
+        };
     }
 
     /** The descriptors on the class path, in folders of classes or in jars. */

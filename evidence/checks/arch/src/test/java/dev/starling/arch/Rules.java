@@ -40,11 +40,6 @@ final class Rules {
     static final Map<String, Integer> PUBLIC_TYPES_MAX_OF = Map.of(
             "srp", 16, "napster", 9, "swarm", 9, "mux", 10, "stun", 10, "gossipsub", 15, "document", 19, "wire", 9);
 
-    /** The laboratory has a method that no source of it has, for programs of the release: it takes this (runtime/host/src/build). */
-    private static final String LABORATORY = ".testbed.lab.Laboratory";
-
-    private static final String RELEASED_PROGRESS = ".testbed.Progress";
-
     private Rules() {}
 
     /** Every class lies in a room; otherwise the other rules would not see it. */
@@ -65,9 +60,7 @@ final class Rules {
         return inRooms(EnumSet.of(room), root, "import only what it may", (type, events) -> {
             for (Dependency dependency : type.getDirectDependenciesFromSelf()) {
                 JavaClass target = dependency.getTargetClass().getBaseComponentType();
-                boolean ours = target.getPackageName().startsWith(root + ".")
-                        && !(type.getName().equals(root + LABORATORY)
-                                && target.getName().equals(root + RELEASED_PROGRESS));
+                boolean ours = target.getPackageName().startsWith(root + ".");
                 if (ours
                         && !Room.of(target.getPackageName(), root)
                                 .map(allowed::contains)
@@ -211,7 +204,6 @@ final class Rules {
         return slices().matching(root + ".(*)..")
                 .should()
                 .beFreeOfCycles()
-                .ignoreDependency(root + LABORATORY, root + RELEASED_PROGRESS)
                 .allowEmptyShould(true);
     }
 
@@ -231,8 +223,7 @@ final class Rules {
     static ArchRule noCirclesOfPackages(String root) {
         SliceRule rule = slices().matching(root + ".(**)")
                 .should()
-                .beFreeOfCycles()
-                .ignoreDependency(root + LABORATORY, root + RELEASED_PROGRESS);
+                .beFreeOfCycles();
         for (Map.Entry<String, Set<String>> excused : AGAINST_THE_DIRECTION.entrySet()) {
             for (String target : excused.getValue()) {
                 rule = rule.ignoreDependency(
