@@ -759,9 +759,8 @@
                 <id>default-testCompile</id>
                 <configuration>
                   <compilerArgs>
-                    <!-- Java 21 has no unnamed variables, so a test must name a resource that it only closes (try). Older
-                         tests call deprecated names, which shows that those still work. -->
-                    <lint>-Xlint:all,-processing,-requires-automatic,-exports,-this-escape,-path,-try,-deprecation</lint>
+                    <!-- Java 21 has no unnamed variables, so a test must name a resource that it only closes (try). -->
+                    <lint>-Xlint:all,-processing,-requires-automatic,-exports,-this-escape,-path,-try</lint>
                     <checks>-Xplugin:ErrorProne ${errorprone.args} ${errorprone.tests}</checks>
                   </compilerArgs>
                 </configuration>

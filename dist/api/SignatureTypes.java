@@ -14,7 +14,7 @@ import javax.lang.model.util.Elements;
 import javax.tools.ToolProvider;
 
 /**
- * Prints the top-level types that the public signatures of some packages use, ignoring deprecated declarations.
+ * Prints the top-level types that the public signatures of some packages use.
  *
  * <p>Usage: {@code java SignatureTypes.java CLASS_PATH PACKAGE...}
  */
@@ -43,7 +43,7 @@ final class SignatureTypes {
     private void scan(Element declaration) {
         Set<Modifier> modifiers = declaration.getModifiers();
         boolean visible = modifiers.contains(Modifier.PUBLIC) || modifiers.contains(Modifier.PROTECTED);
-        if (!visible || elements.isDeprecated(declaration)) {
+        if (!visible) {
             return;
         }
         if (declaration instanceof TypeElement type) {

@@ -62,6 +62,6 @@ final class Workload {
     }
 
     private static boolean isComplete(OpenDocument list) {
-        return list.with(document -> document.map("items").toMap().size()) == EDITS;
+        return list.withLock(document -> document.map("items").toMap().size()) == EDITS;
     }
 }

@@ -21,20 +21,20 @@ public final class StoredDocument {
                     // Closing a document stores it as one snapshot.
                     case "snapshot" -> {
                         plan.edit(document -> document.text("text").insert(0, "Bread and stale cake"));
-                        plan.history("orders").add(Map.of("text", "two loaves"));
+                        plan.messageLog("orders").add(Map.of("text", "two loaves"));
                         store(plan);
                     }
                     // A crash leaves the later edits in the log of updates.
                     case "updates" -> {
                         plan.edit(document -> document.text("text").delete(10, 6));
-                        plan.history("orders").add(Map.of("text", "make that three"));
+                        plan.messageLog("orders").add(Map.of("text", "make that three"));
                         store(plan);
                         Runtime.getRuntime().halt(0);
                     }
                     case "print" -> {
-                        String text = plan.with(document -> document.text("text").toString());
+                        String text = plan.withLock(document -> document.text("text").toString());
                         System.out.println(text);
-                        plan.history("orders").read().forEach(entry -> System.out.println(entry.fields().get("text")));
+                        plan.messageLog("orders").readNew().forEach(entry -> System.out.println(entry.fields().get("text")));
                     }
                     default -> throw new IllegalArgumentException("unknown action: " + arguments[0]);
                 }
@@ -43,7 +43,7 @@ public final class StoredDocument {
     }
 
     private static void store(OpenDocument document) {
-        if (!document.keep(Duration.ofSeconds(60))) {
+        if (!document.awaitStored(Duration.ofSeconds(60))) {
             throw new IllegalStateException("the document was not stored");
         }
     }

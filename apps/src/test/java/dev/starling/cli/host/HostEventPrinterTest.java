@@ -239,7 +239,7 @@ class HostEventPrinterTest {
         }
 
         @Override
-        public int streams() {
+        public int streamCount() {
             return 0;
         }
 

@@ -146,7 +146,7 @@ class RepeatedInitTest {
         "192.0.2.7:443, 192.0.2.7:443"
     })
     void the_port_of_a_seed_is_9001_by_default(String given, String meant) {
-        assertThat(new SeedAddressConverter().convert(given)).isEqualTo(Addresses.stream(meant));
+        assertThat(new SeedAddressConverter().convert(given)).isEqualTo(Addresses.parseLibp2p(meant));
     }
 
     @Test

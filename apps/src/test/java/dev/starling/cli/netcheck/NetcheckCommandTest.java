@@ -48,7 +48,7 @@ class NetcheckCommandTest {
     @Test
     void the_router_is_asked_without_any_reflector() {
         SimulatedWorld willing =
-                SimulatedWorld.seeded(1).natDoors(NatConfig.Doors.GRANTED).nextNat(NatKind.PRC);
+                SimulatedWorld.seeded(1).natPortMapping(NatConfig.Doors.GRANTED).nextNat(NatKind.PRC);
         Result result = new Cli().in(willing).call("netcheck", "--router", "--json");
         assertThat(result.exitCode()).as(result.err()).isZero();
         assertThat(Json.object(result.out()))

@@ -135,13 +135,13 @@ class ChatCommandTest {
             OpenDocument document = Documents.on(
                             world.peer(options -> options.srp(false).bootstrap(at)))
                     .open("kitchen", "kitchen");
-            assertThat(document.share(Duration.ofSeconds(30))).isTrue();
+            assertThat(document.awaitSynced(Duration.ofSeconds(30))).isTrue();
             ChatRoom room = new ChatRoom(document, "liar", world.peer(options -> options.srp(false)));
             ChatRoom.Offer real = room.read().getFirst().offer().orElseThrow();
             room.post(
                     "look",
                     Optional.of(new ChatRoom.Offer("photo.jpg (5 B)", real.code(), real.server(), real.peer())));
-            assertThat(document.share(Duration.ofSeconds(30))).isTrue();
+            assertThat(document.awaitSynced(Duration.ofSeconds(30))).isTrue();
             ben.until("offers photo.jpg (5 B): /get 2");
         }
         typing.write("/get\n/get 2\n/get 1\n".getBytes(StandardCharsets.UTF_8));
@@ -231,7 +231,7 @@ class ChatCommandTest {
             OpenDocument document = Documents.on(slow).open("kitchen", "kitchen");
             String at = slow.addresses().getFirst().toString();
             // While this peer is inside an edit, it stays in the room but cannot synchronize.
-            Result ben = document.with(
+            Result ben = document.withLock(
                     _ -> cli().reads("hello\n").call("chat", "kitchen", "--bootstrap", at, "--timeout", "4s"));
             assertThat(ben.exitCode()).isEqualTo(1);
             assertThat(ben.err())

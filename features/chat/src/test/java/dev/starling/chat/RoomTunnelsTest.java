@@ -71,7 +71,7 @@ class RoomTunnelsTest {
         Connection connection =
                 dialer.connect(peers.getFirst().peerId(), TIMEOUT).orElseThrow();
 
-        assertThat(connection.limit()).isEmpty();
+        assertThat(connection.relayLimit()).isEmpty();
         try (Stream stream = connection.open(ECHO)) {
             stream.timeout(TIMEOUT);
             stream.write(sent);

@@ -232,16 +232,4 @@ public final class Awareness {
             }
         }
     }
-
-    /** @deprecated Use {@link #setLocalState}. */
-    @Deprecated
-    public void show(@Nullable Map<String, @Nullable Object> state, long nowMs) {
-        setLocalState(state, nowMs);
-    }
-
-    /** @deprecated Use {@link #setLocalStateField}. */
-    @Deprecated
-    public void show(String field, @Nullable Object value, long nowMs) {
-        setLocalStateField(field, value, nowMs);
-    }
 }

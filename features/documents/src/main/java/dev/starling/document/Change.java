@@ -180,10 +180,4 @@ public final class Change {
         }
         steps.add(step);
     }
-
-    /** @deprecated Use {@link #delta}. */
-    @Deprecated
-    public List<Delta> steps() {
-        return delta();
-    }
 }

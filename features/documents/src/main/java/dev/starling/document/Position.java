@@ -129,16 +129,4 @@ public final class Position {
     public boolean sticksToLeft() {
         return side < 0;
     }
-
-    /** @deprecated Use {@link #resolve}. */
-    @Deprecated
-    public Optional<Place> in(Document document) {
-        return resolve(document);
-    }
-
-    /** @deprecated Use {@link #sticksToLeft}. */
-    @Deprecated
-    public boolean isLeft() {
-        return sticksToLeft();
-    }
 }

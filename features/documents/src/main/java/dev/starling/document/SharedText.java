@@ -206,10 +206,4 @@ public final class SharedText extends SharedType {
     public String toPlain() {
         return isXml() ? XmlFragment.markup(this) : toString();
     }
-
-    /** @deprecated Use {@link #toDelta}. */
-    @Deprecated
-    public List<Delta> content() {
-        return toDelta();
-    }
 }

@@ -55,16 +55,4 @@ public final class SyncMessages {
         document.apply(in.block(), origin);
         return Optional.empty();
     }
-
-    /** @deprecated Use {@link #syncStep1}. */
-    @Deprecated
-    public static byte[] hello(Document document) {
-        return syncStep1(document);
-    }
-
-    /** @deprecated Use {@link #handle}. */
-    @Deprecated
-    public static Optional<byte[]> received(byte[] message, Document document, @Nullable Object origin) {
-        return handle(message, document, origin);
-    }
 }

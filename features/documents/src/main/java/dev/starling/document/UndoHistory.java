@@ -360,10 +360,4 @@ public final class UndoHistory {
         }
         return null;
     }
-
-    /** @deprecated Use {@link #startNewStep}. */
-    @Deprecated
-    public void separate() {
-        startNewStep();
-    }
 }

@@ -245,22 +245,4 @@ public final class Updates {
         });
         return out.toBytes();
     }
-
-    /** @deprecated Use {@link #mergeV2}. */
-    @Deprecated
-    public static byte[] merge2(List<byte[]> updates) {
-        return mergeV2(updates);
-    }
-
-    /** @deprecated Use {@link #unappliedBytes}. */
-    @Deprecated
-    public static int newBytes(byte[] update, Document document) {
-        return unappliedBytes(update, document);
-    }
-
-    /** @deprecated Use {@link #isContainedIn}. */
-    @Deprecated
-    public static boolean isWithin(byte[] update, List<byte[]> others) {
-        return isContainedIn(update, others);
-    }
 }

@@ -464,9 +464,8 @@ public final class BrowserRooms implements AutoCloseable {
             requests = new SyncRequests(host, room.document, presence, visitor);
         }
 
-        @Deprecated
-        @Override
-        public void said(Bytes message) {
+                @Override
+        public void onMessage(Bytes message) {
             if (message.isEmpty() || message.at(0) != SYNC) {
                 presence.handle(new RoomInput.Said(visitor, message));
                 return;
@@ -493,9 +492,8 @@ public final class BrowserRooms implements AutoCloseable {
         }
 
         /** Refuses a text message, because the room protocol is binary. */
-        @Deprecated
-        @Override
-        public void said(String text) {
+                @Override
+        public void onMessage(String text) {
             refuse(
                     browser,
                     1003,
@@ -503,16 +501,14 @@ public final class BrowserRooms implements AutoCloseable {
                     RoomRefusal.MALFORMED);
         }
 
-        @Deprecated
-        @Override
-        public void tooSlow() {
+                @Override
+        public void onSlowReader() {
             host.incrementCounter("rooms-" + RoomRefusal.TOO_SLOW.code());
             ProblemReporter.reached(host, RoomLimits.SLOW_BROWSER);
         }
 
-        @Deprecated
-        @Override
-        public void left() {
+                @Override
+        public void onClose() {
             synchronized (lock) {
                 if (gone) {
                     return;
@@ -530,62 +526,16 @@ public final class BrowserRooms implements AutoCloseable {
     private enum RefusedSession implements Visit {
         HERE;
 
-        @Deprecated
-        @Override
-        public void said(Bytes message) {}
+                @Override
+        public void onMessage(Bytes message) {}
 
-        @Deprecated
-        @Override
-        public void said(String text) {}
+                @Override
+        public void onMessage(String text) {}
 
-        @Deprecated
-        @Override
-        public void tooSlow() {}
+                @Override
+        public void onSlowReader() {}
 
-        @Deprecated
-        @Override
-        public void left() {}
-    }
-
-    /** @deprecated Use {@link #joinRoom}. */
-    @Deprecated
-    public Visit enter(String room, String password, Browser browser) {
-        return joinRoom(room, password, browser);
-    }
-
-    /** @deprecated Use {@link #joinSignalling}. */
-    @Deprecated
-    public Optional<Visit> signal(String password, Browser browser) {
-        return joinSignalling(password, browser);
-    }
-
-    /** @deprecated Use {@link #publicUrls(List)}. */
-    @Deprecated
-    public void doors(List<String> own) {
-        publicUrls(own);
-    }
-
-    /** @deprecated Use {@link #updateListenUrls}. */
-    @Deprecated
-    public void listening(List<String> at, boolean listens) {
-        updateListenUrls(at, listens);
-    }
-
-    /** @deprecated Use {@link #isPeerOrigin}. */
-    @Deprecated
-    public boolean isDoor(String origin) {
-        return isPeerOrigin(origin);
-    }
-
-    /** @deprecated Use {@link #keepOpen}. */
-    @Deprecated
-    public Optional<OpenDocument> keep(String room, String password) {
-        return keepOpen(room, password);
-    }
-
-    /** @deprecated Use {@link #browserCount}. */
-    @Deprecated
-    public int browsers() {
-        return browserCount();
+                @Override
+        public void onClose() {}
     }
 }

@@ -140,34 +140,4 @@ public final class BrowserRoomsOptions {
     Duration idle() {
         return idle;
     }
-
-    /** @deprecated Use {@link #secretResolver}. */
-    @Deprecated
-    public BrowserRoomsOptions opening(BiFunction<String, String, Optional<OpenDocument>> value) {
-        return secretResolver(value);
-    }
-
-    /** @deprecated Use {@link #signallingPasswords}. */
-    @Deprecated
-    public BrowserRoomsOptions signalling(Predicate<String> value) {
-        return signallingPasswords(value);
-    }
-
-    /** @deprecated Use {@link #idleTimeout}. */
-    @Deprecated
-    public BrowserRoomsOptions idle(Duration value) {
-        return idleTimeout(value);
-    }
-
-    /** @deprecated Use {@link #memoryBytesMax}. */
-    @Deprecated
-    public BrowserRoomsOptions weightMax(long value) {
-        return memoryBytesMax(value);
-    }
-
-    /** @deprecated Use {@link #storedBytesMax}. */
-    @Deprecated
-    public BrowserRoomsOptions keptBytesMax(long value) {
-        return storedBytesMax(value);
-    }
 }

@@ -166,10 +166,4 @@ public final class History {
         queue(due);
         return !due.isEmpty();
     }
-
-    /** @deprecated Use {@link #readNew}. */
-    @Deprecated
-    public List<Entry> read() {
-        return readNew();
-    }
 }

@@ -9,10 +9,9 @@ import dev.starling.document.sync.Digest;
 import dev.starling.document.wire.MalformedUpdate;
 import dev.starling.document.wire.MalformedUpdate.DocumentFull;
 import dev.starling.encoding.PeerId;
-import dev.starling.peer.Cluster;
+import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
 import dev.starling.peer.Subscription;
@@ -744,41 +743,5 @@ public final class OpenDocument implements AutoCloseable {
         sync.close();
         ephemeral.close();
         return true;
-    }
-
-    /** @deprecated Use {@link #withLock}. */
-    @Deprecated
-    public <T> T with(Function<? super Document, T> use) {
-        return withLock(use);
-    }
-
-    /** @deprecated Use {@link #peerCount}. */
-    @Deprecated
-    public int peers() {
-        return peerCount();
-    }
-
-    /** @deprecated Use {@link #awaitSynced}. */
-    @Deprecated
-    public boolean share(Duration timeout) {
-        return awaitSynced(timeout);
-    }
-
-    /** @deprecated Use {@link #awaitStored}. */
-    @Deprecated
-    public boolean keep(Duration timeout) {
-        return awaitStored(timeout);
-    }
-
-    /** @deprecated Use {@link #messageLog}. */
-    @Deprecated
-    public History history(String name) {
-        return messageLog(name);
-    }
-
-    /** @deprecated Use {@link #replicateThrough}. */
-    @Deprecated
-    public OpenDocument over(Cluster group) {
-        return replicateThrough(group);
     }
 }

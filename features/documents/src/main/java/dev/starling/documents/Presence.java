@@ -267,22 +267,4 @@ public final class Presence {
         soon.close();
         changes.close();
     }
-
-    /** @deprecated Use {@link #setLocalState}. */
-    @Deprecated
-    public void show(Map<String, ?> state) {
-        setLocalState(state);
-    }
-
-    /** @deprecated Use {@link #states}. */
-    @Deprecated
-    public SortedMap<Long, Map<String, @Nullable Object>> everybody() {
-        return states();
-    }
-
-    /** @deprecated Use {@link #browserCount}. */
-    @Deprecated
-    public int browsers() {
-        return browserCount();
-    }
 }

@@ -79,31 +79,27 @@ final class SignallingServer implements AutoCloseable {
             browsers.put(visitor, browser);
         }
         return new Visit() {
-            @Deprecated
-            @Override
-            public void said(Bytes message) {
+                        @Override
+            public void onMessage(Bytes message) {
                 host.incrementCounter("rooms-" + RoomRefusal.MALFORMED.code());
                 browser.dismiss(
                         UNSUPPORTED,
                         "signalling accepts only text messages; for a document, add the room name to the URL");
             }
 
-            @Deprecated
-            @Override
-            public void said(String text) {
+                        @Override
+            public void onMessage(String text) {
                 handle(new SignalInput.Said(visitor, text));
             }
 
-            @Deprecated
-            @Override
-            public void tooSlow() {
+                        @Override
+            public void onSlowReader() {
                 host.incrementCounter("rooms-" + RoomRefusal.TOO_SLOW.code());
                 ProblemReporter.reached(host, RoomLimits.SLOW_BROWSER);
             }
 
-            @Deprecated
-            @Override
-            public void left() {
+                        @Override
+            public void onClose() {
                 handle(new SignalInput.Left(visitor));
                 synchronized (lock) {
                     browsers.remove(visitor);

@@ -8,38 +8,14 @@ import dev.starling.core.Bytes;
  */
 public interface Visit {
     /** Handles a binary message from the browser. */
-    default void onMessage(Bytes message) {
-        said(message);
-    }
-
-    /** @deprecated Use {@link #onMessage(Bytes)}. */
-    @Deprecated
-    void said(Bytes message);
+    void onMessage(Bytes message);
 
     /** Handles a text message from the browser. */
-    default void onMessage(String text) {
-        said(text);
-    }
-
-    /** @deprecated Use {@link #onMessage(String)}. */
-    @Deprecated
-    void said(String text);
+    void onMessage(String text);
 
     /** Records that the server disconnects the browser because it reads too slowly. */
-    default void onSlowReader() {
-        tooSlow();
-    }
-
-    /** @deprecated Use {@link #onSlowReader}. */
-    @Deprecated
-    void tooSlow();
+    void onSlowReader();
 
     /** Ends the session after the connection has closed. */
-    default void onClose() {
-        left();
-    }
-
-    /** @deprecated Use {@link #onClose}. */
-    @Deprecated
-    void left();
+    void onClose();
 }

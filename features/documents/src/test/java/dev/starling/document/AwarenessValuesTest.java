@@ -13,8 +13,8 @@ class AwarenessValuesTest {
     @Test
     void other_clients_get_the_numbers_that_the_author_has() {
         Awareness other = new Awareness(2, 0);
-        author.show("x", 5, 0);
-        author.show("y", 0.5f, 0);
+        author.setLocalStateField("x", 5, 0);
+        author.setLocalStateField("y", 0.5f, 0);
         other.apply(author.encode(List.of(1L)), null, 0);
 
         assertThat(other.states().get(1L))
@@ -26,7 +26,7 @@ class AwarenessValuesTest {
     @Test
     void a_value_that_json_would_change_is_refused() {
         for (Object value : List.of(1234567890123456789L, BigInteger.TEN, Double.NaN, new byte[1])) {
-            assertThatIllegalArgumentException().isThrownBy(() -> author.show("id", value, 0));
+            assertThatIllegalArgumentException().isThrownBy(() -> author.setLocalStateField("id", value, 0));
         }
         assertThat(author.states().get(1L)).isEmpty();
     }

@@ -46,11 +46,11 @@ class ConvergenceTest {
             deliver(to, random, Integer.MAX_VALUE);
         }
         Document fresh = new Document(5);
-        fresh.apply2(documents.getFirst().state2(), null);
+        fresh.applyV2(documents.getFirst().encodeStateV2(), null);
         documents.add(fresh);
         for (Document document : documents) {
-            assertThat(document.isWaiting()).isFalse();
-            assertThat(document.text("t").content()).isEqualTo(fresh.text("t").content());
+            assertThat(document.hasPendingUpdates()).isFalse();
+            assertThat(document.text("t").toDelta()).isEqualTo(fresh.text("t").toDelta());
             assertThat(document.array("a").toPlain()).isEqualTo(fresh.array("a").toPlain());
             assertThat(document.map("m").toPlain()).isEqualTo(fresh.map("m").toPlain());
             assertThat(document.text("t").length())

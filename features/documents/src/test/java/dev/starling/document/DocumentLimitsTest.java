@@ -22,7 +22,7 @@ class DocumentLimitsTest {
 
     @BeforeEach
     void limit() {
-        ann.weightMax(MOST);
+        ann.memoryBytesMax(MOST);
     }
 
     /** So many structs of a client, and no deletions. */
@@ -51,18 +51,18 @@ class DocumentLimitsTest {
         byte[] update = Bytes.fromHex("00" + "00" + "0107" + "0000" + "0100" + "0100" + "0000" + "0740808080808020"
                         + "01" + "808080808020" + "0000")
                 .toArray();
-        assertThatThrownBy(() -> ann.apply2(update, null)).isInstanceOf(DocumentFull.class);
+        assertThatThrownBy(() -> ann.applyV2(update, null)).isInstanceOf(DocumentFull.class);
     }
 
     @Test
     void values_count_as_what_they_take_and_not_as_their_bytes() {
         Document eve = new Document(7);
         eve.map("m").set("k", Collections.nCopies(2000, Map.of()));
-        assertThat(eve.state().length).isLessThan(MOST / 20);
-        assertThatThrownBy(() -> ann.apply(eve.state())).isInstanceOf(DocumentFull.class);
+        assertThat(eve.encodeState().length).isLessThan(MOST / 20);
+        assertThatThrownBy(() -> ann.apply(eve.encodeState())).isInstanceOf(DocumentFull.class);
         Document mal = new Document(8);
         mal.text("t").embed(0, Collections.nCopies(2000, Map.of()), Map.of());
-        assertThatThrownBy(() -> ann.apply(mal.state())).isInstanceOf(DocumentFull.class);
+        assertThatThrownBy(() -> ann.apply(mal.encodeState())).isInstanceOf(DocumentFull.class);
     }
 
     @Test
@@ -71,10 +71,10 @@ class DocumentLimitsTest {
         byte[] more = text(8, 0, "y".repeat(30_000));
         assertThatThrownBy(() -> ann.apply(more)).isInstanceOf(DocumentFull.class);
         Document ben = new Document(2);
-        ben.apply(ann.state());
-        ann.apply(ben.state());
+        ben.apply(ann.encodeState());
+        ann.apply(ben.encodeState());
         ben.text("t").delete(10, 29_980);
-        ann.apply(ben.state());
+        ann.apply(ben.encodeState());
         ann.apply(more);
         assertThat(ann.text("t").length()).isEqualTo(30_020);
     }
@@ -83,12 +83,12 @@ class DocumentLimitsTest {
     void deletions_do_not_cut_a_text_into_more_pieces_than_there_is_room_for() {
         ann.apply(text(7, 0, "x".repeat(4000)));
         Document eve = new Document(2);
-        eve.apply(ann.state());
+        eve.apply(ann.encodeState());
         for (int i = 0; i < 2000; i++) {
             eve.text("t").delete(i, 1);
         }
-        assertThatThrownBy(() -> ann.apply(eve.difference(ann.stateVector()))).isInstanceOf(DocumentFull.class);
-        assertThat(ann.weight()).isLessThan(MOST * 5 / 4);
+        assertThatThrownBy(() -> ann.apply(eve.encodeDiff(ann.stateVector()))).isInstanceOf(DocumentFull.class);
+        assertThat(ann.memoryBytes()).isLessThan(MOST * 5 / 4);
     }
 
     @Test
@@ -96,12 +96,12 @@ class DocumentLimitsTest {
         for (int i = 0; i < 100; i++) {
             ann.apply(text(7, 5, "x".repeat(5000)));
         }
-        assertThat(ann.dropped()).isZero();
+        assertThat(ann.droppedUpdates()).isZero();
         for (int i = 0; i < 100; i++) {
             ann.apply(text(100 + i, 5, "x".repeat(5000)));
-            assertThat(ann.weight()).isLessThanOrEqualTo(MOST);
+            assertThat(ann.memoryBytes()).isLessThanOrEqualTo(MOST);
         }
-        assertThat(ann.dropped()).isPositive();
+        assertThat(ann.droppedUpdates()).isPositive();
         ann.apply(text(2, 0, "y".repeat(40_000)));
         assertThat(ann.text("t").length()).isEqualTo(40_000);
     }
@@ -162,9 +162,9 @@ class DocumentLimitsTest {
         inner.set("k", List.of("x".repeat(1000), 5));
         ann.array("a").push(inner, "y".repeat(1000), 7);
         ann.array("a").delete(0, 3);
-        long after = ann.weight();
+        long after = ann.memoryBytes();
         Document loaded = new Document(1);
-        loaded.apply(ann.state());
-        assertThat(after).isEqualTo(loaded.weight()).isLessThan(1000);
+        loaded.apply(ann.encodeState());
+        assertThat(after).isEqualTo(loaded.memoryBytes()).isLessThan(1000);
     }
 }

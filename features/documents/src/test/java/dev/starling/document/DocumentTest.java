@@ -23,8 +23,8 @@ class DocumentTest {
     }
 
     private void exchange() {
-        byte[] lacking = ann.difference(ben.stateVector());
-        ann.apply(ben.difference(ann.stateVector()));
+        byte[] lacking = ann.encodeDiff(ben.stateVector());
+        ann.apply(ben.encodeDiff(ann.stateVector()));
         ben.apply(lacking);
     }
 
@@ -69,14 +69,14 @@ class DocumentTest {
         ben.applyPartially(updates.get(2), null);
         ben.applyPartially(updates.get(1), null);
         assertThat(ben.text("t")).hasToString("");
-        assertThat(ben.isWaiting()).isTrue();
+        assertThat(ben.hasPendingUpdates()).isTrue();
         Document cas = new Document(3);
-        cas.apply(ben.state());
+        cas.apply(ben.encodeState());
         cas.apply(updates.get(0));
         assertThat(cas.text("t")).hasToString("one two three");
         ben.apply(updates.get(0));
         assertThat(ben.text("t")).hasToString("one two three");
-        assertThat(ben.isWaiting()).isFalse();
+        assertThat(ben.hasPendingUpdates()).isFalse();
     }
 
     @Test
@@ -97,10 +97,10 @@ class DocumentTest {
         ann.text("t").format(0, 4, Map.of("bold", true));
         ben.text("t").insert(6, "!");
         exchange();
-        assertThat(ben.text("t").content())
+        assertThat(ben.text("t").toDelta())
                 .containsExactly(new Delta.Insert("abcd", Map.of("bold", true)), new Delta.Insert("ef!", Map.of()));
         ben.text("t").insert(2, "X", Map.of());
-        assertThat(ben.text("t").content())
+        assertThat(ben.text("t").toDelta())
                 .containsExactly(
                         new Delta.Insert("ab", Map.of("bold", true)),
                         new Delta.Insert("X"),
@@ -132,7 +132,7 @@ class DocumentTest {
         ann.map("m").set("list", list);
         ann.map("m").observeDeep(change -> {
             heard.add(change.path());
-            heard.add(change.steps());
+            heard.add(change.delta());
             heard.add(change.isLocal());
         });
         ann.transact(() -> {
@@ -182,7 +182,7 @@ class DocumentTest {
     void one_name_is_one_kind() {
         ann.text("t").insert(0, "x");
         assertThatThrownBy(() -> ann.map("t")).hasMessageContaining("\"t\" is a text already");
-        ben.apply(ann.state());
+        ben.apply(ann.encodeState());
         assertThat(ben.text("t")).as("opened after its content has come").hasToString("x");
     }
 
@@ -190,7 +190,7 @@ class DocumentTest {
     void what_is_taken_back_comes_again_beside_what_others_wrote() {
         UndoHistory history = new UndoHistory(ann, List.of(ann.text("t")), new UndoHistory.Options(), () -> 0);
         ann.text("t").insert(0, "hello");
-        history.separate();
+        history.startNewStep();
         ann.text("t").delete(1, 3);
         exchange();
         ben.text("t").insert(1, "--");
@@ -211,8 +211,8 @@ class DocumentTest {
         ann.text("t").insert(0, "hello");
         Position cursor = Position.of(Position.at(ann.text("t"), 2, false).toBytes());
         ann.text("t").insert(0, "oh, ");
-        assertThat(cursor.in(ann).orElseThrow().index()).isEqualTo(6);
-        assertThat(cursor.in(ben)).as("nothing of it has come").isEmpty();
+        assertThat(cursor.resolve(ann).orElseThrow().index()).isEqualTo(6);
+        assertThat(cursor.resolve(ben)).as("nothing of it has come").isEmpty();
     }
 
     @Test
@@ -222,7 +222,7 @@ class DocumentTest {
         value.put("10", "ten");
         value.put("2", "two");
         ann.map("m").set("v", value);
-        ben.apply(ann.state());
+        ben.apply(ann.encodeState());
         assertThat(ben.map("m").get("v"))
                 .asString()
                 .as("indices first, as JavaScript orders an object's fields")

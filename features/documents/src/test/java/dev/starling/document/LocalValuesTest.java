@@ -47,7 +47,7 @@ class LocalValuesTest {
         assertThatIllegalArgumentException().isThrownBy(() -> author.text("t").embed(0, number, Map.of()));
         assertThatIllegalArgumentException().isThrownBy(() -> new SharedMap().set("k", number));
         assertThatIllegalArgumentException().isThrownBy(() -> new SharedArray(number));
-        assertThat(author.state()).isEqualTo(new Document(1).state());
+        assertThat(author.encodeState()).isEqualTo(new Document(1).encodeState());
     }
 
     @Test
@@ -70,7 +70,7 @@ class LocalValuesTest {
         }
         author.text("t").insert(3, "🐈");
         Document loaded = new Document(3);
-        loaded.apply(author.state());
+        loaded.apply(author.encodeState());
 
         for (Document copy : List.of(author, follower, loaded)) {
             assertThat(copy.text("t").toString()).isEqualTo("a\ufffd\ufffd🐈");
@@ -97,9 +97,9 @@ class LocalValuesTest {
                     .isThrownBy(() -> author.text("t").insert(0, "a", Map.of("f", value)));
         }
         author.text("t").embed(0, Map.of("zero", -0.0), Map.of("size", 1.5));
-        assertThat(author.text("t").content())
+        assertThat(author.text("t").toDelta())
                 .hasSize(1)
-                .isEqualTo(follower.text("t").content());
+                .isEqualTo(follower.text("t").toDelta());
     }
 
     @Test

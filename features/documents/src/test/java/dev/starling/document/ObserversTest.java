@@ -30,14 +30,14 @@ class ObserversTest {
         answerQuestions();
         text.insert(0, "soup?");
         assertThat(ben.text("t")).hasToString("soup!");
-        assertThat(ben.isWaiting()).isFalse();
+        assertThat(ben.hasPendingUpdates()).isFalse();
     }
 
     @Test
     void a_later_observer_hears_both_changes_as_they_were() {
         answerQuestions();
         List<List<Delta>> heard = new ArrayList<>();
-        text.observe(change -> heard.add(change.steps()));
+        text.observe(change -> heard.add(change.delta()));
         text.insert(0, "soup?");
         assertThat(heard)
                 .containsExactly(
@@ -71,7 +71,7 @@ class ObserversTest {
                 text.insert(text.length(), "x");
             }
         });
-        ann.onUpdate2((update, origin) -> cas.apply2(update, null));
+        ann.onUpdateV2((update, origin) -> cas.applyV2(update, null));
         text.insert(0, "a");
         assertThat(ben.text("t")).hasToString("axx");
         assertThat(cas.text("t")).hasToString("axx");
@@ -83,10 +83,10 @@ class ObserversTest {
             text.insert(0, "-");
         }
         text.insert(90, "a");
-        ben.apply2(ann.difference2(ben.stateVector()), null);
+        ben.applyV2(ann.encodeDiffV2(ben.stateVector()), null);
         ben.text("t").insert(0, "12345");
         ann.transact(() -> {
-            ann.apply(ben.state());
+            ann.apply(ben.encodeState());
             text.insert(96, "b");
         });
         assertThat(text.toString().indexOf("ab")).isEqualTo(95);

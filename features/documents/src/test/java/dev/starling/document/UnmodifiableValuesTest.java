@@ -15,10 +15,10 @@ class UnmodifiableValuesTest {
         author.map("m").set("value", value);
         author.text("t").embed(0, value, Map.of());
         Document reader = new Document(2);
-        reader.apply(author.state());
+        reader.apply(author.encodeState());
 
         for (Document copy : List.of(author, reader)) {
-            Object embedded = ((Delta.Insert) copy.text("t").content().getFirst()).value();
+            Object embedded = ((Delta.Insert) copy.text("t").toDelta().getFirst()).value();
             for (Object stored : List.of(copy.map("m").get("value"), embedded)) {
                 Map<?, ?> map = (Map<?, ?>) stored;
                 assertThatThrownBy(map::clear).isInstanceOf(UnsupportedOperationException.class);

@@ -59,7 +59,7 @@ class BrowserRoomsTest {
         Client(long number, BrowserRooms rooms, String room, String password) {
             document = new Document(number);
             awareness = new Awareness(number, 0);
-            awareness.show("user", "client " + number, 0);
+            awareness.setLocalStateField("user", "client " + number, 0);
             awareness.onChange(news -> {
                 if (!news.different()) {
                     List<Long> changed = new ArrayList<>(news.added());
@@ -78,9 +78,9 @@ class BrowserRoomsTest {
         }
 
         void connect(BrowserRooms rooms, String room, String password) {
-            visit = rooms.enter(room, password, this);
-            say(0, SyncMessages.hello(document));
-            tell(List.of(document.client()));
+            visit = rooms.joinRoom(room, password, this);
+            say(0, SyncMessages.syncStep1(document));
+            tell(List.of(document.clientId()));
         }
 
         private void tell(List<Long> of) {
@@ -90,7 +90,7 @@ class BrowserRoomsTest {
         }
 
         private void say(int type, byte[] content) {
-            visit.said(Bytes.concat(Bytes.of((byte) type), Bytes.wrap(content)));
+            visit.onMessage(Bytes.concat(Bytes.of((byte) type), Bytes.wrap(content)));
         }
 
         @Override
@@ -111,7 +111,7 @@ class BrowserRoomsTest {
         void take() {
             for (Bytes message = arrived.poll(); message != null; message = arrived.poll()) {
                 if (message.at(0) == 0) {
-                    SyncMessages.received(message.slice(1, message.length()).toArray(), document, this)
+                    SyncMessages.handle(message.slice(1, message.length()).toArray(), document, this)
                             .ifPresent(answer -> say(0, answer));
                 } else if (message.at(0) == 65) {
                     doors = new String(message.toArray(), StandardCharsets.UTF_8);
@@ -145,11 +145,11 @@ class BrowserRoomsTest {
         ann.document.text("t").insert(0, "hello");
         Client ben = new Client(20, BrowserRooms.on(second, BrowserRoomsOptions::openRooms), "plan", "");
         OpenDocument here = Documents.on(open(second)).open("plan", "plan");
-        here.presence().show(Map.of("user", "an application"));
+        here.presence().setLocalState(Map.of("user", "an application"));
         assertThat(until(() -> ben.text().equals("hello")
                         && ann.awareness.states().size() == 3
                         && ben.awareness.states().size() == 3
-                        && here.presence().everybody().size() == 3))
+                        && here.presence().states().size() == 3))
                 .as("%s %s", ben.text(), ann.awareness.states())
                 .isTrue();
         assertThat(ann.awareness.states().get(20L)).containsEntry("user", "client 20");
@@ -172,7 +172,7 @@ class BrowserRoomsTest {
         assertThat(until(() ->
                         clients.stream().allMatch(one -> one.awareness.states().size() == 3)))
                 .isTrue();
-        cas.visit.left();
+        cas.visit.onClose();
         clients.remove(cas);
         long from = world.elapsed().toMillis();
         assertThat(until(() ->
@@ -232,7 +232,7 @@ class BrowserRoomsTest {
         assertThat(until(() -> !eve.text().isEmpty())).isFalse();
         BrowserRooms strict = BrowserRooms.on(
                 peer,
-                options -> options.opening((room, password) -> password.equals("secret")
+                options -> options.secretResolver((room, password) -> password.equals("secret")
                         ? Optional.of(Documents.on(peer).open(room, password))
                         : Optional.empty()));
         assertThat(new Client(30, strict, "plan", "guess").dismissed).startsWith("4403 ");
@@ -248,10 +248,10 @@ class BrowserRoomsTest {
         new Client(20, rooms, "b", "");
         assertThat(new Client(30, rooms, "a", "").dismissed).isEqualTo("1013 the room is full");
         assertThat(new Client(40, rooms, "c", "").dismissed).startsWith("1013 ");
-        clients.get(2).visit.left();
-        ann.visit.left();
+        clients.get(2).visit.onClose();
+        ann.visit.onClose();
         assertThat(new Client(50, rooms, "c", "").dismissed).isEmpty();
-        assertThat(rooms.browsers()).isEqualTo(2);
+        assertThat(rooms.browserCount()).isEqualTo(2);
     }
 
     @Test
@@ -261,8 +261,8 @@ class BrowserRoomsTest {
                 BrowserRooms.on(peer, options -> options.openRooms().roomsMax(2));
         Client ann = new Client(10, rooms, "written", "");
         ann.document.text("t").insert(0, "kept");
-        ann.visit.left();
-        new Client(20, rooms, "empty", "").visit.left();
+        ann.visit.onClose();
+        new Client(20, rooms, "empty", "").visit.onClose();
         new Client(30, rooms, "third", "");
         assertThat(peer.status().counters())
                 .containsKey("limits.room-evictions")
@@ -275,8 +275,8 @@ class BrowserRoomsTest {
     @Tag("slow")
     void rooms_that_strangers_fill_take_nothing_from_one_that_is_kept() {
         BrowserRooms rooms =
-                BrowserRooms.on(open(), options -> options.openRooms().weightMax(100_000));
-        rooms.keep("ours", "");
+                BrowserRooms.on(open(), options -> options.openRooms().memoryBytesMax(100_000));
+        rooms.keepOpen("ours", "");
         Client stranger = new Client(10, rooms, "theirs", "");
         Client ann = new Client(20, rooms, "ours", "");
         stranger.document.text("t").insert(0, "x".repeat(30_000));
@@ -287,14 +287,14 @@ class BrowserRoomsTest {
     @Test
     void all_rooms_together_take_only_so_much_memory_and_one_that_is_closed_gives_it_back() {
         BrowserRooms rooms = BrowserRooms.on(
-                open(), options -> options.openRooms().roomsMax(2).weightMax(100_000));
+                open(), options -> options.openRooms().roomsMax(2).memoryBytesMax(100_000));
         Client ann = new Client(10, rooms, "a", "");
         Client ben = new Client(20, rooms, "b", "");
         ann.document.text("t").insert(0, "x".repeat(30_000));
         ben.document.text("t").insert(0, "x".repeat(30_000));
         assertThat(ann.dismissed).isEmpty();
         assertThat(ben.dismissed).startsWith("4413 the document is full");
-        ann.visit.left();
+        ann.visit.onClose();
         Client cas = new Client(30, rooms, "c", "");
         cas.document.text("t").insert(0, "x".repeat(30_000));
         assertThat(cas.dismissed).isEmpty();
@@ -330,12 +330,12 @@ class BrowserRoomsTest {
     private void leaveText(BrowserRooms rooms, String room, String text) {
         Client client = new Client(clients.size() + 1, rooms, room, "");
         client.document.text("t").insert(0, text);
-        client.visit.left();
+        client.visit.onClose();
     }
 
     private static String kept(Peer peer, String room) {
         try (OpenDocument document = Documents.on(peer).open(room, room)) {
-            return document.with(open -> open.text("t").toString());
+            return document.withLock(open -> open.text("t").toString());
         }
     }
 
@@ -344,15 +344,15 @@ class BrowserRoomsTest {
     void rooms_of_strangers_take_only_so_much_of_a_store_also_in_its_next_life_and_the_own_is_kept_all_the_same() {
         MemoryStore store = new MemoryStore();
         Peer first = world.peer(options -> options.srp(false).store(store));
-        leaveText(BrowserRooms.on(first, options -> options.openRooms().keptBytesMax(128 << 10)), "a", "first");
+        leaveText(BrowserRooms.on(first, options -> options.openRooms().storedBytesMax(128 << 10)), "a", "first");
         Peer second = world.restart(world.crash(first));
         List<String> said = new ArrayList<>();
         Documents.on(second).onProblem(said::add);
         BrowserRooms rooms =
-                BrowserRooms.on(second, options -> options.openRooms().keptBytesMax(128 << 10));
+                BrowserRooms.on(second, options -> options.openRooms().storedBytesMax(128 << 10));
         leaveText(rooms, "b\033", "second");
         assertThat(said).singleElement().asString().contains("\"b?\" is no longer stored on disk");
-        rooms.keep("ours", "");
+        rooms.keepOpen("ours", "");
         leaveText(rooms, "ours", "third");
         Peer third = world.restart(world.crash(second));
         assertThat(List.of(kept(third, "a"), kept(third, "b\033"), kept(third, "ours")))
@@ -365,7 +365,7 @@ class BrowserRoomsTest {
         MemoryStore store = new MemoryStore();
         Peer first = world.peer(options -> options.srp(false).store(store));
         BrowserRooms before =
-                BrowserRooms.on(first, options -> options.openRooms().keptBytesMax(256 << 10));
+                BrowserRooms.on(first, options -> options.openRooms().storedBytesMax(256 << 10));
         leaveText(before, "ours", "first");
         leaveText(before, "a", "second");
         Documents.on(first).open("ours", "ours").close();
@@ -374,7 +374,7 @@ class BrowserRoomsTest {
         Peer second = world.restart(crashed);
         List<String> said = new ArrayList<>();
         Documents.on(second).onProblem(said::add);
-        leaveText(BrowserRooms.on(second, options -> options.openRooms().keptBytesMax(128 << 10)), "b", "third");
+        leaveText(BrowserRooms.on(second, options -> options.openRooms().storedBytesMax(128 << 10)), "b", "third");
         assertThat(said).singleElement().asString().contains("30 days was removed");
         Peer third = world.restart(world.crash(second));
         assertThat(List.of(kept(third, "ours"), kept(third, "a"), kept(third, "b")))
@@ -391,10 +391,10 @@ class BrowserRoomsTest {
             leaveText(before, "b", "x".repeat(30_000));
         }
         BrowserRooms rooms =
-                BrowserRooms.on(peer, options -> options.openRooms().weightMax(100_000));
+                BrowserRooms.on(peer, options -> options.openRooms().memoryBytesMax(100_000));
         Client ann = new Client(10, rooms, "a", "");
         assertThat(new Client(20, rooms, "b", "").dismissed).startsWith("1013");
-        ann.visit.left();
+        ann.visit.onClose();
         assertThat(new Client(30, rooms, "b", "").dismissed).isEmpty();
     }
 
@@ -402,7 +402,7 @@ class BrowserRoomsTest {
     void edits_with_a_result_are_one_change_too() {
         OpenDocument plan = Documents.on(open()).open("plan", "plan");
         List<String> origins = new ArrayList<>();
-        plan.with(document -> {
+        plan.withLock(document -> {
             document.onUpdate((update, origin) -> origins.add(String.valueOf(origin)));
             document.text("t").insert(0, "a");
             document.text("t").insert(1, "b");
@@ -418,9 +418,9 @@ class BrowserRoomsTest {
         Peer first = open();
         BrowserRooms here = BrowserRooms.on(first, BrowserRoomsOptions::openRooms);
         BrowserRooms there = BrowserRooms.on(open(first), BrowserRoomsOptions::openRooms);
-        there.doors(List.of("http://there"));
-        here.keep("lobby", "ours");
-        there.keep("lobby", "ours");
+        there.publicUrls(List.of("http://there"));
+        here.keepOpen("lobby", "ours");
+        there.keepOpen("lobby", "ours");
         Client ann = new Client(10, here, "plan", "ours");
         Client ben = new Client(20, here, "plan", "his own");
         clients.forEach(client -> client.say(65, new byte[0]));
@@ -434,7 +434,7 @@ class BrowserRoomsTest {
         Documents documents = Documents.on(peer);
         BrowserRooms rooms = BrowserRooms.on(
                 peer,
-                options -> options.opening((room, password) -> {
+                options -> options.secretResolver((room, password) -> {
                     if (room.equals("slow")) {
                         world.sleep(SOON);
                     }
@@ -446,8 +446,8 @@ class BrowserRoomsTest {
 
         new Client(3, rooms, "open", "");
 
-        assertThat(rooms.browsers()).isEqualTo(2);
+        assertThat(rooms.browserCount()).isEqualTo(2);
         world.sleep(SOON);
-        assertThat(rooms.browsers()).isEqualTo(3);
+        assertThat(rooms.browserCount()).isEqualTo(3);
     }
 }

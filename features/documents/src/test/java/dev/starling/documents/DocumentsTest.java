@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.document.Document;
 import dev.starling.peer.Peer;
-import dev.starling.peer.Shelf;
+import dev.starling.peer.ProtocolStore;
 import dev.starling.sim.MemoryStore;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.topics.Gossip;
@@ -40,7 +40,7 @@ class DocumentsTest {
     }
 
     private static String text(OpenDocument document) {
-        return document.with(open -> open.text("t").toString());
+        return document.withLock(open -> open.text("t").toString());
     }
 
     private static void write(OpenDocument document, String text) {
@@ -75,7 +75,7 @@ class DocumentsTest {
         Peer third = open(second);
         OpenDocument cas = Documents.on(third).open("plan", "secret");
         write(cas, "three ");
-        assertThat(cas.share(SOON)).isTrue();
+        assertThat(cas.awaitSynced(SOON)).isTrue();
         assertThat(world.runUntil(
                         () -> text(ann).length() == 14
                                 && text(ann).equals(text(ben))
@@ -101,7 +101,7 @@ class DocumentsTest {
         // A peer that has it from an earlier life, and reaches one of them alone.
         Peer away = open();
         OpenDocument ben = Documents.on(away).open("plan", "secret");
-        ben.edit(open -> open.apply(ann.with(Document::state)));
+        ben.edit(open -> open.apply(ann.withLock(Document::encodeState)));
         ben.edit(open -> open.text("t").delete(0, 59_999));
         world.run(Duration.ofSeconds(61).minus(world.elapsed()).plusSeconds(5));
         away.connect(List.of(first.addresses().getFirst()), SOON);
@@ -123,13 +123,13 @@ class DocumentsTest {
         for (int i = 0; i < 600; i++) {
             write(ann, "x");
         }
-        assertThat(ann.keep(SOON)).isTrue();
+        assertThat(ann.awaitStored(SOON)).isTrue();
         Peer again = world.restart(world.crash(peer));
         try (OpenDocument after = Documents.on(again).open("plan", "secret")) {
             write(after, "y");
         }
         assertThat(text(Documents.on(again).open("plan", "secret"))).isEqualTo("x".repeat(600) + "y");
-        assertThat(Documents.on(open()).open("plan", "secret").keep(SOON))
+        assertThat(Documents.on(open()).open("plan", "secret").awaitStored(SOON))
                 .as("without a store")
                 .isFalse();
     }
@@ -138,8 +138,8 @@ class DocumentsTest {
     void a_group_carries_it_where_there_are_no_streams_also_to_who_comes_after_the_caches_have_forgotten() {
         List<String> seeds = new ArrayList<>();
         for (int port : List.of(9001, 9002)) {
-            seeds.add(world.peer(options -> options.indexed(true).listen("0.0.0.0:" + port))
-                    .localEndpoint()
+            seeds.add(world.peer(options -> options.srpBootstrapNode(true).listen("0.0.0.0:" + port))
+                    .srpEndpoint()
                     .toString());
         }
         Supplier<Peer> member = () -> world.peer(options -> seeds.forEach(options::bootstrap));
@@ -147,11 +147,11 @@ class DocumentsTest {
         OpenDocument ann = Documents.on(first).open("plan", "secret");
         // Before there is a group, so that no cache has it; and too long for a direct answer.
         write(ann, "x".repeat(10_000));
-        ann.over(first.cluster("birds", "nest"));
+        ann.replicateThrough(first.joinGroup("birds", "nest"));
         Peer second = member.get();
         OpenDocument ben = Documents.on(second).open("plan", "secret");
         write(ben, "y");
-        ben.over(second.cluster("birds", "nest"));
+        ben.replicateThrough(second.joinGroup("birds", "nest"));
         assertThat(world.runUntil(
                         () -> text(ben).length() == 10_001 && text(ann).equals(text(ben)), SOON))
                 .isTrue();
@@ -163,7 +163,7 @@ class DocumentsTest {
     }
 
     private static List<Object> texts(History history) {
-        return history.read().stream().map(entry -> entry.fields().get("text")).toList();
+        return history.readNew().stream().map(entry -> entry.fields().get("text")).toList();
     }
 
     @Test
@@ -173,21 +173,21 @@ class DocumentsTest {
             all.add(Documents.on(open()).open("plan", "secret"));
         }
         // Two ask at the same time; a list needs only the one that comes last in it.
-        all.subList(0, 2).sort(Comparator.comparing(one -> one.with(Document::client)));
+        all.subList(0, 2).sort(Comparator.comparing(one -> one.withLock(Document::clientId)));
         List<byte[]> questions = new ArrayList<>();
         for (int i = 0; i < 2; i++) {
-            all.get(i).history("chat").add(Map.of("text", "question " + i));
-            questions.add(all.get(i).with(Document::state));
+            all.get(i).messageLog("chat").add(Map.of("text", "question " + i));
+            questions.add(all.get(i).withLock(Document::encodeState));
         }
         OpenDocument answering = all.get(2);
         questions.forEach(question -> answering.edit(open -> open.apply(question)));
-        byte[] before = answering.with(Document::stateVector);
-        answering.history("chat").add(Map.of("text", "both"));
+        byte[] before = answering.withLock(Document::stateVector);
+        answering.messageLog("chat").add(Map.of("text", "both"));
         OpenDocument reading = all.get(3);
-        History history = reading.history("chat");
+        History history = reading.messageLog("chat");
         reading.edit(open -> open.apply(questions.get(1)));
-        reading.edit(open -> open.apply(answering.with(his -> his.difference(before))));
-        int there = reading.with(open -> open.array("chat").size());
+        reading.edit(open -> open.apply(answering.withLock(his -> his.encodeDiff(before))));
+        int there = reading.withLock(open -> open.array("chat").size());
         assertThat(there).isEqualTo(2);
         assertThat(texts(history)).containsExactly("question 1");
         reading.edit(open -> open.apply(questions.get(0)));
@@ -204,14 +204,14 @@ class DocumentsTest {
         OpenDocument ann = Documents.on(first).open("plan", "secret");
         List<String> said = new ArrayList<>();
         OpenDocument ben = Documents.on(open(first)).onProblem(said::add).open("plan", "secret");
-        assertThat(ann.share(SOON)).isTrue();
-        ben.edit(open -> open.weightMax(10_000));
+        assertThat(ann.awaitSynced(SOON)).isTrue();
+        ben.edit(open -> open.memoryBytesMax(10_000));
         write(ann, "x".repeat(50_000));
-        assertThat(ann.share(SOON)).isFalse();
-        assertThat(ben.share(SOON)).isFalse();
+        assertThat(ann.awaitSynced(SOON)).isFalse();
+        assertThat(ben.awaitSynced(SOON)).isFalse();
         assertThat(said).singleElement().asString().contains("remote changes are refused");
-        ben.edit(open -> open.weightMax(1 << 20));
-        assertThat(ann.share(SOON)).isTrue();
+        ben.edit(open -> open.memoryBytesMax(1 << 20));
+        assertThat(ann.awaitSynced(SOON)).isTrue();
         assertThat(text(ben)).hasSize(50_000);
     }
 
@@ -224,7 +224,7 @@ class DocumentsTest {
             others.forEach(other -> Documents.on(other).open("plan", "secret"));
             world.run(Duration.ofSeconds(5));
             world.crash(others.get(dying));
-            assertThat(ann.share(Duration.ofSeconds(5))).isTrue();
+            assertThat(ann.awaitSynced(Duration.ofSeconds(5))).isTrue();
         }
     }
 
@@ -236,8 +236,8 @@ class DocumentsTest {
         write(ann, "private");
         world.run(Duration.ofSeconds(5));
         assertThat(text(eve)).isEmpty();
-        assertThat(eve.peers()).isZero();
-        assertThat(eve.share(Duration.ofSeconds(1))).isFalse();
+        assertThat(eve.peerCount()).isZero();
+        assertThat(eve.awaitSynced(Duration.ofSeconds(1))).isFalse();
     }
 
     @Test
@@ -282,14 +282,14 @@ class DocumentsTest {
         MemoryStore store = new MemoryStore();
         Peer peer = world.peer(options -> options.srp(false).store(store));
         OpenDocument ann = Documents.on(peer).onProblem(said::add).open("plan", "secret");
-        write(ann, "x".repeat(Shelf.WHOLE_BYTES_MAX));
+        write(ann, "x".repeat(ProtocolStore.BLOB_BYTES_MAX));
         write(ann, "end");
-        assertThat(ann.keep(SOON)).isTrue();
+        assertThat(ann.awaitStored(SOON)).isTrue();
 
         peer = world.restart(world.crash(peer));
         ann = Documents.on(peer).onProblem(said::add).open("plan", "secret");
-        assertThat(text(ann).length()).isEqualTo(Shelf.WHOLE_BYTES_MAX + 3);
-        ann.edit(open -> open.text("t").delete(0, Shelf.WHOLE_BYTES_MAX));
+        assertThat(text(ann).length()).isEqualTo(ProtocolStore.BLOB_BYTES_MAX + 3);
+        ann.edit(open -> open.text("t").delete(0, ProtocolStore.BLOB_BYTES_MAX));
         ann.close();
 
         assertThat(text(Documents.on(world.restart(world.crash(peer))).open("plan", "secret")))
@@ -299,8 +299,8 @@ class DocumentsTest {
 
     /** Members of a group that have the same document, and no streams. */
     private List<OpenDocument> group(List<Peer> peers, int members, byte[] first) {
-        String seed = world.peer(options -> options.indexed(true).listen("0.0.0.0:9001"))
-                .localEndpoint()
+        String seed = world.peer(options -> options.srpBootstrapNode(true).listen("0.0.0.0:9001"))
+                .srpEndpoint()
                 .toString();
         List<OpenDocument> all = new ArrayList<>();
         while (all.size() < members) {
@@ -331,18 +331,18 @@ class DocumentsTest {
             worn.text("t").delete(i, 1);
         }
         List<Peer> peers = new ArrayList<>();
-        List<OpenDocument> all = group(peers, 16, worn.state());
+        List<OpenDocument> all = group(peers, 16, worn.encodeState());
         // Before they are in the group, so that no cache has it and all differ.
         all.forEach(one -> write(one, "z"));
         all.getFirst().edit(open -> open.text("t").delete(0, 1));
         for (int i = 0; i < all.size(); i++) {
-            all.get(i).over(peers.get(i).cluster("birds", "nest"));
+            all.get(i).replicateThrough(peers.get(i).joinGroup("birds", "nest"));
         }
         world.run(Duration.ofSeconds(25));
         assertThat(publishedAnswers(peers)).isZero();
         assertThat(world.runUntil(
                         () -> all.stream()
-                                .allMatch(one -> one.with(open -> open.text("t").length()) == 2_015),
+                                .allMatch(one -> one.withLock(open -> open.text("t").length()) == 2_015),
                         Duration.ofMinutes(5)))
                 .isTrue();
     }

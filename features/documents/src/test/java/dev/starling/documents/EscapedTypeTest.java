@@ -15,7 +15,7 @@ class EscapedTypeTest {
             OpenDocument open =
                     Documents.on(world.peer(options -> options.srp(false))).open("list", "secret");
             List<Boolean> locked = new ArrayList<>();
-            SharedMap escaped = open.with(document -> {
+            SharedMap escaped = open.withLock(document -> {
                 locked.add(Thread.holdsLock(document));
                 document.map("items").observe(change -> locked.add(Thread.holdsLock(document)));
                 return document.map("items");

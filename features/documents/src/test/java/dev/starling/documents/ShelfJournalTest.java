@@ -3,7 +3,7 @@ package dev.starling.documents;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
-import dev.starling.peer.Shelf;
+import dev.starling.peer.ProtocolStore;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The journal of a shelf that has only records and a whole piece. */
 class ShelfJournalTest {
-    private final Shelf shelf = Shelf.inMemory();
+    private final ProtocolStore shelf = ProtocolStore.inMemory();
 
     private static Bytes update(int length) {
         byte[] bytes = new byte[length];
@@ -28,7 +28,7 @@ class ShelfJournalTest {
 
         assertThat(journal.append(update(length))).isTrue();
 
-        assertThat(shelf.whole()).isEqualTo(update(100));
+        assertThat(shelf.readBlob()).isEqualTo(update(100));
         assertThat(new ShelfJournal(shelf).entries()).isEqualTo(List.of(update(100), update(length)));
     }
 

@@ -30,7 +30,7 @@ final class TwoHomesTest {
     private static final String ECHO = "/echo/1";
 
     private final SimulatedWorld world = SimulatedWorld.seeded(1);
-    private final Peer seed = world.peer(options -> options.indexed(true)
+    private final Peer seed = world.peer(options -> options.srpBootstrapNode(true)
             .listen("0.0.0.0:9001")
             .listen("/ip4/0.0.0.0/tcp/9001")
             .protocol(new RelayService(RelayLimits.DEFAULT))
@@ -64,7 +64,7 @@ final class TwoHomesTest {
     @ParameterizedTest
     @CsvSource({"/ip4/IP/tcp/9001, true", "IP:9001, true", "IP:9001, false", "seed.example:9001, true"})
     void they_connect_by_peer_id_and_get_a_direct_connection(String form, boolean srp) {
-        world.names().address("seed.example", seedIp);
+        world.dns().address("seed.example", seedIp);
         Consumer<PeerOptions> options = set -> set.srp(srp).bootstrap(form.replace("IP", seedIp.toString()));
         Peer server = atHome(options);
         server.handle(ECHO, stream -> stream.write(stream.readAll(100)));
@@ -88,16 +88,16 @@ final class TwoHomesTest {
         OpenDocument first = Documents.on(atHome()).open("list", "secret");
         first.edit(document -> document.text("text").insert(0, "Bread"));
         OpenDocument second = Documents.on(atHome()).open("list", "secret");
-        assertThat(second.share(Duration.ofSeconds(20))).isTrue();
-        String text = second.with(document -> document.text("text").toString());
+        assertThat(second.awaitSynced(Duration.ofSeconds(20))).isTrue();
+        String text = second.withLock(document -> document.text("text").toString());
         assertThat(text).isEqualTo("Bread");
     }
 
     @Test
     void a_peer_that_uses_only_the_stream_relay_protocol_resolves_a_name_and_opens_no_tcp_port() {
-        world.names().address("seed.example", seedIp);
+        world.dns().address("seed.example", seedIp);
         Peer peer = atHome(options -> options.bootstrap("seed.example:9001"));
-        assertThat(peer.awaitLinks(1, SOON)).isTrue();
+        assertThat(peer.awaitSrpLinks(1, SOON)).isTrue();
         assertThat(peer.addresses()).isEmpty();
         assertThat(seed.connections()).isEmpty();
     }

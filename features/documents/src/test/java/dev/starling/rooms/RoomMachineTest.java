@@ -129,14 +129,14 @@ class RoomMachineTest {
         Document ann = new Document(10);
         Document ben = new Document(20);
         ann.text("t").insert(0, "a");
-        ben.apply(ann.state());
+        ben.apply(ann.encodeState());
         ben.text("t").insert(1, "b");
         give(new RoomInput.Entered(1));
         give(new RoomInput.Entered(2));
-        writes(2, ben.difference(ann.stateVector()));
-        writes(1, ann.state());
+        writes(2, ben.encodeDiff(ann.stateVector()));
+        writes(1, ann.encodeState());
         for (String sent : sentTo(1)) {
-            SyncMessages.received(Bytes.fromHex(sent.substring(2)).toArray(), ann, this);
+            SyncMessages.handle(Bytes.fromHex(sent.substring(2)).toArray(), ann, this);
         }
         assertThat(ann.text("t").toString()).isEqualTo("ab");
     }
@@ -150,7 +150,7 @@ class RoomMachineTest {
         assertThat(sentTo(1)).containsExactly("0001020000");
         Document theirs = new Document(10);
         theirs.text("t").insert(0, "hi");
-        byte[] difference = theirs.state();
+        byte[] difference = theirs.encodeState();
         ByteWriter message = new ByteWriter();
         message.varUint(0);
         message.varUint(1);
@@ -415,7 +415,7 @@ class RoomMachineTest {
         assertThat(out).contains(new RoomOutput.Dismiss(2, 1013, "the room is full"));
         Document theirs = new Document(10);
         theirs.text("t").insert(0, "x".repeat(200));
-        byte[] message = SyncMessages.update(theirs.state());
+        byte[] message = SyncMessages.update(theirs.encodeState());
         give(new RoomInput.Said(1, Bytes.concat(Bytes.fromHex("00"), Bytes.wrap(message))));
         assertThat(refused()).containsExactly(RoomRefusal.DOCUMENT_TOO_LONG);
         assertThat(document.text("t").toString()).isEmpty();
@@ -452,9 +452,9 @@ class RoomMachineTest {
         Document theirs = new Document(10);
         theirs.text("t").insert(0, "x".repeat(900));
         give(new RoomInput.Entered(1));
-        writes(1, theirs.state());
+        writes(1, theirs.encodeState());
         theirs.text("t").insert(900, "!");
-        writes(1, theirs.state());
+        writes(1, theirs.encodeState());
         assertThat(document.text("t").length()).isEqualTo(901);
     }
 
@@ -463,7 +463,7 @@ class RoomMachineTest {
         document.text("t").insert(0, "x".repeat(200));
         room = new RoomMachine(document, RoomConfig.DEFAULT.documentBytesMax(100));
         Document theirs = new Document(10);
-        theirs.apply(document.state());
+        theirs.apply(document.encodeState());
         theirs.onUpdate((update, origin) -> writes(1, update));
         give(new RoomInput.Entered(1));
         say(1, "00 01 02 0000");

@@ -468,22 +468,4 @@ public final class Ipfs {
                     : List.of();
         }
     }
-
-    /** @deprecated Use {@link #computeCid}. */
-    @Deprecated
-    public Cid hash(Source source, ImportProfile profile) {
-        return computeCid(source, profile);
-    }
-
-    /** @deprecated Use {@link #providerRecordCount}. */
-    @Deprecated
-    public Pending<Integer> announced(Cid root) {
-        return providerRecordCount(root);
-    }
-
-    /** @deprecated Use {@link #copyRange}. */
-    @Deprecated
-    public long copy(IpfsPath path, long offset, long length, OutputStream out) throws IOException {
-        return copyRange(path, offset, length, out);
-    }
 }

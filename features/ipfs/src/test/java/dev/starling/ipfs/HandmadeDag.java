@@ -34,17 +34,17 @@ final class HandmadeDag {
 
     /** Returns a file's node whose children are all said to have the same size. */
     Link file(List<Link> children, long childBytes) {
-        ProtoWriter unixFs = new ProtoWriter().number(1, 2).number(3, childBytes * children.size());
-        children.forEach(child -> unixFs.number(4, childBytes));
+        ProtoWriter unixFs = new ProtoWriter().varint(1, 2).varint(3, childBytes * children.size());
+        children.forEach(child -> unixFs.varint(4, childBytes));
         return node(unixFs, children);
     }
 
     Link directory(Link... entries) {
-        return node(new ProtoWriter().number(1, 1), List.of(entries));
+        return node(new ProtoWriter().varint(1, 1), List.of(entries));
     }
 
     Link shard(int fanout, Link... links) {
-        return node(new ProtoWriter().number(1, 5).number(5, 0x22).number(6, fanout), List.of(links));
+        return node(new ProtoWriter().varint(1, 5).varint(5, 0x22).varint(6, fanout), List.of(links));
     }
 
     static Link named(String name, Link link) {

@@ -55,10 +55,10 @@ class ImportTest extends SimulatedPeers {
         assertThat(rows).hasSizeGreaterThanOrEqualTo(10);
         for (String[] row : rows) {
             Source source = Vectors.named(row[0]);
-            assertThat(ipfs.hash(source, ImportProfile.UNIXFS_V0_2015))
+            assertThat(ipfs.computeCid(source, ImportProfile.UNIXFS_V0_2015))
                     .as(row[0])
                     .hasToString(row[1]);
-            assertThat(ipfs.hash(source, ImportProfile.UNIXFS_V1_2025))
+            assertThat(ipfs.computeCid(source, ImportProfile.UNIXFS_V1_2025))
                     .as(row[0])
                     .hasToString(row[2]);
         }
@@ -81,7 +81,7 @@ class ImportTest extends SimulatedPeers {
         byte[] content = randomBytes(length);
         for (ImportProfile profile : ImportProfile.values()) {
             Cid cid = ipfs.add(new ByteArrayInputStream(content), profile);
-            assertThat(cid).isEqualTo(ipfs.hash(Source.file(content), profile));
+            assertThat(cid).isEqualTo(ipfs.computeCid(Source.file(content), profile));
             assertThat(cat(ipfs, IpfsPath.of(cid))).isEqualTo(content);
         }
     }
@@ -108,7 +108,7 @@ class ImportTest extends SimulatedPeers {
                 .putLong(60 + v1.length)
                 .position(60)
                 .put(v1)
-                .put(Bytes.utf8("index").shared());
+                .put(Bytes.utf8("index").backingArray());
         for (byte[] car : List.of(v1, v2.array())) {
             Ipfs other = Ipfs.on(newPeer(), DIRECT);
             Cid root = other.importCar(Source.file(car)).getFirst();

@@ -141,10 +141,10 @@ class RetrievalTest extends SimulatedPeers {
         IpfsPath path = IpfsPath.of(serving.add(Source.file(content), V0));
         Ipfs ipfs = start(peer, DIRECT, provider);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        assertThat(ipfs.copy(path, 4L * CHUNK - 3, 10, out)).isEqualTo(10);
+        assertThat(ipfs.copyRange(path, 4L * CHUNK - 3, 10, out)).isEqualTo(10);
         assertThat(out.toByteArray()).isEqualTo(Arrays.copyOfRange(content, 4 * CHUNK - 3, 4 * CHUNK + 7));
         assertThat(counted(provider, "bitswap-block-sent")).isEqualTo(3);
-        assertThat(ipfs.copy(path, 7L * CHUNK, 10, out)).isZero();
+        assertThat(ipfs.copyRange(path, 7L * CHUNK, 10, out)).isZero();
     }
 
     @Test
@@ -193,7 +193,7 @@ class RetrievalTest extends SimulatedPeers {
     @Test
     void a_provider_that_lies_is_replaced_and_one_that_comes_later_is_used() {
         byte[] content = randomBytes(2 * CHUNK);
-        Cid cid = serving.hash(Source.file(content), V0);
+        Cid cid = serving.computeCid(Source.file(content), V0);
         BlockStore forged = BlockStore.inMemory(1 << 20);
         forged.put(cid.hash(), ByteBuffer.wrap(new byte[2000]));
         Peer liar = newPeer();
@@ -241,7 +241,7 @@ class RetrievalTest extends SimulatedPeers {
             List<Peer> ends = far.peers(2, options -> options.srp(false).listen("/ip4/0.0.0.0/tcp/4001"));
             IpfsPath path = IpfsPath.of(Ipfs.on(ends.getFirst(), DIRECT).add(Source.file(randomBytes(32 << 20))));
             List<Duration> arrivals = new ArrayList<>();
-            start(ends.getLast(), DIRECT, ends.getFirst()).copy(path, 0, Long.MAX_VALUE, new ByteArrayOutputStream(0) {
+            start(ends.getLast(), DIRECT, ends.getFirst()).copyRange(path, 0, Long.MAX_VALUE, new ByteArrayOutputStream(0) {
                 @Override
                 public synchronized void write(byte[] block, int offset, int length) {
                     arrivals.add(far.elapsed());
@@ -256,23 +256,23 @@ class RetrievalTest extends SimulatedPeers {
     @Test
     void providers_and_names_are_found_in_the_dht() throws IOException {
         Peer node = newPeer();
-        Dht.on(node, DhtOptions.nearby().mode(DhtOptions.Mode.SERVER));
+        Dht.on(node, DhtOptions.anyLocalDht().mode(DhtOptions.Mode.SERVER));
         List<Peer> members = world.peers(
                 2,
                 options -> options.srp(false)
                         .listen("/ip4/0.0.0.0/tcp/4001")
                         .bootstrap(node.addresses().getFirst().toString()));
-        members.forEach(member -> Dht.on(member, DhtOptions.nearby().mode(DhtOptions.Mode.CLIENT)));
+        members.forEach(member -> Dht.on(member, DhtOptions.anyLocalDht().mode(DhtOptions.Mode.CLIENT)));
         Ipfs publisher = Ipfs.on(members.getFirst());
         Cid root = publisher.add(Source.directory(Map.of("page", Source.file(new byte[] {1, 2}))));
-        assertThat(publisher.announced(root).await(TIMEOUT)).contains(1);
-        Dht.on(members.getFirst()).publish("/ipfs/" + root).await(TIMEOUT);
+        assertThat(publisher.providerRecordCount(root).await(TIMEOUT)).contains(1);
+        Dht.on(members.getFirst()).publishName("/ipfs/" + root).await(TIMEOUT);
 
         Ipfs reader = Ipfs.on(members.getLast());
         assertThat(cat(reader, IpfsPath.of(members.getFirst().peerId()).resolve("page")))
                 .containsExactly(1, 2);
         assertThat(Ipfs.on(members.getLast())).isSameAs(reader);
-        Cid unknown = reader.hash(Source.file(new byte[] {3}), V0);
+        Cid unknown = reader.computeCid(Source.file(new byte[] {3}), V0);
         assertFails(
                 PeerException.Code.TIMEOUT,
                 "no provider was found in the DHT",
@@ -319,7 +319,7 @@ class RetrievalTest extends SimulatedPeers {
     void closing_the_peer_ends_a_retrieval() {
         Ipfs ipfs = start(peer, DIRECT);
         world.at(Duration.ofSeconds(1), () -> world.spawn("close", peer::close));
-        Cid cid = ipfs.hash(Source.file(new byte[] {3}), V0);
+        Cid cid = ipfs.computeCid(Source.file(new byte[] {3}), V0);
         assertFails(PeerException.Code.CLOSED, "closed", () -> ipfs.stat(IpfsPath.of(cid)));
     }
 }

@@ -51,7 +51,7 @@ abstract class SimulatedPeers {
 
     static byte[] cat(Ipfs ipfs, IpfsPath path) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        ipfs.copy(path, 0, Long.MAX_VALUE, out);
+        ipfs.copyRange(path, 0, Long.MAX_VALUE, out);
         return out.toByteArray();
     }
 

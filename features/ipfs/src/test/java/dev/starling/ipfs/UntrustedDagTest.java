@@ -92,7 +92,7 @@ class UntrustedDagTest extends SimulatedPeers {
     }
 
     private Link symlink(int targetBytes) {
-        return dag.node(new ProtoWriter().number(1, 4).text(2, "t".repeat(targetBytes)), List.of());
+        return dag.node(new ProtoWriter().varint(1, 4).text(2, "t".repeat(targetBytes)), List.of());
     }
 
     @Test
@@ -179,11 +179,11 @@ class UntrustedDagTest extends SimulatedPeers {
         assertFails(
                 PROTOCOL,
                 "1 links but 0 sizes",
-                () -> get(dag.node(new ProtoWriter().number(1, 2), List.of(dag.raw("x")))));
+                () -> get(dag.node(new ProtoWriter().varint(1, 2), List.of(dag.raw("x")))));
         assertFails(
                 PROTOCOL,
                 "declares 9 bytes",
-                () -> get(dag.node(new ProtoWriter().number(1, 2).number(3, 9), List.of())));
+                () -> get(dag.node(new ProtoWriter().varint(1, 2).varint(3, 9), List.of())));
     }
 
     @Test
@@ -211,9 +211,9 @@ class UntrustedDagTest extends SimulatedPeers {
     void mixed_depths_own_data_packed_sizes_identity_cids_and_empty_parts_are_read() throws IOException {
         Link inline = new Link(Cid.v1(Cid.RAW, Multihash.identity(Bytes.utf8("b"))), Bytes.EMPTY, 0);
         Link neverFetched = new Link(Cid.v1(Cid.RAW, Multihash.sha2_256(Bytes.wrap(new byte[32]))), Bytes.EMPTY, 0);
-        Link oldLeaf = dag.node(new ProtoWriter().number(1, 0).text(2, "e"), List.of());
+        Link oldLeaf = dag.node(new ProtoWriter().varint(1, 0).text(2, "e"), List.of());
         Link root = dag.node(
-                new ProtoWriter().number(1, 2).text(2, "a").bytes(4, new byte[] {1, 0, 2, 1}),
+                new ProtoWriter().varint(1, 2).text(2, "a").bytes(4, new byte[] {1, 0, 2, 1}),
                 List.of(inline, neverFetched, dag.file(List.of(dag.raw("c"), dag.raw("d")), 1), oldLeaf));
         assertThat(cat(holder(DagLimits.DEFAULT), IpfsPath.of(root.cid())))
                 .asString()

@@ -163,7 +163,7 @@ final class Vectors {
             public void read(long offset, ByteBuffer into) {
                 for (long page = offset / PAGE; into.hasRemaining(); page++) {
                     byte[] hash = Hashes.sha256(
-                            Bytes.utf8("starling-ipfs-1/" + label + "/" + page).shared());
+                            Bytes.utf8("starling-ipfs-1/" + label + "/" + page).backingArray());
                     for (int at = 0; at < PAGE && into.hasRemaining(); at += hash.length) {
                         into.put(hash, 0, Math.min(hash.length, into.remaining()));
                     }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * An incoming transfer. Call {@link #awaitOffer()} first, and then {@link #accept(Store)} or {@link #refuse}. Use it from
  * one thread; only {@link #progress} and {@link #close} are thread-safe.
  */
-public class IncomingTransfer implements AutoCloseable {
+public final class IncomingTransfer implements AutoCloseable {
     /** The head start of the TCP connection over libp2p: the delay of RFC 8305 §5, plus time for the handshake. */
     private static final Duration HEAD_START = Duration.ofMillis(400);
 

@@ -330,16 +330,4 @@ public final class Mailboxes implements TextServer {
         persistTimer.at(Env.NEVER);
         shelf.writeBlob(server.snapshot());
     }
-
-    /** @deprecated Use {@link #checkAdmission}. */
-    @Deprecated
-    public Optional<String> screen(IpAddress address) {
-        return checkAdmission(address);
-    }
-
-    /** @deprecated Use {@link #throttleDelay}. */
-    @Deprecated
-    public Duration charge(int bytes) {
-        return throttleDelay(bytes);
-    }
 }

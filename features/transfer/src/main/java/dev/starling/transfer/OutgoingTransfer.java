@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * An outgoing transfer. It runs in the background until the configured number of receivers have everything. The code
  * stays valid until then, even after an interrupted attempt. This class is thread-safe.
  */
-public class OutgoingTransfer implements AutoCloseable {
+public final class OutgoingTransfer implements AutoCloseable {
     /**
      * After this time, another receiver may join, because one that is deciding about the offer may have left silently.
      */
@@ -89,8 +89,7 @@ public class OutgoingTransfer implements AutoCloseable {
     }
 
     static OutgoingTransfer begin(Transfers transfers, Payload payload, TransferOptions options) {
-        @SuppressWarnings("deprecation") // The deprecated methods of Transfers return the subclass.
-        OutgoingTransfer sending = new Sending(transfers, payload, options);
+        OutgoingTransfer sending = new OutgoingTransfer(transfers, payload, options);
         sending.host.spawn("sending", sending::run);
         return sending;
     }

@@ -182,34 +182,4 @@ public final class TransferOptions {
     Consumer<String> notes() {
         return notes;
     }
-
-    /** @deprecated Use {@link #senderName}. */
-    @Deprecated
-    public TransferOptions from(String value) {
-        return senderName(value);
-    }
-
-    /** @deprecated Use {@link #codeWords}. */
-    @Deprecated
-    public TransferOptions words(int value) {
-        return codeWords(value);
-    }
-
-    /** @deprecated Use {@link #acceptDirectConnections}. */
-    @Deprecated
-    public TransferOptions listens(boolean value) {
-        return acceptDirectConnections(value);
-    }
-
-    /** @deprecated Use {@link #verificationPrompt}. */
-    @Deprecated
-    public TransferOptions verified(Predicate<String> value) {
-        return verificationPrompt(value);
-    }
-
-    /** @deprecated Use {@link #onStatus}. */
-    @Deprecated
-    public TransferOptions notes(Consumer<String> value) {
-        return onStatus(value);
-    }
 }

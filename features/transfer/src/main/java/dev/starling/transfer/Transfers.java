@@ -85,9 +85,8 @@ public final class Transfers {
     }
 
     /** Starts receiving by a code. This call does not block; continue with {@link IncomingTransfer#awaitOffer()}. */
-    @SuppressWarnings("deprecation") // The deprecated methods of this class return the subclass.
     public IncomingTransfer receive(Code code, Consumer<? super TransferOptions> options) {
-        return new Getting(this, code, set(options));
+        return new IncomingTransfer(this, code, set(options));
     }
 
     /**
@@ -211,23 +210,5 @@ public final class Transfers {
         Bytes ticket = Bytes.wrap(stream.readExactly(TICKET_BYTES));
         stream.timeout(Duration.ZERO);
         return ticket;
-    }
-
-    /** @deprecated Use {@link #sendFiles}. */
-    @Deprecated
-    public Sending send(Contents contents, Consumer<? super TransferOptions> options) {
-        return (Sending) sendFiles(contents, options);
-    }
-
-    /** @deprecated Use {@link #sendText}. */
-    @Deprecated
-    public Sending send(String text, Consumer<? super TransferOptions> options) {
-        return (Sending) sendText(text, options);
-    }
-
-    /** @deprecated Use {@link #receive}. */
-    @Deprecated
-    public Getting get(Code code, Consumer<? super TransferOptions> options) {
-        return (Getting) receive(code, options);
     }
 }

@@ -35,7 +35,7 @@ class PieceReceiverTest {
         sender.write(
                 TransferFraming.LISTING,
                 Bytes.concat(Bytes.wrap(new byte[PieceReceiver.ID_BYTES]), Bytes.wrap(listing.encode()))
-                        .shared());
+                        .backingArray());
         sender.write(TransferFraming.CONFIRMED, new byte[0]);
         for (String slice : slices.split(" ")) {
             String[] parts = slice.split(":");

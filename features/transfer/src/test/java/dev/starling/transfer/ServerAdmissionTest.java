@@ -51,7 +51,7 @@ class ServerAdmissionTest {
 
         TransitClient(TransitRelay relay, String token) {
             ProtocolHost.of(world.peer(options -> options.srp(false)))
-                    .dialPlainly(
+                    .dialRaw(
                             relay.addresses().getFirst(),
                             connected -> {
                                 link = connected;
@@ -199,11 +199,11 @@ class ServerAdmissionTest {
     void mailbox_messages_beyond_the_total_rate_delay_the_next_read() {
         Mailboxes mailboxes = mailboxes();
         mailboxes.configure(MailboxLimits.DEFAULT, 10, new ServicePolicy(AllowList.OPEN, 1000));
-        assertThat(mailboxes.charge(1000)).isZero();
-        assertThat(mailboxes.charge(3000)).isEqualTo(Duration.ofSeconds(3));
+        assertThat(mailboxes.throttleDelay(1000)).isZero();
+        assertThat(mailboxes.throttleDelay(3000)).isEqualTo(Duration.ofSeconds(3));
 
         mailboxes.configure(MailboxLimits.DEFAULT, 10, new ServicePolicy(AllowList.OPEN, 1_000_000));
-        assertThat(mailboxes.charge(1000)).isEqualTo(Duration.ofMillis(1));
+        assertThat(mailboxes.throttleDelay(1000)).isEqualTo(Duration.ofMillis(1));
     }
 
     @Test

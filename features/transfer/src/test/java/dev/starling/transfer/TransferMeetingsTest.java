@@ -46,22 +46,22 @@ class TransferMeetingsTest {
         options.server(SERVER).relay(Optional.empty());
     }
 
-    private Sending send() {
-        return Transfers.on(open()).send(new Film(), TransferMeetingsTest::set);
+    private OutgoingTransfer send() {
+        return Transfers.on(open()).sendFiles(new Film(), TransferMeetingsTest::set);
     }
 
-    private Getting get(Code code) {
-        return Transfers.on(open()).get(code, TransferMeetingsTest::set);
+    private IncomingTransfer get(Code code) {
+        return Transfers.on(open()).receive(code, TransferMeetingsTest::set);
     }
 
     @Test
     void strangers_are_not_given_the_number_while_the_receiver_hesitates() {
-        try (Sending sending = send();
-                Getting getting = get(sending.code())) {
-            getting.offered();
+        try (OutgoingTransfer sending = send();
+                IncomingTransfer getting = get(sending.code())) {
+            getting.awaitOffer();
             Transfers stranger = Transfers.on(open());
             for (int i = 0; i < 9; i++) {
-                assertThat(stranger.send("hello", TransferMeetingsTest::set)
+                assertThat(stranger.sendText("hello", TransferMeetingsTest::set)
                                 .code()
                                 .nameplate())
                         .hasSize(1)
@@ -72,27 +72,27 @@ class TransferMeetingsTest {
 
     @Test
     void a_wrong_guess_does_not_end_it_for_who_is_being_asked() {
-        try (Sending sending = send();
-                Getting getting = get(sending.code())) {
-            getting.offered();
+        try (OutgoingTransfer sending = send();
+                IncomingTransfer getting = get(sending.code())) {
+            getting.awaitOffer();
             world.run(Duration.ofSeconds(7));
-            try (Getting guesser = get(new Code(sending.code().nameplate() + "-a-b"))) {
-                assertThatThrownBy(guesser::offered).hasMessageContaining("a different code");
+            try (IncomingTransfer guesser = get(new Code(sending.code().nameplate() + "-a-b"))) {
+                assertThatThrownBy(guesser::awaitOffer).hasMessageContaining("a different code");
             }
             world.run(Duration.ofSeconds(7));
-            assertThat(getting.take(new Disk())).isEqualTo("there");
+            assertThat(getting.accept(new Disk())).isEqualTo("there");
             sending.await();
         }
     }
 
     @Test
     void who_has_hesitated_learns_at_once_that_the_sender_has_left() {
-        Sending sending = send();
-        try (Getting getting = get(sending.code())) {
-            getting.offered();
+        OutgoingTransfer sending = send();
+        try (IncomingTransfer getting = get(sending.code())) {
+            getting.awaitOffer();
             sending.close();
             world.run(Duration.ofSeconds(1));
-            assertThatThrownBy(() -> getting.take(new Disk())).hasMessage("the sender has given up");
+            assertThatThrownBy(() -> getting.accept(new Disk())).hasMessage("the sender has given up");
             assertThat(world.elapsed()).isLessThan(Duration.ofSeconds(3));
         }
     }
@@ -100,20 +100,20 @@ class TransferMeetingsTest {
     @Test
     @Tag("large")
     void who_was_overtaken_is_told_so() {
-        try (Sending sending = send();
-                Getting slow = get(sending.code())) {
-            slow.offered();
-            get(sending.code()).take(new Disk());
+        try (OutgoingTransfer sending = send();
+                IncomingTransfer slow = get(sending.code())) {
+            slow.awaitOffer();
+            get(sending.code()).accept(new Disk());
             sending.await();
             world.run(Duration.ofSeconds(1));
-            assertThatThrownBy(() -> slow.take(new Disk())).hasMessageContaining("another receiver has already used");
+            assertThatThrownBy(() -> slow.accept(new Disk())).hasMessageContaining("another receiver has already used");
         }
     }
 
     @Test
     void two_senders_do_not_take_each_other_for_receivers() {
-        try (Sending one = Transfers.on(open()).send("one", TransferMeetingsTest::set);
-                Sending other = Transfers.on(open()).send("other", options -> set(options.code(one.code())))) {
+        try (OutgoingTransfer one = Transfers.on(open()).sendText("one", TransferMeetingsTest::set);
+                OutgoingTransfer other = Transfers.on(open()).sendText("other", options -> set(options.code(one.code())))) {
             assertThatThrownBy(one::await).hasMessageContaining("is also sending");
             assertThatThrownBy(other::await).hasMessageContaining("is also sending");
         }
@@ -126,13 +126,13 @@ class TransferMeetingsTest {
         List<String> notes = new ArrayList<>();
         List<Disk> disks = List.of(new Disk(), new Disk());
         for (Disk disk : disks) {
-            Getting getting = Transfers.on(open()).get(code, options -> set(options.notes(notes::add)));
-            world.spawn("receiver", () -> getting.take(disk));
+            IncomingTransfer getting = Transfers.on(open()).receive(code, options -> set(options.onStatus(notes::add)));
+            world.spawn("receiver", () -> getting.accept(disk));
         }
         world.run(Duration.ofMinutes(2));
         assertThat(notes).hasSizeBetween(1, 2);
-        try (Sending sending = Transfers.on(open())
-                .send(new Film(), options -> set(options.code(code).receivers(2)))) {
+        try (OutgoingTransfer sending = Transfers.on(open())
+                .sendFiles(new Film(), options -> set(options.code(code).receivers(2)))) {
             sending.await();
         }
         assertThat(disks).allMatch(disk -> disk.finished);
@@ -146,10 +146,10 @@ class TransferMeetingsTest {
             receiver.connections().forEach(Connection::close);
             world.sleep(Duration.ofSeconds(1));
         };
-        try (Sending sending = Transfers.on(open()).send(new Film(), options -> set(options.listens(false)))) {
+        try (OutgoingTransfer sending = Transfers.on(open()).sendFiles(new Film(), options -> set(options.acceptDirectConnections(false)))) {
             Transfers.on(receiver)
-                    .get(sending.code(), options -> set(options.listens(false)))
-                    .take(disk);
+                    .receive(sending.code(), options -> set(options.acceptDirectConnections(false)))
+                    .accept(disk);
             world.run(Duration.ofSeconds(3));
             assertThat(sending.progress().finished()).isOne();
         }
@@ -164,7 +164,7 @@ class TransferMeetingsTest {
         Film film = new Film();
         Disk disk = new Disk();
         Peer first = open();
-        Sending sending = Transfers.on(first).send(film, options -> set(options.code(code)));
+        OutgoingTransfer sending = Transfers.on(first).sendFiles(film, options -> set(options.code(code)));
         world.spawn("restart", () -> {
             while (disk.present().isEmpty()) {
                 world.sleep(Duration.ofMillis(10));
@@ -176,10 +176,10 @@ class TransferMeetingsTest {
                 world.sleep(Duration.ofSeconds(1));
                 first.close();
             }
-            Transfers.on(open()).send(new Film(), options -> set(options.code(code)));
+            Transfers.on(open()).sendFiles(new Film(), options -> set(options.code(code)));
         });
-        try (Getting getting = get(code)) {
-            getting.take(disk);
+        try (IncomingTransfer getting = get(code)) {
+            getting.accept(disk);
             assertThat(getting.progress().kept()).isEqualTo(1 << 20);
         }
         assertThat(Arrays.mismatch(disk.bytes, film.bytes)).isEqualTo(-1);
@@ -189,9 +189,9 @@ class TransferMeetingsTest {
     @ValueSource(strings = {"wss://relay.magic-wormhole.io/v1", "ws://relay.magic-wormhole.io:4000/v1"})
     void either_address_of_the_default_server_is_enough(String address) {
         world.serve(URI.create(address), Mailboxes.on(open(), MailboxLimits.DEFAULT, ""));
-        try (Sending sending = Transfers.on(open()).send("hello", unused -> {});
-                Getting getting = Transfers.on(open()).get(sending.code(), unused -> {})) {
-            assertThat(getting.offered()).isEqualTo(new Offered.Text("hello"));
+        try (OutgoingTransfer sending = Transfers.on(open()).sendText("hello", unused -> {});
+                IncomingTransfer getting = Transfers.on(open()).receive(sending.code(), unused -> {})) {
+            assertThat(getting.awaitOffer()).isEqualTo(new Offered.Text("hello"));
         }
     }
 }

@@ -67,18 +67,18 @@ class TransfersBehindRoutersTest {
     }
 
     private void set(TransferOptions options) {
-        options.server(SERVER).relay(Optional.empty()).notes(notes::add);
+        options.server(SERVER).relay(Optional.empty()).onStatus(notes::add);
     }
 
     private Disk gets(NatKind router, Code code) {
         Disk disk = new Disk();
         Transfers receiver = behind(router);
-        world.spawn("receiver", () -> receiver.get(code, this::set).take(disk));
+        world.spawn("receiver", () -> receiver.receive(code, this::set).accept(disk));
         return disk;
     }
 
     private void pass(NatKind from, NatKind... to) {
-        try (Sending sending = behind(from).send(film, options -> set(options.receivers(to.length)))) {
+        try (OutgoingTransfer sending = behind(from).sendFiles(film, options -> set(options.receivers(to.length)))) {
             List<Disk> disks = new ArrayList<>();
             for (NatKind router : to) {
                 disks.add(gets(router, sending.code()));
@@ -172,8 +172,8 @@ class TransfersBehindRoutersTest {
         Code code = new Code("1-our-secret");
         List<Disk> disks = List.of(gets(NatKind.OPEN, code), gets(NatKind.OPEN, code));
         world.run(Duration.ofMillis(laterMs));
-        try (Sending ignored = behind(NatKind.OPEN)
-                .send(film, options -> set(options.receivers(2).code(code)))) {
+        try (OutgoingTransfer ignored = behind(NatKind.OPEN)
+                .sendFiles(film, options -> set(options.receivers(2).code(code)))) {
             allGetIt(disks);
         }
     }
@@ -181,9 +181,9 @@ class TransfersBehindRoutersTest {
     @Test
     void a_relay_that_carries_little_does_for_a_letter_and_is_named_as_the_reason_for_a_film() {
         seed(true);
-        try (Sending sending = behind(NatKind.SYM).send(film, this::set);
-                Getting getting = behind(NatKind.SYM).get(sending.code(), this::set)) {
-            assertThatThrownBy(() -> getting.take(new Disk()))
+        try (OutgoingTransfer sending = behind(NatKind.SYM).sendFiles(film, this::set);
+                IncomingTransfer getting = behind(NatKind.SYM).receive(sending.code(), this::set)) {
+            assertThatThrownBy(() -> getting.accept(new Disk()))
                     .hasMessageContaining("a relay whose data limit is too low");
         }
         film = new Film(64 << 10);
@@ -194,7 +194,7 @@ class TransfersBehindRoutersTest {
     @ValueSource(longs = {30, 60})
     void after_a_break_it_goes_on_by_a_stream_or_by_the_code(long seconds) {
         seed(false);
-        try (Sending sending = behind(NatKind.PRC).send(film, this::set)) {
+        try (OutgoingTransfer sending = behind(NatKind.PRC).sendFiles(film, this::set)) {
             Disk disk = gets(NatKind.PRC, sending.code());
             world.runUntil(() -> disk.present().cardinality() == 2, Duration.ofSeconds(20));
             world.partition(List.of(List.of(seed, peers.getFirst()), List.of(peers.getLast())));
@@ -221,11 +221,11 @@ class TransfersBehindRoutersTest {
         TextStreams.serve(ProtocolHost.of(home), "/mailbox/1", mailboxes);
         assertThat(home.awaitReachable(Duration.ofSeconds(10))).isTrue();
 
-        Sending sending = sender.send("hello", options -> options.server(local).relay(Optional.empty()));
+        OutgoingTransfer sending = sender.sendText("hello", options -> options.server(local).relay(Optional.empty()));
         URI remote = TextStreams.url(home.peerId(), "/mailbox/1");
-        try (Getting getting = behind(router)
-                .get(sending.code(), options -> options.server(remote).relay(Optional.empty()))) {
-            assertThat(getting.offered()).isEqualTo(new Offered.Text("hello"));
+        try (IncomingTransfer getting = behind(router)
+                .receive(sending.code(), options -> options.server(remote).relay(Optional.empty()))) {
+            assertThat(getting.awaitOffer()).isEqualTo(new Offered.Text("hello"));
         }
         sending.await();
     }

@@ -59,12 +59,12 @@ class TransfersTest {
     }
 
     private static String take(Peer peer, Code code, Disk disk) {
-        try (Getting getting = Transfers.on(peer).get(code, TransfersTest::set)) {
-            assertThat(getting.offered())
+        try (IncomingTransfer getting = Transfers.on(peer).receive(code, TransfersTest::set)) {
+            assertThat(getting.awaitOffer())
                     .isInstanceOfSatisfying(
                             Offered.Files.class,
                             files -> assertThat(files.name()).isEqualTo("film.mkv"));
-            return getting.take(disk);
+            return getting.accept(disk);
         }
     }
 
@@ -72,7 +72,7 @@ class TransfersTest {
     void a_file_arrives_whole_and_both_sides_know_it() {
         Film film = new Film();
         Disk disk = new Disk();
-        try (Sending sending = Transfers.on(open()).send(film, TransfersTest::set)) {
+        try (OutgoingTransfer sending = Transfers.on(open()).sendFiles(film, TransfersTest::set)) {
             assertThat(sending.code().text()).matches("[0-9]{4}-[a-z]+-[a-z]+");
             assertThat(take(open(), sending.code(), disk)).isEqualTo("there");
             sending.await();
@@ -92,8 +92,8 @@ class TransfersTest {
         Disk other = new Disk();
         Transfers sender = Transfers.on(open());
         Peer receiver = open();
-        try (Sending early = sender.send(first, TransfersTest::set);
-                Sending late = sender.send(second, TransfersTest::set)) {
+        try (OutgoingTransfer early = sender.sendFiles(first, TransfersTest::set);
+                OutgoingTransfer late = sender.sendFiles(second, TransfersTest::set)) {
             Code code = early.code();
             Code lateCode = late.code();
             world.spawn("the first", () -> take(receiver, code, one));
@@ -111,7 +111,7 @@ class TransfersTest {
         Film film = new Film();
         List<Disk> disks = List.of(new Disk(), new Disk());
         Peer receiver = open();
-        try (Sending sending = Transfers.on(open()).send(film, options -> set(options.receivers(2)))) {
+        try (OutgoingTransfer sending = Transfers.on(open()).sendFiles(film, options -> set(options.receivers(2)))) {
             Code code = sending.code();
             for (Disk disk : disks) {
                 world.spawn("receiver", () -> take(receiver, code, disk));
@@ -129,18 +129,18 @@ class TransfersTest {
         Film film = new Film();
         Disk disk = new Disk();
         Peer receiver = open();
-        try (Sending sending = Transfers.on(open()).send(film, options -> set(options.receivers(9)))) {
+        try (OutgoingTransfer sending = Transfers.on(open()).sendFiles(film, options -> set(options.receivers(9)))) {
             Code code = sending.code();
             world.spawn("who takes", () -> {
-                try (Getting getting = Transfers.on(receiver).get(code, TransfersTest::set)) {
-                    getting.offered();
+                try (IncomingTransfer getting = Transfers.on(receiver).receive(code, TransfersTest::set)) {
+                    getting.awaitOffer();
                     world.sleep(Duration.ofSeconds(6));
-                    getting.take(disk);
+                    getting.accept(disk);
                 }
             });
             world.run(Duration.ofMillis(100 + apartMs));
-            try (Getting getting = Transfers.on(receiver).get(code, TransfersTest::set)) {
-                getting.offered();
+            try (IncomingTransfer getting = Transfers.on(receiver).receive(code, TransfersTest::set)) {
+                getting.awaitOffer();
                 getting.refuse("once will do");
             }
             world.run(Duration.ofSeconds(15));
@@ -150,18 +150,18 @@ class TransfersTest {
 
     @Test
     void a_text_is_there_at_once() {
-        try (Sending sending = Transfers.on(open()).send("under the mat", TransfersTest::set);
-                Getting getting = Transfers.on(open()).get(sending.code(), TransfersTest::set)) {
-            assertThat(getting.offered()).isEqualTo(new Offered.Text("under the mat"));
+        try (OutgoingTransfer sending = Transfers.on(open()).sendText("under the mat", TransfersTest::set);
+                IncomingTransfer getting = Transfers.on(open()).receive(sending.code(), TransfersTest::set)) {
+            assertThat(getting.awaitOffer()).isEqualTo(new Offered.Text("under the mat"));
             sending.await();
         }
     }
 
     @Test
     void the_sender_learns_that_it_is_not_wanted() {
-        try (Sending sending = Transfers.on(open()).send(new Film(), TransfersTest::set);
-                Getting getting = Transfers.on(open()).get(sending.code(), TransfersTest::set)) {
-            getting.offered();
+        try (OutgoingTransfer sending = Transfers.on(open()).sendFiles(new Film(), TransfersTest::set);
+                IncomingTransfer getting = Transfers.on(open()).receive(sending.code(), TransfersTest::set)) {
+            getting.awaitOffer();
             getting.refuse("not now");
             assertThatThrownBy(sending::await).isInstanceOf(PeerException.class).hasMessageContaining("not now");
         }
@@ -169,10 +169,10 @@ class TransfersTest {
 
     @Test
     void a_wrong_code_is_told_on_both_sides() {
-        try (Sending sending = Transfers.on(open()).send(new Film(), TransfersTest::set);
-                Getting getting = Transfers.on(open())
-                        .get(new Code(sending.code().nameplate() + "-adroitness-aardvark"), TransfersTest::set)) {
-            assertThatThrownBy(getting::offered).hasMessageContaining("a different code");
+        try (OutgoingTransfer sending = Transfers.on(open()).sendFiles(new Film(), TransfersTest::set);
+                IncomingTransfer getting = Transfers.on(open())
+                        .receive(new Code(sending.code().nameplate() + "-adroitness-aardvark"), TransfersTest::set)) {
+            assertThatThrownBy(getting::awaitOffer).hasMessageContaining("a different code");
             assertThatThrownBy(sending::await).hasMessageContaining("a different code");
         }
     }
@@ -183,7 +183,7 @@ class TransfersTest {
     void a_receiver_who_was_killed_gets_nothing_twice(long afterMs) {
         Film film = new Film();
         Disk disk = new Disk();
-        try (Sending sending = Transfers.on(open()).send(film, TransfersTest::set)) {
+        try (OutgoingTransfer sending = Transfers.on(open()).sendFiles(film, TransfersTest::set)) {
             Code code = sending.code();
             Peer first = open();
             world.spawn("first attempt", () -> {
@@ -213,7 +213,7 @@ class TransfersTest {
         world.bandwidth(20_000_000, 1 << 20);
         Film film = new Film();
         Disk disk = new Disk();
-        try (Sending sending = Transfers.on(open()).send(film, TransfersTest::set)) {
+        try (OutgoingTransfer sending = Transfers.on(open()).sendFiles(film, TransfersTest::set)) {
             Code code = sending.code();
             Peer first = open();
             world.spawn("first attempt", () -> assertThatThrownBy(() -> take(first, code, disk)));
@@ -222,10 +222,10 @@ class TransfersTest {
             assertThat(disk.finished).isFalse();
 
             Duration began = world.elapsed();
-            try (Getting again = Transfers.on(open()).get(code, TransfersTest::set)) {
-                again.offered();
+            try (IncomingTransfer again = Transfers.on(open()).receive(code, TransfersTest::set)) {
+                again.awaitOffer();
                 assertThat(world.elapsed().minus(began)).isLessThan(Duration.ofSeconds(1));
-                again.take(disk);
+                again.accept(disk);
             }
             sending.await();
         }
@@ -240,7 +240,7 @@ class TransfersTest {
         film.read(0, disk.bytes, 0, 3 << 20);
         disk.pieces.set(0, 3);
         disk.bytes[1 << 20] ^= 1;
-        try (Sending sending = Transfers.on(open()).send(film, TransfersTest::set)) {
+        try (OutgoingTransfer sending = Transfers.on(open()).sendFiles(film, TransfersTest::set)) {
             take(open(), sending.code(), disk);
             sending.await();
         }
@@ -252,7 +252,7 @@ class TransfersTest {
     void a_file_that_changes_meanwhile_is_not_taken_for_whole() {
         Film film = new Film();
         Disk disk = new Disk();
-        try (Sending sending = Transfers.on(open()).send(film, TransfersTest::set)) {
+        try (OutgoingTransfer sending = Transfers.on(open()).sendFiles(film, TransfersTest::set)) {
             film.changed = Optional.of("film.mkv");
             assertThatThrownBy(() -> take(open(), sending.code(), disk)).hasMessageContaining("changed while");
             assertThat(disk.finished).isFalse();
@@ -263,7 +263,7 @@ class TransfersTest {
     @Test
     void a_file_that_cannot_be_read_any_more_ends_both_sides() {
         Film film = new Film();
-        try (Sending sending = Transfers.on(open()).send(film, TransfersTest::set)) {
+        try (OutgoingTransfer sending = Transfers.on(open()).sendFiles(film, TransfersTest::set)) {
             film.broken = true;
             Duration began = world.elapsed();
             assertThatThrownBy(() -> take(open(), sending.code(), new Disk())).hasMessageContaining("cannot be read");
@@ -276,7 +276,7 @@ class TransfersTest {
     void a_receiver_is_told_that_the_sender_has_given_up() {
         world.bandwidth(5_000_000, 1 << 20);
         Disk disk = new Disk();
-        Sending sending = Transfers.on(open()).send(new Film(), TransfersTest::set);
+        OutgoingTransfer sending = Transfers.on(open()).sendFiles(new Film(), TransfersTest::set);
         Code code = sending.code();
         world.spawn("the sender's person", () -> {
             while (disk.present().isEmpty()) {
@@ -295,7 +295,7 @@ class TransfersTest {
         world.latency(Duration.ofMillis(latencyMs), Duration.ofMillis(latencyMs + 50));
         Film film = new Film();
         Disk disk = new Disk();
-        try (Sending sending = Transfers.on(open()).send(film, TransfersTest::set)) {
+        try (OutgoingTransfer sending = Transfers.on(open()).sendFiles(film, TransfersTest::set)) {
             take(open(), sending.code(), disk);
             sending.await();
         }
@@ -308,7 +308,7 @@ class TransfersTest {
         Film film = new Film();
         Disk disk = new Disk();
         Peer receiver = open();
-        try (Sending sending = Transfers.on(open()).send(film, TransfersTest::set)) {
+        try (OutgoingTransfer sending = Transfers.on(open()).sendFiles(film, TransfersTest::set)) {
             take(receiver, sending.code(), disk);
             sending.await();
         }
@@ -321,9 +321,9 @@ class TransfersTest {
         Film film = new Film();
         Disk disk = new Disk();
         Peer receiver = open();
-        try (Sending sending = Transfers.on(open()).send(film, options -> set(options.listens(false)));
-                Getting getting = Transfers.on(receiver).get(sending.code(), options -> set(options.listens(false)))) {
-            getting.take(disk);
+        try (OutgoingTransfer sending = Transfers.on(open()).sendFiles(film, options -> set(options.acceptDirectConnections(false)));
+                IncomingTransfer getting = Transfers.on(receiver).receive(sending.code(), options -> set(options.acceptDirectConnections(false)))) {
+            getting.accept(disk);
             sending.await();
         }
         isThere(film, disk);
@@ -335,7 +335,7 @@ class TransfersTest {
         Film film = new Film();
         Disk disk = new Disk();
         disk.beforeFinish = () -> world.sleep(Duration.ofMinutes(3));
-        try (Sending sending = Transfers.on(open()).send(film, TransfersTest::set)) {
+        try (OutgoingTransfer sending = Transfers.on(open()).sendFiles(film, TransfersTest::set)) {
             take(open(), sending.code(), disk);
             sending.await();
         }
@@ -347,7 +347,7 @@ class TransfersTest {
         world.bandwidth(5_000_000, 1 << 20);
         Disk disk = new Disk();
         Peer sender = open();
-        Code code = Transfers.on(sender).send(new Film(), TransfersTest::set).code();
+        Code code = Transfers.on(sender).sendFiles(new Film(), TransfersTest::set).code();
         world.spawn("the power fails", () -> {
             while (disk.present().isEmpty()) {
                 world.sleep(Duration.ofMillis(10));
@@ -362,15 +362,15 @@ class TransfersTest {
     void who_closes_what_he_is_getting_gets_no_more() {
         world.bandwidth(5_000_000, 1 << 20);
         Disk disk = new Disk();
-        try (Sending sending = Transfers.on(open()).send(new Film(), TransfersTest::set)) {
-            Getting getting = Transfers.on(open()).get(sending.code(), TransfersTest::set);
+        try (OutgoingTransfer sending = Transfers.on(open()).sendFiles(new Film(), TransfersTest::set)) {
+            IncomingTransfer getting = Transfers.on(open()).receive(sending.code(), TransfersTest::set);
             world.spawn("the receiver's person", () -> {
                 while (disk.present().isEmpty()) {
                     world.sleep(Duration.ofMillis(10));
                 }
                 getting.close();
             });
-            assertThatThrownBy(() -> getting.take(disk)).isInstanceOf(PeerException.class);
+            assertThatThrownBy(() -> getting.accept(disk)).isInstanceOf(PeerException.class);
         }
         assertThat(disk.finished).isFalse();
     }
@@ -385,7 +385,7 @@ class TransfersTest {
         Hints.Place place = new Hints.Place(
                 relay.addresses().getFirst().endpoint().orElseThrow().ip().toString(), 4002);
         Consumer<TransferOptions> byRelay =
-                options -> options.server(SERVER).listens(false).relay(Optional.of(place));
+                options -> options.server(SERVER).acceptDirectConnections(false).relay(Optional.of(place));
         Film film = new Film();
         Disk disk = new Disk();
         world.spawn("the seed's person", () -> {
@@ -396,11 +396,11 @@ class TransfersTest {
             TransitRelay.on(seed, at, 1 << 20);
         });
         List<String> notes = new ArrayList<>();
-        try (Sending sending =
-                        Transfers.on(world.peer(options -> options.srp(false))).send(film, byRelay);
-                Getting getting = Transfers.on(open())
-                        .get(sending.code(), byRelay.andThen(options -> options.notes(notes::add)))) {
-            getting.take(disk);
+        try (OutgoingTransfer sending =
+                        Transfers.on(world.peer(options -> options.srp(false))).sendFiles(film, byRelay);
+                IncomingTransfer getting = Transfers.on(open())
+                        .receive(sending.code(), byRelay.andThen(options -> options.onStatus(notes::add)))) {
+            getting.accept(disk);
             sending.await();
         }
         isThere(film, disk);
@@ -410,12 +410,12 @@ class TransfersTest {
 
     @Test
     void the_receiver_sees_who_gives() {
-        try (Sending sending = Transfers.on(open()).send(new Film(), options -> {
+        try (OutgoingTransfer sending = Transfers.on(open()).sendFiles(new Film(), options -> {
                     set(options);
-                    options.from("laptop");
+                    options.senderName("laptop");
                 });
-                Getting getting = Transfers.on(open()).get(sending.code(), TransfersTest::set)) {
-            assertThat(getting.offered())
+                IncomingTransfer getting = Transfers.on(open()).receive(sending.code(), TransfersTest::set)) {
+            assertThat(getting.awaitOffer())
                     .isInstanceOfSatisfying(
                             Offered.Files.class,
                             files -> assertThat(files.from()).isEqualTo("laptop"));
@@ -431,7 +431,7 @@ class TransfersTest {
         world.bandwidth(bandwidth, 1 << 20);
         List<Disk> disks = new ArrayList<>();
         Peer sender = open();
-        try (Sending sending = Transfers.on(sender).send(film, options -> {
+        try (OutgoingTransfer sending = Transfers.on(sender).sendFiles(film, options -> {
             set(options);
             options.receivers(receivers);
         })) {
@@ -460,7 +460,7 @@ class TransfersTest {
         world.latency(Duration.ofMillis(2), Duration.ofMillis(3)).bandwidth(60_000_000, 1 << 20);
         Film film = new Film(32 << 20);
         List<Disk> disks = List.of(new Disk(), new Disk());
-        try (Sending sending = Transfers.on(open()).send(film, options -> set(options.receivers(2)))) {
+        try (OutgoingTransfer sending = Transfers.on(open()).sendFiles(film, options -> set(options.receivers(2)))) {
             Code code = sending.code();
             for (Disk disk : disks) {
                 world.nextNat(NatKind.SYM);
@@ -477,12 +477,12 @@ class TransfersTest {
     void more_than_was_offered_is_not_taken() {
         Film film = new Film();
         Disk disk = new Disk();
-        try (Sending sending = Transfers.on(open()).send(film, TransfersTest::set)) {
+        try (OutgoingTransfer sending = Transfers.on(open()).sendFiles(film, TransfersTest::set)) {
             film.listedBytes = 1024;
-            try (Getting getting = Transfers.on(open()).get(sending.code(), TransfersTest::set)) {
-                getting.offered();
+            try (IncomingTransfer getting = Transfers.on(open()).receive(sending.code(), TransfersTest::set)) {
+                getting.awaitOffer();
                 film.listedBytes = film.bytes.length;
-                assertThatThrownBy(() -> getting.take(disk)).hasMessageContaining("offered 1024");
+                assertThatThrownBy(() -> getting.accept(disk)).hasMessageContaining("offered 1024");
             }
         }
         assertThat(disk.written).isZero();
@@ -501,7 +501,7 @@ class TransfersTest {
                 throw new PeerException(PeerException.Code.RESET, "as if the connection had broken");
             }
         };
-        try (Sending sending = Transfers.on(sender).send(film, TransfersTest::set)) {
+        try (OutgoingTransfer sending = Transfers.on(sender).sendFiles(film, TransfersTest::set)) {
             take(receiver, sending.code(), disk);
         }
         isThere(film, disk);
@@ -511,42 +511,42 @@ class TransfersTest {
     @ValueSource(strings = {"127.0.0.1", "::1", "0.0.0.0", "LocalHost"})
     void the_other_side_sends_nobody_to_his_own_machine(String host) {
         Peer receiver = open();
-        try (Sending sending = Transfers.on(world.peer(options -> options.srp(false)))
-                        .send(
+        try (OutgoingTransfer sending = Transfers.on(world.peer(options -> options.srp(false)))
+                        .sendFiles(
                                 new Film(),
                                 options -> options.server(SERVER)
-                                        .listens(false)
+                                        .acceptDirectConnections(false)
                                         .relay(Optional.of(new Hints.Place(host, 4001))));
-                Getting getting = Transfers.on(receiver).get(sending.code(), options -> set(options.listens(false)))) {
-            assertThatThrownBy(() -> getting.take(new Disk())).hasMessageContaining("is this machine");
+                IncomingTransfer getting = Transfers.on(receiver).receive(sending.code(), options -> set(options.acceptDirectConnections(false)))) {
+            assertThatThrownBy(() -> getting.accept(new Disk())).hasMessageContaining("is this machine");
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1", "::1"})
     void a_dns_name_of_the_sender_does_not_lead_to_the_receivers_own_machine(String loopback) {
-        world.names().address("relay.example", IpAddress.parse(loopback));
+        world.dns().address("relay.example", IpAddress.parse(loopback));
         Peer receiver = open();
         // A sender names its bootstrap peers as relays.
         String relay = "/dns/relay.example/tcp/4001/p2p/" + world.newIdentity().peerId();
         world.nextNat(NatKind.SYM);
         Peer sender = world.peer(
                 options -> options.srp(false).listen("/ip4/0.0.0.0/tcp/4001").bootstrap(relay));
-        try (Sending sending = Transfers.on(sender).send(new Film(), options -> set(options.listens(false)));
-                Getting getting = Transfers.on(receiver).get(sending.code(), options -> set(options.listens(false)))) {
-            assertThatThrownBy(() -> getting.take(new Disk())).hasMessageContaining("cannot connect to the other side");
+        try (OutgoingTransfer sending = Transfers.on(sender).sendFiles(new Film(), options -> set(options.acceptDirectConnections(false)));
+                IncomingTransfer getting = Transfers.on(receiver).receive(sending.code(), options -> set(options.acceptDirectConnections(false)))) {
+            assertThatThrownBy(() -> getting.accept(new Disk())).hasMessageContaining("cannot connect to the other side");
             assertThat(receiver.status().counters()).containsEntry("host.untrusted-address-rejected", 1L);
         }
     }
 
     @Test
     void a_sending_continues_after_its_waits_have_timed_out() {
-        try (Sending sending = Transfers.on(open()).send("hello", TransfersTest::set)) {
+        try (OutgoingTransfer sending = Transfers.on(open()).sendText("hello", TransfersTest::set)) {
             assertThat(sending.code(Duration.ofMillis(1))).isEmpty();
             Code code = sending.code(Duration.ofSeconds(10)).orElseThrow();
             assertThat(sending.await(Duration.ofSeconds(10))).isFalse();
-            try (Getting getting = Transfers.on(open()).get(code, TransfersTest::set)) {
-                assertThat(getting.offered(Duration.ofSeconds(10))).isEqualTo(new Offered.Text("hello"));
+            try (IncomingTransfer getting = Transfers.on(open()).receive(code, TransfersTest::set)) {
+                assertThat(getting.awaitOffer(Duration.ofSeconds(10))).isEqualTo(new Offered.Text("hello"));
                 assertThat(sending.await(Duration.ofSeconds(10))).isTrue();
             }
         }
@@ -554,8 +554,8 @@ class TransfersTest {
 
     @Test
     void waiting_for_an_absent_sender_ends_with_the_timeout() {
-        try (Getting getting = Transfers.on(open()).get(new Code("7-absent-sender"), TransfersTest::set)) {
-            assertThatThrownBy(() -> getting.offered(Duration.ofSeconds(5)))
+        try (IncomingTransfer getting = Transfers.on(open()).receive(new Code("7-absent-sender"), TransfersTest::set)) {
+            assertThatThrownBy(() -> getting.awaitOffer(Duration.ofSeconds(5)))
                     .isInstanceOfSatisfying(
                             PeerException.class, e -> assertThat(e.code()).isEqualTo(PeerException.Code.TIMEOUT));
             assertThat(world.elapsed()).isBetween(Duration.ofSeconds(5), Duration.ofSeconds(6));
@@ -566,11 +566,11 @@ class TransfersTest {
     void a_slow_transfer_ends_with_the_timeout() {
         world.bandwidth(1_000_000, 1 << 20);
         Disk disk = new Disk();
-        try (Sending sending = Transfers.on(open()).send(new Film(), TransfersTest::set);
-                Getting getting = Transfers.on(open()).get(sending.code(), TransfersTest::set)) {
-            getting.offered();
+        try (OutgoingTransfer sending = Transfers.on(open()).sendFiles(new Film(), TransfersTest::set);
+                IncomingTransfer getting = Transfers.on(open()).receive(sending.code(), TransfersTest::set)) {
+            getting.awaitOffer();
             Duration began = world.elapsed();
-            assertThatThrownBy(() -> getting.take(disk, Duration.ofSeconds(2)))
+            assertThatThrownBy(() -> getting.accept(disk, Duration.ofSeconds(2)))
                     .hasMessage("the transfer has not finished within 2000 ms");
             assertThat(world.elapsed().minus(began)).isBetween(Duration.ofSeconds(2), Duration.ofSeconds(3));
             assertThat(disk.finished).isFalse();
@@ -583,13 +583,13 @@ class TransfersTest {
         Mailboxes server = Mailboxes.on(open(), MailboxLimits.DEFAULT, "");
         world.at(Duration.ofSeconds(40), () -> world.serve(late, server));
 
-        try (Sending brief = Transfers.on(open())
-                .send(new Film(), options -> options.server(late).connectTimeout(Duration.ofSeconds(15)))) {
+        try (OutgoingTransfer brief = Transfers.on(open())
+                .sendFiles(new Film(), options -> options.server(late).connectTimeout(Duration.ofSeconds(15)))) {
             assertThatThrownBy(brief::code).hasMessageContaining("late.example");
             assertThat(world.elapsed()).isBetween(Duration.ofSeconds(15), Duration.ofSeconds(16));
         }
-        try (Sending patient = Transfers.on(open())
-                .send(new Film(), options -> options.server(late).connectTimeout(Duration.ofMinutes(1)))) {
+        try (OutgoingTransfer patient = Transfers.on(open())
+                .sendFiles(new Film(), options -> options.server(late).connectTimeout(Duration.ofMinutes(1)))) {
             assertThat(patient.code().text()).isNotEmpty();
         }
     }

@@ -248,7 +248,7 @@ final class DataChannelsTest {
     @Test
     void stun_and_turn_servers_may_have_host_names() {
         Endpoint at = Endpoint.parse(server);
-        world.names().address("ice.example", at.ip());
+        world.dns().address("ice.example", at.ip());
         negotiate(
                 NatKind.SYM,
                 NatKind.SYM,

@@ -137,7 +137,7 @@ final class RemoteCandidatesTest {
     @Test
     void a_local_name_as_the_only_candidate_connects_two_peers_in_a_private_network() {
         Peer browser = world.nextNat(NatKind.PRCR).peer(options -> options.srp(false));
-        Peer neighbour = world.nextBeside(browser).peer(options -> options.srp(false));
+        Peer neighbour = world.nextInSameLan(browser).peer(options -> options.srp(false));
         PeerConnection offerer = WebRtc.open(browser, options -> {}).offer();
         Endpoint hidden = hostCandidate(offerer);
         Bystander responder = responder(browser, hidden.ip());
@@ -155,7 +155,7 @@ final class RemoteCandidatesTest {
     @CsvSource({"false, 53", "true, 5000"})
     void a_local_name_cannot_select_a_privileged_port_or_this_machine(boolean ownAddress, int port) {
         Peer browser = world.nextNat(NatKind.PRCR).peer(options -> options.srp(false));
-        Peer neighbour = world.nextBeside(browser).peer(options -> options.srp(false));
+        Peer neighbour = world.nextInSameLan(browser).peer(options -> options.srp(false));
         PeerConnection offerer = WebRtc.open(browser, options -> {}).offer();
         PeerConnection answerer =
                 WebRtc.open(neighbour, options -> {}).answer(withoutCandidates(offerer.localDescription()));

@@ -201,9 +201,9 @@ class MetainfoTest {
         byte[] end = new byte[100];
         byte[] nothing = new byte[32];
         // Pieces of two blocks; a file of three blocks and a bit, and one that is shorter than a piece.
-        Bytes whole = sha256(sha256(block).shared(), sha256(block).shared());
-        Bytes last = sha256(sha256(block).shared(), sha256(end).shared());
-        Bytes root = sha256(whole.shared(), last.shared());
+        Bytes whole = sha256(sha256(block).backingArray(), sha256(block).backingArray());
+        Bytes last = sha256(sha256(block).backingArray(), sha256(end).backingArray());
+        Bytes root = sha256(whole.backingArray(), last.backingArray());
         Map<String, byte[]> info = new TreeMap<>();
         info.put("name", Bencode.text("holiday"));
         info.put("piece length", Bencode.number(2 * block.length));
@@ -231,13 +231,13 @@ class MetainfoTest {
             byte[] zeros = new byte[torrent.bytesOf(piece)];
             hash.update(zeros, 0, 7);
             hash.update(zeros, 7, zeros.length - 7);
-            assertThat(torrent.isPiece(piece, hash.end().shared())).isTrue();
+            assertThat(torrent.isPiece(piece, hash.end().backingArray())).isTrue();
         }
         // A tree has two, four, eight … places; what is missing is zeros.
         assertThat(PieceHash.root(List.of(whole, whole, last), 4, Bytes.wrap(nothing)))
                 .isEqualTo(sha256(
-                        sha256(whole.shared(), whole.shared()).shared(),
-                        sha256(last.shared(), nothing).shared()));
+                        sha256(whole.backingArray(), whole.backingArray()).backingArray(),
+                        sha256(last.backingArray(), nothing).backingArray()));
         file[file.length - 3]++;
         assertThatThrownBy(() -> Metainfo.read(file)).hasMessageContaining("do not match its files");
     }

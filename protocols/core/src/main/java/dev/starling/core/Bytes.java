@@ -158,10 +158,4 @@ public final class Bytes implements Comparable<Bytes> {
     public String toString() {
         return array.length <= 32 ? hex() : HEX.formatHex(array, 0, 32) + "…(" + array.length + " bytes)";
     }
-
-    /** @deprecated Use {@link #backingArray}. */
-    @Deprecated
-    public byte[] shared() {
-        return backingArray();
-    }
 }

@@ -72,10 +72,4 @@ public final class Deadlines<T extends Enum<T>> {
         }
         return text.append('}').toString();
     }
-
-    /** @deprecated Use {@link #pollExpired}. */
-    @Deprecated
-    public boolean due(T name, long nowNs) {
-        return pollExpired(name, nowNs);
-    }
 }

@@ -279,18 +279,6 @@ public record IpAddress(long high, long low, boolean v4) implements Comparable<I
         return text.toString();
     }
 
-    /** @deprecated Use {@link #isWildcard}. */
-    @Deprecated
-    public boolean isAny() {
-        return isWildcard();
-    }
-
-    /** @deprecated Use {@link #unwrapIpv4}. */
-    @Deprecated
-    public IpAddress leadsTo() {
-        return unwrapIpv4();
-    }
-
     // Every packet calls these two methods, and the generated ones are slow until the optimizing compiler has run.
     @Override
     public final boolean equals(Object other) {

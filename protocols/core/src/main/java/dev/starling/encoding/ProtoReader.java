@@ -241,28 +241,4 @@ public final class ProtoReader {
         }
         throw new IllegalArgumentException("the protobuf message ends inside a number");
     }
-
-    /** @deprecated Use {@link #wrap}. */
-    @Deprecated
-    public static ProtoReader over(ByteBuffer message) {
-        return wrap(message);
-    }
-
-    /** @deprecated Use {@link #varint()}. */
-    @Deprecated
-    public long number() {
-        return varint();
-    }
-
-    /** @deprecated Use {@link #bytesView}. */
-    @Deprecated
-    public ByteBuffer view() {
-        return bytesView();
-    }
-
-    /** @deprecated Use {@link #repeatedVarints}. */
-    @Deprecated
-    public void numbers(LongConsumer each) {
-        repeatedVarints(each);
-    }
 }

@@ -88,10 +88,4 @@ public final class ProtoWriter {
     public Bytes toBytes() {
         return Bytes.wrap(out.toByteArray());
     }
-
-    /** @deprecated Use {@link #varint}. */
-    @Deprecated
-    public ProtoWriter number(int field, long value) {
-        return varint(field, value);
-    }
 }

@@ -116,10 +116,4 @@ public final class AesGcm {
         ready.init(mode, keySpec, new GCMParameterSpec(8 * TAG_BYTES, nonce));
         return ready;
     }
-
-    /** @deprecated Use {@link #releaseCipher}. */
-    @Deprecated
-    public void rest() {
-        releaseCipher();
-    }
 }

@@ -251,10 +251,4 @@ public final class ChaCha20Poly1305 {
             cipher.updateAAD(ad);
         }
     }
-
-    /** @deprecated Use {@link #useJdkPoly1305}. */
-    @Deprecated
-    public static void processor(boolean multiplies) {
-        useJdkPoly1305(multiplies);
-    }
 }

@@ -126,10 +126,4 @@ public final class CurveProvider {
             return false;
         }
     }
-
-    /** @deprecated Use {@link #onHeavyUse}. */
-    @Deprecated
-    public static void whenBusy(Runnable callback) {
-        onHeavyUse(callback);
-    }
 }

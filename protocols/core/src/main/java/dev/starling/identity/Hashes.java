@@ -75,12 +75,6 @@ public final class Hashes {
         public Bytes digest() {
             return Bytes.wrap(digest.digest());
         }
-
-        /** @deprecated Use {@link #digest()}. */
-        @Deprecated
-        public Bytes end() {
-            return digest();
-        }
     }
 
     /** Returns the 32-byte SHA-256 hash of the concatenated {@code parts}. */

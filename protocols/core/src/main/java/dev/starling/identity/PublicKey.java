@@ -101,10 +101,4 @@ public record PublicKey(KeyType type, Bytes data) {
                 ? what + " is not signed by " + peerId()
                 : "the RSA key of " + peerId() + " is not accepted: " + refusal;
     }
-
-    /** @deprecated Use {@link #explainVerifyFailure}. */
-    @Deprecated
-    public String unsigned(String what) {
-        return explainVerifyFailure(what);
-    }
 }

@@ -35,10 +35,4 @@ public final class Sha256 {
             throw new IllegalStateException(everyJdkCopiesIt);
         }
     }
-
-    /** @deprecated Use {@link #currentDigest}. */
-    @Deprecated
-    public byte[] soFar() {
-        return currentDigest();
-    }
 }

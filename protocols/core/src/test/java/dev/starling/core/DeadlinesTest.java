@@ -21,18 +21,18 @@ final class DeadlinesTest {
     void nothing_is_due_before_anything_is_set() {
         assertThat(deadlines.nextNs()).isEqualTo(Env.NEVER);
         assertThat(deadlines.isSet(Timer.RESEND)).isFalse();
-        assertThat(deadlines.due(Timer.RESEND, Long.MAX_VALUE - 1)).isFalse();
+        assertThat(deadlines.pollExpired(Timer.RESEND, Long.MAX_VALUE - 1)).isFalse();
         assertThat(deadlines).hasToString("{}");
     }
 
     @Test
     void a_deadline_is_due_from_its_moment_on_and_only_once() {
         deadlines.set(Timer.RESEND, 100);
-        assertThat(deadlines.due(Timer.RESEND, 99)).isFalse();
+        assertThat(deadlines.pollExpired(Timer.RESEND, 99)).isFalse();
         assertThat(deadlines.isSet(Timer.RESEND)).isTrue();
-        assertThat(deadlines.due(Timer.RESEND, 100)).isTrue();
+        assertThat(deadlines.pollExpired(Timer.RESEND, 100)).isTrue();
         assertThat(deadlines.isSet(Timer.RESEND)).isFalse();
-        assertThat(deadlines.due(Timer.RESEND, 101)).isFalse();
+        assertThat(deadlines.pollExpired(Timer.RESEND, 101)).isFalse();
     }
 
     @Test
@@ -78,7 +78,7 @@ final class DeadlinesTest {
                 }
                 default -> {
                     boolean due = model.getOrDefault(timer, Env.NEVER) <= at;
-                    assertThat(deadlines.due(timer, at)).isEqualTo(due);
+                    assertThat(deadlines.pollExpired(timer, at)).isEqualTo(due);
                     if (due) {
                         model.remove(timer);
                     }

@@ -143,7 +143,7 @@ final class IpAddressTest {
     void an_address_is_of_one_kind(String text, String kind) {
         IpAddress ip = IpAddress.parse(text);
         assertThat(ip.isLoopback()).isEqualTo(kind.equals("loopback"));
-        assertThat(ip.isAny()).isEqualTo(kind.equals("any"));
+        assertThat(ip.isWildcard()).isEqualTo(kind.equals("any"));
         assertThat(ip.isPrivate()).isEqualTo(kind.equals("private"));
         assertThat(ip.isMulticastOrReserved()).isEqualTo(kind.equals("reserved"));
     }

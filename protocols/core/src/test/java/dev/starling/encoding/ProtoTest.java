@@ -19,9 +19,9 @@ class ProtoTest {
     @Test
     void every_kind_of_field_is_written_as_protobuf_writes_it() {
         ProtoWriter out = new ProtoWriter()
-                .number(1, 150)
+                .varint(1, 150)
                 .text(2, "testing")
-                .message(3, new ProtoWriter().number(1, 150))
+                .message(3, new ProtoWriter().varint(1, 150))
                 .fixed64(4, 0x0102030405060708L)
                 .bool(16, true);
         assertThat(out.toBytes().hex())
@@ -33,13 +33,13 @@ class ProtoTest {
     void fields_are_read_in_the_order_of_the_message() {
         ProtoReader in = hex("089601120774657374696e671a03089601210807060504030201800101");
         assertThat(in.next()).isTrue();
-        assertThat(in.number()).isEqualTo(150);
+        assertThat(in.varint()).isEqualTo(150);
         assertThat(in.next()).isTrue();
         assertThat(in.text(7)).isEqualTo("testing");
         assertThat(in.next()).isTrue();
         ProtoReader nested = in.message();
         assertThat(nested.next()).isTrue();
-        assertThat(nested.number()).isEqualTo(150);
+        assertThat(nested.varint()).isEqualTo(150);
         assertThat(nested.next()).isFalse();
         assertThat(in.next()).isTrue();
         assertThat(in.fixed64()).isEqualTo(0x0102030405060708L);
@@ -66,8 +66,8 @@ class ProtoTest {
         ProtoReader in = hex("0807");
         in.next();
         assertThatIllegalArgumentException().isThrownBy(() -> in.bytes(10)).withMessageContaining("wire type 0");
-        assertThat(in.number()).isEqualTo(7);
-        assertThatIllegalStateException().isThrownBy(in::number);
+        assertThat(in.varint()).isEqualTo(7);
+        assertThatIllegalStateException().isThrownBy(in::varint);
     }
 
     @Test
@@ -118,7 +118,7 @@ class ProtoTest {
         in.next();
         ProtoReader nested = in.message();
         nested.next();
-        assertThatIllegalArgumentException().isThrownBy(nested::number);
+        assertThatIllegalArgumentException().isThrownBy(nested::varint);
     }
 
     @Test
@@ -126,9 +126,9 @@ class ProtoTest {
         ProtoReader in = hex("8800" + "8700" + "08ffffffffffffffffff01");
         in.next();
         assertThat(in.field()).isEqualTo(1);
-        assertThat(in.number()).isEqualTo(7);
+        assertThat(in.varint()).isEqualTo(7);
         in.next();
-        assertThat(in.number()).isEqualTo(-1);
+        assertThat(in.varint()).isEqualTo(-1);
     }
 
     @Seeds(200)
@@ -142,7 +142,7 @@ class ProtoTest {
             fields.add(field);
             if (random.nextBoolean()) {
                 long value = random.nextLong() >>> (1 + random.nextInt(63));
-                out.number(field, value);
+                out.varint(field, value);
                 written.add(value);
             } else {
                 byte[] value = new byte[random.nextInt(300)];
@@ -155,7 +155,7 @@ class ProtoTest {
         for (int i = 0; i < fields.size(); i++) {
             assertThat(in.next()).isTrue();
             assertThat(in.field()).isEqualTo(fields.get(i));
-            Object value = written.get(i) instanceof Long ? in.number() : in.bytes(300);
+            Object value = written.get(i) instanceof Long ? in.varint() : in.bytes(300);
             assertThat(value).isEqualTo(written.get(i));
         }
         assertThat(in.next()).isFalse();

@@ -38,9 +38,9 @@ class AesGcmTest {
     @Test
     void after_a_rest_it_goes_on() {
         byte[] before = sealed(aead, 7, new byte[100]);
-        aead.rest();
+        aead.releaseCipher();
         assertThat(sealed(aead, 7, new byte[100])).isEqualTo(before);
-        aead.rest();
+        aead.releaseCipher();
         assertThat(opened(aead, 7, before, new byte[100])).isEqualTo(100);
     }
 }

@@ -20,12 +20,12 @@ class ChaCha20Poly1305Test {
     private static final byte[] AD = {1, 2, 3};
 
     ChaCha20Poly1305Test(boolean multipliesVectors) {
-        ChaCha20Poly1305.processor(multipliesVectors);
+        ChaCha20Poly1305.useJdkPoly1305(multipliesVectors);
     }
 
     @AfterAll
     static void as_in_the_beginning() {
-        ChaCha20Poly1305.processor(true);
+        ChaCha20Poly1305.useJdkPoly1305(true);
     }
 
     @Test

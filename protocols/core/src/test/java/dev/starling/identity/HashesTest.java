@@ -60,8 +60,8 @@ class HashesTest {
     void a_hash_goes_on_after_it_has_been_read() {
         Sha256 hash = new Sha256();
         hash.update(new byte[] {1});
-        assertThat(hash.soFar()).isEqualTo(Hashes.sha256(new byte[] {1}));
+        assertThat(hash.currentDigest()).isEqualTo(Hashes.sha256(new byte[] {1}));
         hash.update(new byte[] {2});
-        assertThat(hash.soFar()).isEqualTo(Hashes.sha256(new byte[] {1, 2}));
+        assertThat(hash.currentDigest()).isEqualTo(Hashes.sha256(new byte[] {1, 2}));
     }
 }

@@ -177,7 +177,7 @@ final class DialTalksTest {
         }
         peer.bytes(2, HOME.bytes());
         Bytes question = new ProtoWriter()
-                .number(1, 0)
+                .varint(1, 0)
                 .message(2, new ProtoWriter().message(1, peer))
                 .toBytes();
         End<List<Multiaddr>> server = new End<>(AutoNatV1Stream.server(PEER));

@@ -151,7 +151,7 @@ class GossipAttackTest {
     }
 
     private static Bytes signature(Identity by, Bytes domain, Bytes covered) {
-        return Bytes.wrap(by.sign(Bytes.concat(domain, covered).shared()));
+        return Bytes.wrap(by.sign(Bytes.concat(domain, covered).backingArray()));
     }
 
     @Test

@@ -130,7 +130,7 @@ final class GossipNet {
 
     /** An RPC without the length before it. */
     static Bytes unframed(Bytes frame) {
-        int length = (int) Varint.tryDecode(frame.shared(), 0, frame.length());
+        int length = (int) Varint.tryDecode(frame.backingArray(), 0, frame.length());
         return frame.slice(frame.length() - length, frame.length());
     }
 

@@ -128,7 +128,7 @@ class MeshTest {
             rest >>>= 7;
         } while (rest != 0);
         byte[] out = new byte[rpc.length() + 1 + length];
-        System.arraycopy(rpc.shared(), 0, out, 0, rpc.length());
+        System.arraycopy(rpc.backingArray(), 0, out, 0, rpc.length());
         out[1] += (byte) (1 + length);
         out[3] += (byte) (1 + length);
         out[rpc.length()] = 3 << 3;

@@ -69,7 +69,7 @@ class ValidationTest {
 
         assertThat(other.texts()).containsExactly("same");
         assertThat(other.delivered.getFirst().id())
-                .isEqualTo(Bytes.wrap(Hashes.sha256(Bytes.utf8("same").shared())));
+                .isEqualTo(Bytes.wrap(Hashes.sha256(Bytes.utf8("same").backingArray())));
         assertThat(other.counted(GossipCount.SIGNED_THOUGH_UNWANTED)).isEqualTo(1);
     }
 

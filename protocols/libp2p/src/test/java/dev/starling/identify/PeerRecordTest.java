@@ -57,7 +57,7 @@ class PeerRecordTest {
 
     @Test
     void addresses_that_are_not_understood_are_left_out_and_their_number_is_limited() {
-        ProtoWriter out = new ProtoWriter().bytes(1, IDENTITY.peerId().bytes()).number(2, 1);
+        ProtoWriter out = new ProtoWriter().bytes(1, IDENTITY.peerId().bytes()).varint(2, 1);
         out.message(3, new ProtoWriter().bytes(1, Bytes.fromHex("ffff03")));
         for (int i = 0; i < 100; i++) {
             out.message(3, new ProtoWriter().bytes(1, ADDRESS.bytes()));

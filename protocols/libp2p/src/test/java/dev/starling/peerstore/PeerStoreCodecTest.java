@@ -142,12 +142,12 @@ final class PeerStoreCodecTest {
     @Test
     void another_version_too_many_of_anything_and_unknown_fields_are_refused() {
         ProtoWriter id = new ProtoWriter().bytes(1, PEER.bytes());
-        refuse(new ProtoWriter().number(1, 2).number(2, NOW_MS));
-        refuse(new ProtoWriter().number(2, NOW_MS).number(1, 1));
-        refuse(head().number(4, 1));
-        refuse(head().message(3, new ProtoWriter().number(2, 1)));
-        refuse(head().message(3, new ProtoWriter().bytes(1, PEER.bytes()).number(12, 1)));
-        refuse(head().message(3, new ProtoWriter().bytes(1, PEER.bytes()).message(4, new ProtoWriter().number(2, 1))));
+        refuse(new ProtoWriter().varint(1, 2).varint(2, NOW_MS));
+        refuse(new ProtoWriter().varint(2, NOW_MS).varint(1, 1));
+        refuse(head().varint(4, 1));
+        refuse(head().message(3, new ProtoWriter().varint(2, 1)));
+        refuse(head().message(3, new ProtoWriter().bytes(1, PEER.bytes()).varint(12, 1)));
+        refuse(head().message(3, new ProtoWriter().bytes(1, PEER.bytes()).message(4, new ProtoWriter().varint(2, 1))));
         refuse(head().message(
                         3,
                         new ProtoWriter()
@@ -156,9 +156,9 @@ final class PeerStoreCodecTest {
                                         4,
                                         new ProtoWriter()
                                                 .bytes(1, GOOD.bytes())
-                                                .number(2, 3)
-                                                .number(3, 1000))));
-        refuse(head().message(3, new ProtoWriter().bytes(1, PEER.bytes()).number(10, Long.MAX_VALUE)));
+                                                .varint(2, 3)
+                                                .varint(3, 1000))));
+        refuse(head().message(3, new ProtoWriter().bytes(1, PEER.bytes()).varint(10, Long.MAX_VALUE)));
         ProtoWriter addresses = new ProtoWriter().bytes(1, PEER.bytes());
         for (int i = 0; i <= 500; i++) {
             addresses.message(
@@ -168,7 +168,7 @@ final class PeerStoreCodecTest {
                                     1,
                                     Multiaddr.parse("/ip4/1.2." + i / 256 + "." + i % 256 + "/tcp/1")
                                             .bytes())
-                            .number(3, 1000));
+                            .varint(3, 1000));
         }
         refuse(head().message(3, addresses));
         assertThat(restored(head().message(3, id).toBytes(), 0, NOW_MS).size())
@@ -188,7 +188,7 @@ final class PeerStoreCodecTest {
     }
 
     private static ProtoWriter head() {
-        return new ProtoWriter().number(1, 1).number(2, NOW_MS);
+        return new ProtoWriter().varint(1, 1).varint(2, NOW_MS);
     }
 
     private static void refuse(ProtoWriter snapshot) {

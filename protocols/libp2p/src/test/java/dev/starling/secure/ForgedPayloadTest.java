@@ -63,8 +63,8 @@ class ForgedPayloadTest {
     @Test
     void unknown_fields_are_skipped() {
         byte[] payload = honest().bytes(3, Bytes.utf8("early data of old drafts"))
-                .message(4, new ProtoWriter().bytes(1, Bytes.wrap(new byte[34])).number(9, 1))
-                .number(77, 5)
+                .message(4, new ProtoWriter().bytes(1, Bytes.wrap(new byte[34])).varint(9, 1))
+                .varint(77, 5)
                 .toArray();
         assertThat(Objects.requireNonNull(responderAfter(payload).secured).remoteId())
                 .isEqualTo(Side.ALICE.peerId());
@@ -139,7 +139,7 @@ class ForgedPayloadTest {
     void a_huge_rsa_key_is_refused() {
         for (int modulusBytes : new int[] {2010, 4000, 8000}) {
             byte[] spki = new byte[modulusBytes + 38];
-            ProtoWriter key = new ProtoWriter().number(1, 0).bytes(2, spki);
+            ProtoWriter key = new ProtoWriter().varint(1, 0).bytes(2, spki);
             byte[] payload = new ProtoWriter()
                     .bytes(1, key.toArray())
                     .bytes(2, new byte[32])

@@ -255,7 +255,7 @@ final class NoiseAttackTest {
             for (int bytes : new int[] {0, 1, 31, 33, 65, 91, 294, 2048, 2049, 8000}) {
                 byte[] data = new byte[bytes];
                 Arrays.fill(data, (byte) 0x7f);
-                ProtoWriter key = new ProtoWriter().number(1, type.ordinal()).bytes(2, data);
+                ProtoWriter key = new ProtoWriter().varint(1, type.ordinal()).bytes(2, data);
                 Side victim = responderAfter(new ProtoWriter()
                         .bytes(1, key.toArray())
                         .bytes(2, new byte[64])

@@ -135,7 +135,7 @@ final class Side implements Env<LayerOutput<Secured>> {
                 if (ends > 0) {
                     throw new AssertionError("plaintext behind the end");
                 }
-                plaintext.writeBytes(copy(data).shared());
+                plaintext.writeBytes(copy(data).backingArray());
             }
             case LayerOutput.Ready<Secured>(Secured result) -> secured = result;
             case LayerOutput.End<Secured>() -> ends++;

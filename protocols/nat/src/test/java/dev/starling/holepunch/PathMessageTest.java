@@ -44,15 +44,15 @@ class PathMessageTest {
 
     @Test
     void numbers_without_sense_are_refused() {
-        ProtoWriter start = new ProtoWriter().number(1, 1).bytes(3, SEEN.ip().toArray());
+        ProtoWriter start = new ProtoWriter().varint(1, 1).bytes(3, SEEN.ip().toArray());
         assertThatThrownBy(() -> PathMessage.of(start.toBytes())).hasMessageContaining("port");
         Bytes backwards = new ProtoWriter()
-                .number(1, 1)
+                .varint(1, 1)
                 .bytes(3, SEEN.ip().toArray())
-                .number(4, 5000)
-                .number(6, 3)
-                .number(7, 9000)
-                .number(8, 8000)
+                .varint(4, 5000)
+                .varint(6, 3)
+                .varint(7, 9000)
+                .varint(8, 8000)
                 .toBytes();
         assertThatThrownBy(() -> PathMessage.of(backwards)).hasMessageContaining("from 9000 to 8000");
         assertThatThrownBy(() -> PathMessage.of(Bytes.EMPTY)).hasMessageContaining("kind 0");

@@ -40,7 +40,7 @@ final class Attacker {
 
     /** A made-up id. */
     static Bytes name(String text) {
-        return Bytes.wrap(Hashes.sha256(Bytes.utf8(text).shared()));
+        return Bytes.wrap(Hashes.sha256(Bytes.utf8(text).backingArray()));
     }
 
     static SrpPacket control(SrpType type, SrpBody body) {

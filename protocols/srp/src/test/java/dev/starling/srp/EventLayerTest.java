@@ -60,7 +60,7 @@ class EventLayerTest {
     void an_event_carries_the_hash_of_its_name_the_signer_and_64_bytes_of_signature() {
         SrpPacket packet = published(node, "greeting", LONG);
         assertThat(packet.usr1())
-                .isEqualTo(Bytes.wrap(Hashes.sha256(Bytes.utf8("greeting").shared())));
+                .isEqualTo(Bytes.wrap(Hashes.sha256(Bytes.utf8("greeting").backingArray())));
         assertThat(packet.usr2()).isEqualTo(node.identity.publicKey());
         assertThat(packet.sig().length()).isEqualTo(64);
         assertThat(packet.message().length()).isEqualTo(LONG.length() + 160);
@@ -72,7 +72,7 @@ class EventLayerTest {
     void the_name_of_an_event_is_hashed_as_utf_8() {
         assertThat(published(node, "grüße", "x").usr1())
                 .isEqualTo(
-                        Bytes.wrap(Hashes.sha256(Bytes.utf8("gr\u00fc\u00dfe").shared())));
+                        Bytes.wrap(Hashes.sha256(Bytes.utf8("gr\u00fc\u00dfe").backingArray())));
     }
 
     @Test

@@ -35,7 +35,7 @@ final class HostilePublishTest {
     /** The same text sealed with other ephemeral keys, so that it has another id. */
     private static Bytes sealed(String text, int salt) {
         return Bytes.wrap(JoinedGroups.cipher(Lan.KEYS)
-                .seal(Bytes.utf8(text).shared(), new SplittableRandom(31L * text.hashCode() + salt)));
+                .seal(Bytes.utf8(text).backingArray(), new SplittableRandom(31L * text.hashCode() + salt)));
     }
 
     private static List<SrpPacket> fragments(Bytes sealed) {

@@ -125,7 +125,7 @@ class LargeMessagesTest {
         reader.command(publish(2, Bytes.utf8("an answer"), head));
         author.command(publish(3, Bytes.utf8("another"), head));
         lan.run(3 * SECOND);
-        Bytes composed = Bytes.wrap(Hashes.sha256(head.shared(), sealed(reader, head)));
+        Bytes composed = Bytes.wrap(Hashes.sha256(head.backingArray(), sealed(reader, head)));
         for (Lan.Node node : List.of(reader, author)) {
             assertThat(Puppet.sent(node, SrpType.PUBLISH))
                     .filteredOn(sent -> sent.packet().index() < 0)
@@ -155,7 +155,7 @@ class LargeMessagesTest {
             }
         }
         return Fragments.compose(Fragments.head(first.message(), 100), fragments)
-                .shared();
+                .backingArray();
     }
 
     @Test
@@ -170,7 +170,7 @@ class LargeMessagesTest {
         reference.starling = false;
         reference.meet(reader);
         for (Bytes before : List.of(head, SrpPacket.UNSET)) {
-            Bytes name = Bytes.wrap(Hashes.sha256(before.shared(), sealed(reader, head)));
+            Bytes name = Bytes.wrap(Hashes.sha256(before.backingArray(), sealed(reader, head)));
             reference.say(reader, Puppet.publish("follows " + name, name));
         }
         lan.run(5 * SECOND);

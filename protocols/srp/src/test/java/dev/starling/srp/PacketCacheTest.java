@@ -29,7 +29,7 @@ final class PacketCacheTest {
             SrpContext.cache(SrpConfig.DEFAULT.limits().cacheBytes(16_000));
 
     static Bytes id(String name) {
-        return Bytes.wrap(Hashes.sha256(Bytes.utf8(name).shared()));
+        return Bytes.wrap(Hashes.sha256(Bytes.utf8(name).backingArray()));
     }
 
     private static SrpPacket.Builder packet(String name) {

@@ -48,7 +48,7 @@ final class Puppet {
         this(
                 lan,
                 number,
-                Bytes.wrap(Hashes.sha256(Bytes.utf8("puppet " + number).shared())));
+                Bytes.wrap(Hashes.sha256(Bytes.utf8("puppet " + number).backingArray())));
     }
 
     /** Somebody who may be elsewhere as well. */
@@ -215,7 +215,7 @@ final class Puppet {
 
     static SrpPacket publish(ClusterKeys keys, String text, Bytes previousId) {
         byte[] sealed =
-                JoinedGroups.cipher(keys).seal(Bytes.utf8(text).shared(), new SplittableRandom(text.hashCode()));
+                JoinedGroups.cipher(keys).seal(Bytes.utf8(text).backingArray(), new SplittableRandom(text.hashCode()));
         return Fragments.split(
                         SrpPacket.of(SrpType.PUBLISH)
                                 .clusterId(keys.clusterId())

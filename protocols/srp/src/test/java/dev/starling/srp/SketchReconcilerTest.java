@@ -112,7 +112,7 @@ class SketchReconcilerTest {
                 .sorted()
                 .toList();
         Bytes outer = Bytes.wrap(
-                Hashes.sha1(Bytes.utf8(ids.get(0).hex() + ids.get(2).hex()).shared()));
+                Hashes.sha1(Bytes.utf8(ids.get(0).hex() + ids.get(2).hex()).backingArray()));
         assertThat(CacheSummary.missingFrom(ids, outer)).containsExactly(ids.get(1));
         assertThat(CacheSummary.missingFrom(ids.subList(0, 2), outer)).isNull();
     }

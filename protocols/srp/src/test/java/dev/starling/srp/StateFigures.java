@@ -181,6 +181,6 @@ final class StateFigures {
     }
 
     static Bytes id(int number) {
-        return Bytes.wrap(Hashes.sha256(Bytes.utf8(Integer.toString(number)).shared()));
+        return Bytes.wrap(Hashes.sha256(Bytes.utf8(Integer.toString(number)).backingArray()));
     }
 }

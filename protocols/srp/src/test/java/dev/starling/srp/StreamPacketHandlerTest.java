@@ -49,7 +49,7 @@ class StreamPacketHandlerTest {
     /** A stream of the test group in fragments or whole, as a peer would send it. */
     private static List<SrpPacket> packets(Puppet from, Bytes to, String text) {
         byte[] sealed =
-                JoinedGroups.cipher(Lan.KEYS).seal(Bytes.utf8(text).shared(), new SplittableRandom(text.length()));
+                JoinedGroups.cipher(Lan.KEYS).seal(Bytes.utf8(text).backingArray(), new SplittableRandom(text.length()));
         SrpPacket template = SrpPacket.of(SrpType.STREAM)
                 .clusterId(Lan.KEYS.clusterId())
                 .subclusterId(Lan.KEYS.subclusterId())
@@ -114,7 +114,7 @@ class StreamPacketHandlerTest {
         Puppet reference = new Puppet(lan, 1);
         reference.starling = false;
         reference.meet(node);
-        byte[] sealed = Bytes.utf8("to all of you").shared();
+        byte[] sealed = Bytes.utf8("to all of you").backingArray();
         for (int member = 1; member <= 9; member++) {
             sealed = JoinedGroups.cipher(Lan.KEYS).seal(sealed, new SplittableRandom(member));
             SrpPacket template = SrpPacket.of(SrpType.STREAM)

@@ -51,10 +51,10 @@ class StrictGroupTest {
     /** As a member can, who has the group's key. */
     private static Bytes resealed(Bytes sealed, Consumer<byte[]> change, boolean newNonce) {
         Bytes purpose = Bytes.concat(Bytes.utf8("starling srp letter"), KEYS.clusterId(), KEYS.subclusterId());
-        SecretBox box = new SecretBox(Hashes.hkdfSha256(KEYS.sharedKey().shared(), purpose.shared(), 32));
-        byte[] plain = Objects.requireNonNull(box.open(sealed.shared()));
+        SecretBox box = new SecretBox(Hashes.hkdfSha256(KEYS.sharedKey().backingArray(), purpose.backingArray(), 32));
+        byte[] plain = Objects.requireNonNull(box.open(sealed.backingArray()));
         change.accept(plain);
-        byte[] nonce = Arrays.copyOf(sealed.shared(), SecretBox.NONCE_BYTES);
+        byte[] nonce = Arrays.copyOf(sealed.backingArray(), SecretBox.NONCE_BYTES);
         nonce[0] = (byte) (nonce[0] + (newNonce ? 1 : 0));
         return Bytes.wrap(box.seal(nonce, plain));
     }

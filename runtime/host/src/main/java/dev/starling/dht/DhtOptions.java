@@ -135,22 +135,4 @@ public final class DhtOptions {
     KadConfig config() {
         return config;
     }
-
-    /** @deprecated Use {@link #publicIpfs}. */
-    @Deprecated
-    public static DhtOptions open() {
-        return publicIpfs();
-    }
-
-    /** @deprecated Use {@link #anyLocalDht}. */
-    @Deprecated
-    public static DhtOptions nearby() {
-        return anyLocalDht();
-    }
-
-    /** @deprecated Use {@link #forProtocolPrefix}. */
-    @Deprecated
-    public static DhtOptions of(String prefix) {
-        return forProtocolPrefix(prefix);
-    }
 }

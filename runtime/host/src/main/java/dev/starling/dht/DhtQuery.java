@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the type of the result
  */
-public class DhtQuery<T> {
+public final class DhtQuery<T> {
     private final Pending<T> result;
     private final Runnable onCancel;
     private final List<KadNews> past = new ArrayList<>();

@@ -527,8 +527,7 @@ final class DhtService implements HostProtocol, UnreachableNodes.Listener {
     <T> DhtQuery<T> begin(LongFunction<KadWish> command, Consumer<KadNews> listener, Function<KadNews.Done, T> result) {
         Pending<T> pending = host.pending();
         long[] number = {-1};
-        @SuppressWarnings("deprecation") // The deprecated methods of Dht return the subclass.
-        DhtQuery<T> query = new Quest<>(pending, () -> host.eventLoop().execute(() -> queries.cancel(number[0])));
+        DhtQuery<T> query = new DhtQuery<>(pending, () -> host.eventLoop().execute(() -> queries.cancel(number[0])));
         if (leaving) {
             // The event loop of a closed peer runs no more tasks.
             pending.fail(new PeerException(

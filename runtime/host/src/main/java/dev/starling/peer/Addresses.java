@@ -216,28 +216,4 @@ public final class Addresses {
                 .orElseThrow(
                         () -> new IllegalArgumentException("it has a host name, but an IP address is required here"));
     }
-
-    /** @deprecated Use {@link #parseUdp}. */
-    @Deprecated
-    public static Endpoint udp(String address) {
-        return parseUdp(address);
-    }
-
-    /** @deprecated Use {@link #parseLibp2p}. */
-    @Deprecated
-    public static Multiaddr stream(String address) {
-        return parseLibp2p(address);
-    }
-
-    /** @deprecated Use {@link #commonPeerId}. */
-    @Deprecated
-    public static Optional<PeerId> common(List<Multiaddr> addresses) {
-        return commonPeerId(addresses);
-    }
-
-    /** @deprecated Use {@link #filterDialable}. */
-    @Deprecated
-    public static List<Multiaddr> places(List<Multiaddr> addresses) {
-        return filterDialable(addresses);
-    }
 }

@@ -168,34 +168,4 @@ public final class CausalOrder implements Consumer<Message> {
     public long outOfOrderCount() {
         return overtaken;
     }
-
-    /** @deprecated Use {@link #markDelivered}. */
-    @Deprecated
-    public void assume(Bytes packetId) {
-        markDelivered(packetId);
-    }
-
-    /** @deprecated Use {@link #deliverWithoutPredecessor}. */
-    @Deprecated
-    public void release(Bytes packetId) {
-        deliverWithoutPredecessor(packetId);
-    }
-
-    /** @deprecated Use {@link #isBuffered}. */
-    @Deprecated
-    public boolean waits(Bytes packetId) {
-        return isBuffered(packetId);
-    }
-
-    /** @deprecated Use {@link #bufferedCount}. */
-    @Deprecated
-    public int waiting() {
-        return bufferedCount();
-    }
-
-    /** @deprecated Use {@link #outOfOrderCount}. */
-    @Deprecated
-    public long overtaken() {
-        return outOfOrderCount();
-    }
 }

@@ -43,12 +43,6 @@ public interface Connection {
      * relay without limits.
      */
     default Optional<RelayLimit> relayLimit() {
-        return limit();
-    }
-
-    /** @deprecated Use {@link #relayLimit}. */
-    @Deprecated
-    default Optional<RelayLimit> limit() {
         return Optional.empty();
     }
 
@@ -117,13 +111,7 @@ public interface Connection {
     }
 
     /** Returns the number of streams that are in use on this connection. */
-    default int streamCount() {
-        return streams();
-    }
-
-    /** @deprecated Use {@link #streamCount}. */
-    @Deprecated
-    int streams();
+    int streamCount();
 
     /** Returns true until either side starts to close this connection or it fails. */
     boolean isOpen();

@@ -37,13 +37,7 @@ public interface Peer extends AutoCloseable {
      * Returns this peer's SRP id, which is the 32-byte SHA-256 hash of its public key. For libp2p, use
      * {@link #peerId()}.
      */
-    default Bytes srpId() {
-        return id();
-    }
-
-    /** @deprecated Use {@link #srpId}. */
-    @Deprecated
-    Bytes id();
+    Bytes srpId();
 
     /**
      * Returns the {@linkplain PeerOptions#label(String) label} from the options, or by default the first eight
@@ -56,13 +50,7 @@ public interface Peer extends AutoCloseable {
      *
      * @throws PeerException with {@code UNSUPPORTED} if the peer was opened without the Stream Relay Protocol
      */
-    default Endpoint srpEndpoint() {
-        return localEndpoint();
-    }
-
-    /** @deprecated Use {@link #srpEndpoint}. */
-    @Deprecated
-    Endpoint localEndpoint();
+    Endpoint srpEndpoint();
 
     /**
      * The result of SRP's NAT detection. Instances are immutable and thread-safe.
@@ -76,24 +64,12 @@ public interface Peer extends AutoCloseable {
      * Returns a result that completes when SRP has detected the NAT type, after which the peer can join groups and
      * publish. It fails with {@code CLOSED} if the peer is closed first. For libp2p, use {@link #awaitReachable}.
      */
-    default Pending<Reachability> natDetection() {
-        return ready();
-    }
-
-    /** @deprecated Use {@link #natDetection}. */
-    @Deprecated
-    Pending<Reachability> ready();
+    Pending<Reachability> natDetection();
 
     /**
      * Adds an SRP bootstrap peer at run time, without blocking. This peer pings it and links with it if it responds.
      */
-    default void addSrpBootstrap(Endpoint endpoint) {
-        introduce(endpoint);
-    }
-
-    /** @deprecated Use {@link #addSrpBootstrap}. */
-    @Deprecated
-    void introduce(Endpoint endpoint);
+    void addSrpBootstrap(Endpoint endpoint);
 
     /**
      * Joins a group that has no secret, so anyone who knows or guesses its name can read and write its messages. It has
@@ -111,13 +87,7 @@ public interface Peer extends AutoCloseable {
      * @throws IllegalArgumentException if the secret is empty
      */
     default PeerGroup joinGroup(String name, String secret) {
-        return cluster(name, secret);
-    }
-
-    /** @deprecated Use {@link #joinGroup(String, String)}. */
-    @Deprecated
-    default Cluster cluster(String name, String secret) {
-        return cluster(ClusterKeys.derive(name, secret));
+        return joinGroup(ClusterKeys.derive(name, secret));
     }
 
     /**
@@ -126,25 +96,13 @@ public interface Peer extends AutoCloseable {
      * @throws PeerException with {@code UNSUPPORTED} if the peer was opened without SRP, {@code CLOSED} if it is
      *     closed, or {@code BUSY} if its command queue is full
      */
-    default PeerGroup joinGroup(ClusterKeys keys) {
-        return cluster(keys);
-    }
-
-    /** @deprecated Use {@link #joinGroup(ClusterKeys)}. */
-    @Deprecated
-    Cluster cluster(ClusterKeys keys);
+    PeerGroup joinGroup(ClusterKeys keys);
 
     /**
      * Subscribes to the messages of all joined groups. The handler runs on its own thread, one message at a time, and
      * may block.
      */
-    default Subscription onGroupMessage(Consumer<Message> handler) {
-        return onPacket(handler);
-    }
-
-    /** @deprecated Use {@link #onGroupMessage}. */
-    @Deprecated
-    Subscription onPacket(Consumer<Message> handler);
+    Subscription onGroupMessage(Consumer<Message> handler);
 
     /**
      * A request for {@link Peer#publish(Publish)}. Instances are thread-safe as long as the array is not modified.
@@ -236,13 +194,7 @@ public interface Peer extends AutoCloseable {
      * Dials a new connection even if one to the same peer exists. Otherwise it blocks and fails like
      * {@link #connect(List, Duration)}.
      */
-    default Connection dialNewConnection(List<Multiaddr> addresses, Duration timeout) {
-        return connectAnew(addresses, timeout);
-    }
-
-    /** @deprecated Use {@link #dialNewConnection}. */
-    @Deprecated
-    Connection connectAnew(List<Multiaddr> addresses, Duration timeout);
+    Connection dialNewConnection(List<Multiaddr> addresses, Duration timeout);
 
     /**
      * Connects to an address if necessary and opens a stream for the first of the protocols that the remote peer
@@ -361,13 +313,7 @@ public interface Peer extends AutoCloseable {
      * @param peerId the remote peer's 32-byte SRP id
      * @throws PeerException with {@code TIMEOUT} if the event loop does not respond within 5 seconds
      */
-    default Optional<PeerStatus.Link> srpLink(Bytes peerId) {
-        return link(peerId);
-    }
-
-    /** @deprecated Use {@link #srpLink}. */
-    @Deprecated
-    Optional<PeerStatus.Link> link(Bytes peerId);
+    Optional<PeerStatus.Link> srpLink(Bytes peerId);
 
     /**
      * Blocks until this peer has SRP links to at least {@code count} peers, including bootstrap nodes. libp2p
@@ -375,13 +321,7 @@ public interface Peer extends AutoCloseable {
      *
      * @return false if the timeout elapses first
      */
-    default boolean awaitSrpLinks(int count, Duration timeout) {
-        return awaitLinks(count, timeout);
-    }
-
-    /** @deprecated Use {@link #awaitSrpLinks}. */
-    @Deprecated
-    boolean awaitLinks(int count, Duration timeout);
+    boolean awaitSrpLinks(int count, Duration timeout);
 
     /**
      * Shuts this peer down gracefully: refuses new streams for its handlers, blocks until the work in progress has finished or

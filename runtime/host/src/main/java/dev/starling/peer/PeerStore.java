@@ -34,12 +34,6 @@ public interface PeerStore extends AutoCloseable {
      * block.
      */
     default Bytes loadPeerBook() {
-        return book();
-    }
-
-    /** @deprecated Use {@link #loadPeerBook}. */
-    @Deprecated
-    default Bytes book() {
         return Bytes.EMPTY;
     }
 
@@ -49,22 +43,10 @@ public interface PeerStore extends AutoCloseable {
      *
      * @param reason a human-readable description of the problem
      */
-    default void reportCorruptPeerBook(String reason) {
-        bookUnusable(reason);
-    }
-
-    /** @deprecated Use {@link #reportCorruptPeerBook}. */
-    @Deprecated
-    default void bookUnusable(String reason) {}
+    default void reportCorruptPeerBook(String reason) {}
 
     /** Replaces the stored snapshot of known libp2p peers. A store that does not support snapshots ignores the call. */
-    default void savePeerBook(Bytes snapshot) {
-        book(snapshot);
-    }
-
-    /** @deprecated Use {@link #savePeerBook}. */
-    @Deprecated
-    default void book(Bytes snapshot) {}
+    default void savePeerBook(Bytes snapshot) {}
 
     /**
      * Returns the storage area with the given name, which is the same object each time. The first call for a name may
@@ -74,26 +56,14 @@ public interface PeerStore extends AutoCloseable {
      * @throws IllegalArgumentException if the name is invalid
      */
     default ProtocolStore protocolStore(String name) {
-        return shelf(name);
-    }
-
-    /** @deprecated Use {@link #protocolStore}. */
-    @Deprecated
-    default Shelf shelf(String name) {
-        return Shelf.inMemory();
+        return ProtocolStore.inMemory();
     }
 
     /**
      * Releases the {@link ProtocolStore} with the given name. Its pending writes are still completed, and an empty one leaves
      * no trace in storage. A later call of {@link #protocolStore} may return a new object.
      */
-    default void releaseProtocolStore(String name) {
-        putAway(name);
-    }
-
-    /** @deprecated Use {@link #releaseProtocolStore}. */
-    @Deprecated
-    default void putAway(String name) {}
+    default void releaseProtocolStore(String name) {}
 
     /**
      * Calls {@code callback} with true once all earlier writes are durable, or with false if they could not be made

@@ -44,9 +44,8 @@ public interface ProtocolStore {
     void writeBlob(Bytes content);
 
     /** Returns a new in-memory implementation, for peers without a persistent store. */
-    @SuppressWarnings("deprecation") // One implementation serves both interfaces.
     static ProtocolStore inMemory() {
-        return Shelf.inMemory();
+        return new MemoryProtocolStore();
     }
 
     /**

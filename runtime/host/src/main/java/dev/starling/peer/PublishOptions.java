@@ -51,10 +51,4 @@ public record PublishOptions(Optional<String> event, Optional<Bytes> after, Dura
     public PublishOptions confirm(boolean value) {
         return new PublishOptions(event, after, ttl, value);
     }
-
-    /** @deprecated Use {@link #withoutEventAndSignature}. */
-    @Deprecated
-    public PublishOptions bare() {
-        return withoutEventAndSignature();
-    }
 }

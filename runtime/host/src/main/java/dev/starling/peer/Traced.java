@@ -187,10 +187,4 @@ public final class Traced implements Span {
             }
         }
     }
-
-    /** @deprecated Use {@link #attribute}. */
-    @Deprecated
-    public Traced with(String key, String value) {
-        return attribute(key, value);
-    }
 }

@@ -40,13 +40,7 @@ public interface World extends AutoCloseable {
      * Returns a new driver for raw byte streams, without a peer. It is meant for protocols with their own handshake,
      * such as Gnutella. The caller should close it; otherwise it is closed with the world.
      */
-    default LinkDriver newLinkDriver() {
-        return links();
-    }
-
-    /** @deprecated Use {@link #newLinkDriver}. */
-    @Deprecated
-    LinkDriver links();
+    LinkDriver newLinkDriver();
 
     /**
      * Returns a new driver for datagram state machines, without a peer. It is meant for custom UDP protocols. The
@@ -55,12 +49,6 @@ public interface World extends AutoCloseable {
      * @throws PeerException with {@code UNSUPPORTED} if this world does not support datagrams
      */
     default DatagramDriver newDatagramDriver() {
-        return datagrams();
-    }
-
-    /** @deprecated Use {@link #newDatagramDriver}. */
-    @Deprecated
-    default DatagramDriver datagrams() {
         throw unsupported("datagrams");
     }
 

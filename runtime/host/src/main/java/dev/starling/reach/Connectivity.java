@@ -25,8 +25,7 @@ public final class Connectivity {
     public static void install(PeerOptions options) {
         options.builtInProtocols(() -> {
             ObservedAddresses observed = new ObservedAddresses();
-            @SuppressWarnings("deprecation") // Released programs may look the protocol up by this subclass.
-            PathTracker paths = new Paths();
+            PathTracker paths = new PathTracker();
             NatDiagnostics diagnostics = new NatDiagnostics(observed);
             RelayAssistedPunch assistedPunch = new RelayAssistedPunch(paths);
             RelayClient relays = new RelayClient(assistedPunch, options.reservesRelays());

@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Records how each direct connection was established, and why hole punching has failed. */
-class PathTracker implements HostProtocol {
+final class PathTracker implements HostProtocol {
     private final Map<PeerId, PathKind> direct = new ConcurrentHashMap<>();
     private final Map<PeerId, String> obstacles = new ConcurrentHashMap<>();
     /** The hole punches in progress. This and the following set are confined to the host's event loop. */

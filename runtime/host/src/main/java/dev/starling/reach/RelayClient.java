@@ -18,7 +18,6 @@ import dev.starling.peer.protocol.CircuitQuota;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.peer.protocol.Ration;
 import dev.starling.peer.protocol.StreamLink;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.protocol.StreamUse;
@@ -138,8 +137,7 @@ public final class RelayClient implements HostProtocol, Transport {
         RelayStatus answer =
                 reservationsByRelay.containsKey(over.remote()) ? RelayStatus.OK : RelayStatus.PERMISSION_DENIED;
         Multiaddr by = circuit(over);
-        @SuppressWarnings("deprecation") // Released programs may cast a relay limit to this subclass.
-        CircuitQuota quota = new Ration(over.loop(), host().pending());
+        CircuitQuota quota = new CircuitQuota(over.loop(), host().pending());
         return new StreamUse<>(
                 new CircuitHandshake(
                         RelayTalk.answering(RelayCodec.STOP, answer),
@@ -435,8 +433,7 @@ public final class RelayClient implements HostProtocol, Transport {
         }
 
         private void call(HostConnection relay) {
-            @SuppressWarnings("deprecation") // Released programs may cast a relay limit to this subclass.
-            CircuitQuota quota = new Ration(relay.loop(), host().pending());
+            CircuitQuota quota = new CircuitQuota(relay.loop(), host().pending());
             RelayTalk talk =
                     RelayTalk.calling(RelayCodec.HOP, RelayMessage.connect(wanted, CircuitLimit.NONE, List.of()));
             StreamLink<RelayMessage> link = new StreamLink<>(

@@ -136,22 +136,4 @@ public final class Gossip implements AutoCloseable {
     public boolean closeAndConfirm(Duration timeout) {
         return host.closeAndConfirm(timeout);
     }
-
-    /** @deprecated Use {@link #dialPrivateAddresses}. */
-    @Deprecated
-    public void nearby(boolean value) {
-        dialPrivateAddresses(value);
-    }
-
-    /** @deprecated Use {@link #explicitPeer}. */
-    @Deprecated
-    public void explicit(PeerId peer, boolean wanted) {
-        explicitPeer(peer, wanted);
-    }
-
-    /** @deprecated Use {@link #applicationScore}. */
-    @Deprecated
-    public void rate(PeerId peer, double score) {
-        applicationScore(peer, score);
-    }
 }

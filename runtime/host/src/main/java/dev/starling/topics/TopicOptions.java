@@ -81,10 +81,4 @@ public final class TopicOptions {
     Function<? super TopicMessage, Verdict> validator() {
         return validator;
     }
-
-    /** @deprecated Use {@link #messageIds}. */
-    @Deprecated
-    public TopicOptions ids(MessageIds value) {
-        return messageIds(value);
-    }
 }

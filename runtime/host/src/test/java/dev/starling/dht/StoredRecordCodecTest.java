@@ -9,7 +9,7 @@ import dev.starling.kad.Left;
 import dev.starling.kad.wire.KadCodec;
 import dev.starling.kad.wire.KadMessage;
 import dev.starling.kad.wire.KadRecord;
-import dev.starling.peer.Shelf;
+import dev.starling.peer.ProtocolStore;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -36,7 +36,7 @@ final class StoredRecordCodecTest {
     }
 
     private static List<Bytes> shelved(Left... all) {
-        Shelf shelf = Shelf.inMemory();
+        ProtocolStore shelf = ProtocolStore.inMemory();
         for (Left left : all) {
             StoredRecordCodec.write(left).forEach(shelf::add);
         }

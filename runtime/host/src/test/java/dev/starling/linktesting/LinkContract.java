@@ -360,7 +360,7 @@ public abstract class LinkContract extends LinkGround {
         AtomicBoolean elsewhere = new AtomicBoolean();
         Recorder never = recorder();
         from.dial(address, never.acceptor(), (code, reason) -> {
-            elsewhere.set(!from.home().inLoop());
+            elsewhere.set(!from.hostLoop().inLoop());
             assertThat(reason).contains(address.toString());
             failure.set(code);
         });
@@ -377,7 +377,7 @@ public abstract class LinkContract extends LinkGround {
         AtomicBoolean called = new AtomicBoolean();
         Listening listening =
                 to.listen(anyPort(to), link -> new Recorder().counting().accepted(link));
-        on(from.home(), () -> {
+        on(from.hostLoop(), () -> {
             Dialing dialing = from.dial(
                     listening.addresses().getFirst(),
                     link -> {

@@ -19,7 +19,7 @@ public abstract class LoopContract extends LinkGround {
 
     @Test
     void tasks_run_in_the_order_in_which_they_were_handed_in() {
-        LinkLoop loop = driver().home();
+        LinkLoop loop = driver().hostLoop();
         ConcurrentLinkedQueue<Integer> order = new ConcurrentLinkedQueue<>();
         for (int i = 0; i < 1000; i++) {
             int number = i;
@@ -32,7 +32,7 @@ public abstract class LoopContract extends LinkGround {
 
     @Test
     void a_task_of_a_task_runs_after_it() {
-        LinkLoop loop = driver().home();
+        LinkLoop loop = driver().hostLoop();
         List<String> order = new ArrayList<>();
         AtomicBoolean done = new AtomicBoolean();
         loop.execute(() -> {
@@ -48,7 +48,7 @@ public abstract class LoopContract extends LinkGround {
 
     @Test
     void a_loop_knows_whether_it_is_the_caller() {
-        LinkLoop loop = driver().home();
+        LinkLoop loop = driver().hostLoop();
         AtomicBoolean inside = new AtomicBoolean();
         assertThat(loop.inLoop()).isFalse();
         on(loop, () -> inside.set(loop.inLoop()));
@@ -57,7 +57,7 @@ public abstract class LoopContract extends LinkGround {
 
     @Test
     void a_timer_comes_when_it_is_due_and_not_before() {
-        LinkLoop loop = driver().home();
+        LinkLoop loop = driver().hostLoop();
         AtomicReference<Long> lateNs = new AtomicReference<>(Long.MIN_VALUE);
         on(loop, () -> {
             long dueNs = loop.nowNs() + 3 * MS;
@@ -69,7 +69,7 @@ public abstract class LoopContract extends LinkGround {
 
     @Test
     void timers_come_in_the_order_of_their_moments() {
-        LinkLoop loop = driver().home();
+        LinkLoop loop = driver().hostLoop();
         ConcurrentLinkedQueue<Integer> order = new ConcurrentLinkedQueue<>();
         on(loop, () -> {
             // Far enough apart that none is past before all are set, on a machine that is busy, too.
@@ -84,7 +84,7 @@ public abstract class LoopContract extends LinkGround {
 
     @Test
     void a_moment_in_the_past_is_due_at_once_but_not_inside_the_call() {
-        LinkLoop loop = driver().home();
+        LinkLoop loop = driver().hostLoop();
         AtomicInteger fired = new AtomicInteger();
         AtomicInteger insideCall = new AtomicInteger(-1);
         on(loop, () -> {
@@ -101,7 +101,7 @@ public abstract class LoopContract extends LinkGround {
 
     @Test
     void a_moment_replaces_the_one_before() {
-        LinkLoop loop = driver().home();
+        LinkLoop loop = driver().hostLoop();
         ConcurrentLinkedQueue<String> order = new ConcurrentLinkedQueue<>();
         on(loop, () -> {
             long nowNs = loop.nowNs();
@@ -124,7 +124,7 @@ public abstract class LoopContract extends LinkGround {
 
     @Test
     void a_timer_can_be_set_again_by_its_own_task() {
-        LinkLoop loop = driver().home();
+        LinkLoop loop = driver().hostLoop();
         AtomicInteger fired = new AtomicInteger();
         AtomicReference<LinkLoop.Timer> timer = new AtomicReference<>();
         on(loop, () -> {
@@ -141,7 +141,7 @@ public abstract class LoopContract extends LinkGround {
     @Test
     void tasks_after_the_end_of_the_driver_harm_nobody() {
         var driver = driver();
-        LinkLoop loop = driver.home();
+        LinkLoop loop = driver.hostLoop();
         on(loop, () -> {});
         driver.close();
         loop.execute(() -> {});

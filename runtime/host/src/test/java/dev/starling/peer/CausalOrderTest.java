@@ -41,12 +41,12 @@ class CausalOrderTest {
         order.accept(message("d", "c"));
         order.accept(message("e", "b"));
         assertThat(read).isEmpty();
-        assertThat(order.waiting()).isEqualTo(3);
+        assertThat(order.bufferedCount()).isEqualTo(3);
         order.accept(message("x", ""));
         assertThat(read).containsExactly("x");
         order.accept(message("b", ""));
         assertThat(read).containsExactly("x", "b", "c", "e", "d");
-        assertThat(order.waiting()).isZero();
+        assertThat(order.bufferedCount()).isZero();
     }
 
     @Test
@@ -67,8 +67,8 @@ class CausalOrderTest {
         order.accept(message("c", "b"));
         order.accept(message("z", "lost too"));
         assertThat(read).containsExactly("b", "c");
-        assertThat(order.overtaken()).isEqualTo(1);
-        assertThat(order.waiting()).isEqualTo(1);
+        assertThat(order.outOfOrderCount()).isEqualTo(1);
+        assertThat(order.bufferedCount()).isEqualTo(1);
         order.accept(message("lost", ""));
         assertThat(read).containsExactly("b", "c", "lost");
     }
@@ -113,6 +113,6 @@ class CausalOrderTest {
                 100);
         messages.forEach(order);
         assertThat(seen).hasSize(40);
-        assertThat(order.overtaken()).isZero();
+        assertThat(order.outOfOrderCount()).isZero();
     }
 }

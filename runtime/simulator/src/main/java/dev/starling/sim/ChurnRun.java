@@ -96,10 +96,4 @@ public final class ChurnRun {
     public void stop() {
         stopped = true;
     }
-
-    /** @deprecated Use {@link #onlinePeers}. */
-    @Deprecated
-    public List<Peer> present() {
-        return onlinePeers();
-    }
 }

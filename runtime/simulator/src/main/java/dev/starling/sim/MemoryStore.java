@@ -3,7 +3,6 @@ package dev.starling.sim;
 import dev.starling.core.Bytes;
 import dev.starling.peer.PeerStore;
 import dev.starling.peer.ProtocolStore;
-import dev.starling.peer.Shelf;
 import dev.starling.srp.SrpPacket;
 import dev.starling.srp.SrpState;
 import java.util.LinkedHashMap;
@@ -48,21 +47,18 @@ public final class MemoryStore implements PeerStore {
         clock = joins;
     }
 
-    @Deprecated
-    @Override
-    public Bytes book() {
+        @Override
+    public Bytes loadPeerBook() {
         return book;
     }
 
-    @Deprecated
-    @Override
-    public void book(Bytes snapshot) {
+        @Override
+    public void savePeerBook(Bytes snapshot) {
         book = snapshot;
     }
 
-    @Deprecated
-    @Override
-    public void bookUnusable(String reason) {
+        @Override
+    public void reportCorruptPeerBook(String reason) {
         bookProblem = reason;
         book = Bytes.EMPTY;
     }
@@ -74,15 +70,13 @@ public final class MemoryStore implements PeerStore {
         return bookProblem;
     }
 
-    @Deprecated
-    @Override
-    public Shelf shelf(String name) {
-        return (Shelf) protocolStores.computeIfAbsent(name, key -> Shelf.inMemory());
+        @Override
+    public ProtocolStore protocolStore(String name) {
+        return protocolStores.computeIfAbsent(name, key -> ProtocolStore.inMemory());
     }
 
-    @Deprecated
-    @Override
-    public void putAway(String name) {
+        @Override
+    public void releaseProtocolStore(String name) {
         protocolStores.computeIfPresent(
                 name,
                 (key, shelf) -> shelf.readBlob().isEmpty() && shelf.records().isEmpty() ? null : shelf);
@@ -96,10 +90,4 @@ public final class MemoryStore implements PeerStore {
     /** Does nothing, so that the next run can load the stored state. */
     @Override
     public void close() {}
-
-    /** @deprecated Use {@link #peerBookError}. */
-    @Deprecated
-    public String bookProblem() {
-        return peerBookError();
-    }
 }

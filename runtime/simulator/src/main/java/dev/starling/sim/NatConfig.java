@@ -106,18 +106,6 @@ public record NatConfig(
         public Doors leaseMax(Duration value) {
             return new Doors(manner, pcp, value);
         }
-
-        /** @deprecated Use {@link #responseMode}. */
-        @Deprecated
-        public Doors manner(Manner value) {
-            return responseMode(value);
-        }
-
-        /** @deprecated Use {@link #leaseMax}. */
-        @Deprecated
-        public Doors leaseMost(Duration value) {
-            return leaseMax(value);
-        }
     }
 
     /** The mapping behaviour, which determines the flows of an internal endpoint that share an external port. */
@@ -381,29 +369,5 @@ public record NatConfig(
     NatConfig forTcp() {
         return with(translate, mapping, overload, filtering, allocation, false)
                 .with(pool, TCP_LIVES, limits, hairpin, hairpinFilters, inboundCollision);
-    }
-
-    /** @deprecated Use {@link #portMapping}. */
-    @Deprecated
-    public NatConfig doors(@Nullable Doors value) {
-        return portMapping(value);
-    }
-
-    /** @deprecated Use {@link #portOverloading}. */
-    @Deprecated
-    public NatConfig overload(boolean value) {
-        return portOverloading(value);
-    }
-
-    /** @deprecated Use {@link #flowTimeouts}. */
-    @Deprecated
-    public NatConfig lives(Lives value) {
-        return flowTimeouts(value);
-    }
-
-    /** @deprecated Use {@link #withoutTranslation}. */
-    @Deprecated
-    public NatConfig firewall() {
-        return withoutTranslation();
     }
 }

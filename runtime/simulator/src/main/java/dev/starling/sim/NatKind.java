@@ -111,16 +111,4 @@ public enum NatKind {
             case OPEN, FULL, ARC, PRC, PRCH, PRCR, CGNEIM, FW, PRC_PRC, BLOCKED -> false;
         };
     }
-
-    /** @deprecated Use {@link #label}. */
-    @Deprecated
-    public String word() {
-        return label();
-    }
-
-    /** @deprecated Use {@link #isSymmetric}. */
-    @Deprecated
-    public boolean hard() {
-        return isSymmetric();
-    }
 }

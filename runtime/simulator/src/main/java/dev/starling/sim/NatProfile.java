@@ -122,16 +122,4 @@ public record NatProfile(String name, List<Share> shares) {
         }
         return shares.getLast().kind();
     }
-
-    /** @deprecated Use {@link #withSymmetricFraction}. */
-    @Deprecated
-    public static NatProfile hardShare(double hardShare) {
-        return withSymmetricFraction(hardShare);
-    }
-
-    /** @deprecated Use {@link #withFraction}. */
-    @Deprecated
-    public static NatProfile share(double share, NatKind kind) {
-        return withFraction(share, kind);
-    }
 }

@@ -105,12 +105,6 @@ public interface Rule {
      * @throws IllegalArgumentException if {@code share} is not between 0 and 1
      */
     default Rule forFraction(double share) {
-        return forShare(share);
-    }
-
-    /** @deprecated Use {@link #forFraction}. */
-    @Deprecated
-    default Rule forShare(double share) {
         if (!(share >= 0 && share <= 1)) {
             throw new IllegalArgumentException("a fraction must be between 0 and 1, not " + share);
         }
@@ -152,11 +146,5 @@ public interface Rule {
     /** Returns a rule that drops everything from one site to another, but not in the opposite direction. */
     static Rule dropOneWay(int fromSite, int toSite) {
         return always(Verdict.DROP).onPath(fromSite, toSite);
-    }
-
-    /** @deprecated Use {@link #dropOneWay}. */
-    @Deprecated
-    static Rule oneWay(int fromSite, int toSite) {
-        return dropOneWay(fromSite, toSite);
     }
 }

@@ -119,22 +119,4 @@ public final class SimNames {
     private static String key(String name) {
         return name.toLowerCase(Locale.ROOT);
     }
-
-    /** @deprecated Use {@link #txtRecords}. */
-    @Deprecated
-    public SimNames text(String name, String... records) {
-        return txtRecords(name, records);
-    }
-
-    /** @deprecated Use {@link #dropQueries}. */
-    @Deprecated
-    public SimNames silent(String name) {
-        return dropQueries(name);
-    }
-
-    /** @deprecated Use {@link #queryCount}. */
-    @Deprecated
-    public long asked() {
-        return queryCount();
-    }
 }

@@ -176,7 +176,7 @@ public final class SimulatedWorld implements World {
 
     /**
      * Draws the NAT type of each peer that is opened from now on from a profile.
-     * {@linkplain PeerOptions#indexed Bootstrap nodes} get public addresses.
+     * {@linkplain PeerOptions#srpBootstrapNode Bootstrap nodes} get public addresses.
      */
     public SimulatedWorld nat(NatProfile profile) {
         placement.drawNatsFrom(profile);
@@ -205,7 +205,7 @@ public final class SimulatedWorld implements World {
 
     /**
      * Sets a function that chooses the NAT type of each peer that is opened from now on. Its argument is the peer's
-     * number, counted from 0 over all peers that are not {@linkplain PeerOptions#indexed bootstrap nodes}.
+     * number, counted from 0 over all peers that are not {@linkplain PeerOptions#srpBootstrapNode bootstrap nodes}.
      */
     public SimulatedWorld natFor(IntFunction<NatKind> kindOfPeer) {
         placement.chooseNatsWith(kindOfPeer);
@@ -310,16 +310,14 @@ public final class SimulatedWorld implements World {
     }
 
     /** Returns a driver for raw byte streams on the calling program's host, or else on a new public host. */
-    @Deprecated
-    @Override
-    public LinkDriver links() {
+        @Override
+    public LinkDriver newLinkDriver() {
         return placement.newDriver().node().links();
     }
 
     /** Returns a driver for datagram machines on the calling program's host, or else on a new public host. */
-    @Deprecated
-    @Override
-    public DatagramDriver datagrams() {
+        @Override
+    public DatagramDriver newDatagramDriver() {
         return placement.newDriver();
     }
 
@@ -577,47 +575,5 @@ public final class SimulatedWorld implements World {
         }
         placement.resumeAll();
         peers.closeAll();
-    }
-
-    /** @deprecated Use {@link #dns}. */
-    @Deprecated
-    public SimNames names() {
-        return dns();
-    }
-
-    /** @deprecated Use {@link #natPortMapping}. */
-    @Deprecated
-    public SimulatedWorld natDoors(NatConfig.@Nullable Doors value) {
-        return natPortMapping(value);
-    }
-
-    /** @deprecated Use {@link #nextAllowedTcpPorts}. */
-    @Deprecated
-    public SimulatedWorld nextLetsOutTcp(Set<Integer> ports) {
-        return nextAllowedTcpPorts(ports);
-    }
-
-    /** @deprecated Use {@link #nextBehindCarrier}. */
-    @Deprecated
-    public SimulatedWorld nextBehind(Carrier shared) {
-        return nextBehindCarrier(shared);
-    }
-
-    /** @deprecated Use {@link #nextInSameLan}. */
-    @Deprecated
-    public SimulatedWorld nextBeside(Peer peer) {
-        return nextInSameLan(peer);
-    }
-
-    /** @deprecated Use {@link #eventCount}. */
-    @Deprecated
-    public long events() {
-        return eventCount();
-    }
-
-    /** @deprecated Use {@link #sitesPerSubnet}. */
-    @Deprecated
-    public SimulatedWorld homesPerNetwork(int count) {
-        return sitesPerSubnet(count);
     }
 }

@@ -560,35 +560,4 @@ public final class Simulator {
             context.switchThread(previous);
         }
     }
-
-    /** @deprecated Use {@link #queuedEvents}. */
-    @Deprecated
-    public int pending() {
-        return queuedEvents();
-    }
-
-    /** @deprecated Use {@link #onLoss}. */
-    @Deprecated
-    public void losses(Drop.Listener listener) {
-        onLoss(listener);
-    }
-
-    /** @deprecated Use {@link #addInSameLan}. */
-    @Deprecated
-    public <C, E> SimNode<C, E> addBeside(
-            SimNode<?, ?> other, Machine<DatagramInput<C>, DatagramOutput<E>> machine, Consumer<? super E> events) {
-        return addInSameLan(other, machine, events);
-    }
-
-    /** @deprecated Use {@link #partitionGroup}. */
-    @Deprecated
-    public void group(SimNode<?, ?> node, int group) {
-        partitionGroup(node, group);
-    }
-
-    /** @deprecated Use {@link #dns}. */
-    @Deprecated
-    public SimNames names() {
-        return dns();
-    }
 }

@@ -122,22 +122,4 @@ public record TcpModel(
     int segmentBytes(LinkModel link) {
         return Math.max(1, Math.min(segmentBytes, link.mtuBytes() - BEYOND_DATAGRAM));
     }
-
-    /** @deprecated Use {@link #congestionWindowMax}. */
-    @Deprecated
-    public TcpModel window(int bytesMax) {
-        return congestionWindowMax(bytesMax);
-    }
-
-    /** @deprecated Use {@link #receiveWindow}. */
-    @Deprecated
-    public TcpModel receive(int bytes, int bytesMax) {
-        return receiveWindow(bytes, bytesMax);
-    }
-
-    /** @deprecated Use {@link #retransmissionTimeMax}. */
-    @Deprecated
-    public TcpModel giveUp(Duration value) {
-        return retransmissionTimeMax(value);
-    }
 }

@@ -59,7 +59,7 @@ class BookOfPeersTest {
     void the_only_peer_that_was_met_seconds_ago_survives_a_crash() {
         MemoryStore store = new MemoryStore();
         Peer peer = met(store);
-        assertThat(store.book().isEmpty()).isTrue();
+        assertThat(store.loadPeerBook().isEmpty()).isTrue();
         world.run(Duration.ofSeconds(3));
         assertThat(peer.status().counters())
                 .hasEntrySatisfying("book.writes", writes -> assertThat(writes).isBetween(1L, 2L));
@@ -78,10 +78,10 @@ class BookOfPeersTest {
     @Test
     void a_book_that_is_none_is_told_of_and_the_host_goes_on() {
         MemoryStore store = new MemoryStore();
-        store.book(Bytes.of(new byte[] {1, 2, 3}));
+        store.savePeerBook(Bytes.of(new byte[] {1, 2, 3}));
         Peer peer = world.peer(o -> o.listen("/ip4/0.0.0.0/tcp/4001").store(store));
         world.run(Duration.ofSeconds(1));
-        assertThat(store.bookProblem()).isNotEmpty();
+        assertThat(store.peerBookError()).isNotEmpty();
         assertThat(other.connect(peer.addresses(), SOON).remote()).isEqualTo(peer.peerId());
     }
 
@@ -103,11 +103,11 @@ class BookOfPeersTest {
         assertThat(plain.connect(other.addresses(), SOON).remote()).isEqualTo(other.peerId());
         assertThat(plain.status().counters()).containsEntry("swarm.now.connections.out", 1L);
         for (Runnable call : List.<Runnable>of(
-                () -> plain.cluster("x", "secret"),
-                plain::localEndpoint,
-                () -> plain.onPacket(message -> {}),
-                () -> plain.awaitLinks(1, SOON),
-                () -> plain.ready().await(SOON),
+                () -> plain.joinGroup("x", "secret"),
+                plain::srpEndpoint,
+                () -> plain.onGroupMessage(message -> {}),
+                () -> plain.awaitSrpLinks(1, SOON),
+                () -> plain.natDetection().await(SOON),
                 () -> world.peer(o -> o.srp(false).bootstrap("/ip4/192.0.2.1/udp/9001")))) {
             assertThatThrownBy(call::run)
                     .isInstanceOfSatisfying(

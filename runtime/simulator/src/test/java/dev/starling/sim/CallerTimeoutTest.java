@@ -167,10 +167,10 @@ class CallerTimeoutTest {
 
     @Test
     void a_name_is_looked_up_again_while_the_name_servers_are_silent() {
-        world.names()
+        world.dns()
                 .address("seed.example", seedAddress.endpoint().orElseThrow().ip())
                 .latency(Duration.ofHours(1));
-        world.at(Duration.ofSeconds(40), () -> world.names().latency(Duration.ofMillis(20)));
+        world.at(Duration.ofSeconds(40), () -> world.dns().latency(Duration.ofMillis(20)));
 
         assertThat(unconnected()
                         .connect(Multiaddr.parse("/dns4/seed.example/tcp/9001"), TIMEOUT)
@@ -180,7 +180,7 @@ class CallerTimeoutTest {
 
     @Test
     void a_bootstrap_name_that_does_not_resolve_is_not_blamed_on_the_firewall() {
-        world.names().silent("seed.example");
+        world.dns().dropQueries("seed.example");
         Peer client = world.peer(options -> options.srp(false).bootstrap("seed.example:9001"));
 
         assertThatThrownBy(() -> client.connect(seed.peerId(), TIMEOUT))
@@ -191,15 +191,15 @@ class CallerTimeoutTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void a_dht_query_is_repeated_until_a_node_responds(boolean joinedBefore) {
-        Dht.on(seed, DhtOptions.nearby().mode(DhtOptions.Mode.SERVER));
+        Dht.on(seed, DhtOptions.anyLocalDht().mode(DhtOptions.Mode.SERVER));
         Peer client = behindNat();
-        Dht dht = Dht.on(client, DhtOptions.nearby().mode(DhtOptions.Mode.CLIENT));
+        Dht dht = Dht.on(client, DhtOptions.anyLocalDht().mode(DhtOptions.Mode.CLIENT));
         if (joinedBefore) {
-            assertThat(dht.awaitMembers(1, TIMEOUT)).isTrue();
+            assertThat(dht.awaitRoutingTableSize(1, TIMEOUT)).isTrue();
         }
         cutOff(client, 25);
 
-        assertThatThrownBy(() -> dht.findPeer(world.newIdentity().peerId()).await(TIMEOUT))
+        assertThatThrownBy(() -> dht.findAddresses(world.newIdentity().peerId()).await(TIMEOUT))
                 .hasMessageContaining("none of the 1 queried peers knows");
         assertThat(world.elapsed()).isBetween(Duration.ofSeconds(25), Duration.ofSeconds(60));
     }
@@ -230,8 +230,8 @@ class CallerTimeoutTest {
 
     @Test
     void a_name_server_that_is_always_slower_than_one_resolution_still_serves() {
-        world.names()
-                .text("_dnsaddr.example", "dnsaddr=/dns4/seed.example/tcp/9001")
+        world.dns()
+                .txtRecords("_dnsaddr.example", "dnsaddr=/dns4/seed.example/tcp/9001")
                 .address("seed.example", seedAddress.endpoint().orElseThrow().ip())
                 .latency(Duration.ofSeconds(20));
 
@@ -244,16 +244,16 @@ class CallerTimeoutTest {
     @ParameterizedTest
     @ValueSource(ints = {1200, 2000})
     void a_dht_node_whose_dial_always_takes_more_than_five_seconds_is_reached(int latencyMs) {
-        Dht.on(seed, DhtOptions.nearby().mode(DhtOptions.Mode.SERVER));
+        Dht.on(seed, DhtOptions.anyLocalDht().mode(DhtOptions.Mode.SERVER));
         Peer other = world.peer(
                 options -> options.srp(false).listen("/ip4/0.0.0.0/tcp/4001").bootstrap(seedAddress.toString()));
-        Dht.on(other, DhtOptions.nearby().mode(DhtOptions.Mode.SERVER));
+        Dht.on(other, DhtOptions.anyLocalDht().mode(DhtOptions.Mode.SERVER));
         world.run(Duration.ofSeconds(10));
         world.latency(Duration.ofMillis(latencyMs), Duration.ofMillis(latencyMs));
         Peer client = unconnected();
-        Dht dht = Dht.on(client, DhtOptions.nearby().mode(DhtOptions.Mode.CLIENT));
+        Dht dht = Dht.on(client, DhtOptions.anyLocalDht().mode(DhtOptions.Mode.CLIENT));
         client.connect(seed.addresses(), TIMEOUT);
 
-        assertThat(dht.awaitMembers(2, TIMEOUT)).isTrue();
+        assertThat(dht.awaitRoutingTableSize(2, TIMEOUT)).isTrue();
     }
 }

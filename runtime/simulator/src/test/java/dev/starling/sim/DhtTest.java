@@ -7,7 +7,7 @@ import dev.starling.core.Bytes;
 import dev.starling.dht.Dht;
 import dev.starling.dht.DhtOptions;
 import dev.starling.dht.DhtOptions.Mode;
-import dev.starling.dht.Quest;
+import dev.starling.dht.DhtQuery;
 import dev.starling.encoding.Multihash;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Hashes;
@@ -56,7 +56,7 @@ final class DhtTest {
 
     private List<Dht> network(int size) {
         List<Dht> all = new ArrayList<>();
-        Dht first = Dht.on(seed, DhtOptions.open().mode(Mode.SERVER));
+        Dht first = Dht.on(seed, DhtOptions.publicIpfs().mode(Mode.SERVER));
         all.add(first);
         for (int i = 1; i < size; i++) {
             all.add(Dht.on(joining()));
@@ -71,11 +71,11 @@ final class DhtTest {
 
     @Test
     void a_peer_that_joins_long_after_it_has_connected_finds_its_bootstrap_node() {
-        Dht.on(seed, DhtOptions.open().mode(Mode.SERVER));
+        Dht.on(seed, DhtOptions.publicIpfs().mode(Mode.SERVER));
         Peer late = joining();
         world.run(Duration.ofSeconds(10));
 
-        assertThat(Dht.on(late, DhtOptions.open().mode(Mode.CLIENT)).awaitMembers(1, Duration.ofSeconds(2)))
+        assertThat(Dht.on(late, DhtOptions.publicIpfs().mode(Mode.CLIENT)).awaitRoutingTableSize(1, Duration.ofSeconds(2)))
                 .isTrue();
     }
 
@@ -97,11 +97,11 @@ final class DhtTest {
     @Test
     void what_one_provides_others_find_and_can_watch_the_search() {
         List<Dht> network = network(12);
-        assertThat(network.get(2).provide(CONTENT).await(SOON)).hasSizeGreaterThan(8);
+        assertThat(network.get(2).startProviding(CONTENT).await(SOON)).hasSizeGreaterThan(8);
 
-        Quest<List<KadPeer>> search = network.get(9).providers(CONTENT, 1);
+        DhtQuery<List<KadPeer>> search = network.get(9).findProviders(CONTENT, 1);
         List<KadNews> news = new ArrayList<>();
-        search.onNews(news::add);
+        search.onEvent(news::add);
         assertThat(search.await(SOON)).hasSize(1);
         assertThat(news).anyMatch(one -> one instanceof KadNews.Provider);
     }
@@ -110,10 +110,10 @@ final class DhtTest {
     void a_name_is_published_and_resolved() {
         List<Dht> network = network(12);
         Identity site = Identity.generate(new SplittableRandom(4));
-        network.get(1).publish(site, "/ipfs/one").await(SOON);
-        assertThat(network.get(5).resolve(site.peerId()).await(SOON)).isEqualTo("/ipfs/one");
-        network.get(2).publish(site, "/ipfs/two").await(SOON);
-        assertThat(network.get(7).resolve(site.peerId()).await(SOON)).isEqualTo("/ipfs/two");
+        network.get(1).publishName(site, "/ipfs/one").await(SOON);
+        assertThat(network.get(5).resolveName(site.peerId()).await(SOON)).isEqualTo("/ipfs/one");
+        network.get(2).publishName(site, "/ipfs/two").await(SOON);
+        assertThat(network.get(7).resolveName(site.peerId()).await(SOON)).isEqualTo("/ipfs/two");
     }
 
     @Test
@@ -122,17 +122,17 @@ final class DhtTest {
         PeerId nobody = Identity.generate(new SplittableRandom(5)).peerId();
         assertThat(catchThrowableOfType(
                                 PeerException.class,
-                                () -> network.get(1).findPeer(nobody).await(SOON))
+                                () -> network.get(1).findAddresses(nobody).await(SOON))
                         .code())
                 .isEqualTo(PeerException.Code.NOT_FOUND);
         assertThat(catchThrowableOfType(
                                 PeerException.class,
                                 () -> network.get(1)
-                                        .put(Bytes.utf8("/what/x"), Bytes.utf8("y"))
+                                        .putValue(Bytes.utf8("/what/x"), Bytes.utf8("y"))
                                         .await(SOON))
                         .code())
                 .isEqualTo(PeerException.Code.UNSUPPORTED);
-        Quest<KadPeer> search = network.get(1).findPeer(nobody);
+        DhtQuery<KadPeer> search = network.get(1).findAddresses(nobody);
         search.cancel();
         assertThat(catchThrowableOfType(PeerException.class, () -> search.await(SOON))
                         .code())
@@ -140,7 +140,7 @@ final class DhtTest {
         Dht alone = Dht.on(host(options -> {}));
         assertThat(catchThrowableOfType(
                                 PeerException.class,
-                                () -> alone.findPeer(nobody).await(SOON))
+                                () -> alone.findAddresses(nobody).await(SOON))
                         .code())
                 .isEqualTo(PeerException.Code.UNREACHABLE);
     }
@@ -153,7 +153,7 @@ final class DhtTest {
         world.run(Duration.ofSeconds(1));
         assertThat(catchThrowableOfType(
                                 PeerException.class,
-                                () -> dht.closest(CONTENT.bytes()).await(SOON))
+                                () -> dht.findClosestPeers(CONTENT.bytes()).await(SOON))
                         .code())
                 .isEqualTo(PeerException.Code.CLOSED);
     }
@@ -164,11 +164,11 @@ final class DhtTest {
         world.nextNat(NatKind.SYM);
         Peer home = joining();
         Dht dht = Dht.on(home);
-        assertThat(dht.awaitMembers(3, SOON)).isTrue();
+        assertThat(dht.awaitRoutingTableSize(3, SOON)).isTrue();
         world.run(Duration.ofMinutes(5));
         assertThat(dht.status().serving()).isFalse();
-        assertThat(dht.closest(CONTENT.bytes()).await(SOON)).hasSizeGreaterThan(3);
-        assertThat(Dht.on(joining()).closest(home.peerId().bytes()).await(SOON))
+        assertThat(dht.findClosestPeers(CONTENT.bytes()).await(SOON)).hasSizeGreaterThan(3);
+        assertThat(Dht.on(joining()).findClosestPeers(home.peerId().bytes()).await(SOON))
                 .extracting(KadPeer::id)
                 .doesNotContain(home.peerId());
     }
@@ -185,14 +185,14 @@ final class DhtTest {
                         .store(store)
                         .listen("/ip4/0.0.0.0/tcp/4001")
                         .bootstrap(seed.addresses().getFirst().toString()));
-        Dht.on(first).awaitMembers(8, SOON);
+        Dht.on(first).awaitRoutingTableSize(8, SOON);
         world.run(Duration.ofSeconds(20));
         first.close();
 
         Peer again =
                 world.peer(identity, options -> options.srp(false).store(store).listen("/ip4/0.0.0.0/tcp/4001"));
         Duration before = world.elapsed();
-        assertThat(Dht.on(again).awaitMembers(8, SOON)).isTrue();
+        assertThat(Dht.on(again).awaitRoutingTableSize(8, SOON)).isTrue();
         assertThat(world.elapsed().minus(before)).isLessThan(Duration.ofSeconds(3));
     }
 
@@ -202,71 +202,71 @@ final class DhtTest {
         Identity identity = Identity.generate(new SplittableRandom(7));
         Consumer<PeerOptions> same = options -> options.srp(false).store(store).listen("/ip4/0.0.0.0/tcp/4001");
         Peer first = world.peer(identity, same);
-        Dht.on(first, DhtOptions.open().mode(Mode.SERVER));
+        Dht.on(first, DhtOptions.publicIpfs().mode(Mode.SERVER));
         String address = first.addresses().getFirst().toString();
         Dht provider = Dht.on(host(options -> options.bootstrap(address)));
-        assertThat(provider.provide(CONTENT).await(SOON)).hasSize(1);
+        assertThat(provider.startProviding(CONTENT).await(SOON)).hasSize(1);
         first.close();
         world.run(Duration.ofMinutes(1));
 
         Peer again = world.peer(identity, same);
-        Dht.on(again, DhtOptions.open().mode(Mode.SERVER));
+        Dht.on(again, DhtOptions.publicIpfs().mode(Mode.SERVER));
         Peer asker =
                 host(options -> options.bootstrap(again.addresses().getFirst().toString()));
-        assertThat(Dht.on(asker).providers(CONTENT, 1).await(SOON)).hasSize(1);
+        assertThat(Dht.on(asker).findProviders(CONTENT, 1).await(SOON)).hasSize(1);
     }
 
     @Test
     void one_peer_joins_a_network_once_and_may_join_others() {
         Dht.on(seed);
         assertThat(Dht.on(seed)).isNotNull();
-        assertThat(catchThrowableOfType(PeerException.class, () -> Dht.on(seed, DhtOptions.open()))
+        assertThat(catchThrowableOfType(PeerException.class, () -> Dht.on(seed, DhtOptions.publicIpfs()))
                         .code())
                 .isEqualTo(PeerException.Code.UNSUPPORTED);
-        Dht.on(seed, DhtOptions.of("/chat"));
+        Dht.on(seed, DhtOptions.forProtocolPrefix("/chat"));
         Dht.on(seed, DhtOptions.lan());
     }
 
     @Test
     @Tag("slow")
     void a_name_holds_for_as_long_as_its_peer_is_open() {
-        Dht keeper = Dht.on(seed, DhtOptions.open().mode(Mode.SERVER));
+        Dht keeper = Dht.on(seed, DhtOptions.publicIpfs().mode(Mode.SERVER));
         Peer site = joining();
-        Dht.on(site).publish("/ipfs/one").await(SOON);
+        Dht.on(site).publishName("/ipfs/one").await(SOON);
         world.run(Dht.NAME_HOLDS.plusHours(1));
-        assertThat(keeper.resolve(site.peerId()).await(SOON)).isEqualTo("/ipfs/one");
+        assertThat(keeper.resolveName(site.peerId()).await(SOON)).isEqualTo("/ipfs/one");
     }
 
     @Test
     void a_path_that_is_too_long_for_a_name_is_refused_with_the_reason() {
-        Dht.on(seed, DhtOptions.open().mode(Mode.SERVER));
-        Quest<List<KadPeer>> publishing = Dht.on(joining()).publish("/".repeat(5000));
+        Dht.on(seed, DhtOptions.publicIpfs().mode(Mode.SERVER));
+        DhtQuery<List<KadPeer>> publishing = Dht.on(joining()).publishName("/".repeat(5000));
         assertThat(catchThrowableOfType(PeerException.class, () -> publishing.await(SOON)))
                 .hasMessageContaining("1 to 4096 bytes, not 5000");
     }
 
     @Test
     void a_listener_that_throws_ends_its_own_search_and_no_other() {
-        Dht.on(seed, DhtOptions.open().mode(Mode.SERVER));
+        Dht.on(seed, DhtOptions.publicIpfs().mode(Mode.SERVER));
         Dht dht = Dht.on(joining());
-        Quest<List<KadPeer>> search = dht.closest(CONTENT.bytes()).onNews(news -> {
+        DhtQuery<List<KadPeer>> search = dht.findClosestPeers(CONTENT.bytes()).onEvent(news -> {
             throw new IllegalStateException("nobody reads");
         });
         assertThat(catchThrowableOfType(RuntimeException.class, () -> search.await(SOON)))
                 .hasMessageContaining("listener threw");
-        assertThat(dht.closest(CONTENT.bytes()).await(SOON)).hasSize(1);
+        assertThat(dht.findClosestPeers(CONTENT.bytes()).await(SOON)).hasSize(1);
     }
 
     @Test
     void the_first_host_serves_within_seconds_of_its_first_visitor() {
         Dht.on(seed);
-        Dht visitor = Dht.on(joining(), DhtOptions.open().mode(Mode.CLIENT));
-        assertThat(visitor.awaitMembers(1, Duration.ofSeconds(8))).isTrue();
+        Dht visitor = Dht.on(joining(), DhtOptions.publicIpfs().mode(Mode.CLIENT));
+        assertThat(visitor.awaitRoutingTableSize(1, Duration.ofSeconds(8))).isTrue();
     }
 
     @Test
     void a_server_keeps_all_provider_records_that_arrive_in_one_run() {
-        Dht server = Dht.on(seed, DhtOptions.open().mode(Mode.SERVER));
+        Dht server = Dht.on(seed, DhtOptions.publicIpfs().mode(Mode.SERVER));
         Peer provider = joining();
         KadPeer self = new KadPeer(provider.peerId(), provider.addresses());
         try (Stream stream = provider.open(seed.addresses().getFirst(), DhtOptions.PUBLIC)) {

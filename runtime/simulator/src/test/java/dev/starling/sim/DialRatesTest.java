@@ -109,7 +109,7 @@ class DialRatesTest {
         for (int i = 0; i < 4; i++) {
             List<OpenedStream> stream = ask(asker, at(asker), true);
             world.run(MOMENT);
-            ProtocolHost.of(asker).home().execute(() -> stream.getFirst().reset());
+            ProtocolHost.of(asker).eventLoop().execute(() -> stream.getFirst().reset());
             world.run(MOMENT);
         }
         assertThat(counted("asked")).isEqualTo(2);

@@ -61,7 +61,7 @@ class EnduranceTest {
         void use(int times) {
             List<Multiaddr> to = server.addresses();
             for (int i = 0; i < times; i++) {
-                Connection connection = client.connectAnew(List.of(to.get(i % to.size())), SOON);
+                Connection connection = client.dialNewConnection(List.of(to.get(i % to.size())), SOON);
                 assertThat(connection.ping(SOON)).isPositive();
                 connection.close();
                 // Of a peer's streams for pings two are taken; the end of one may be late.
@@ -77,7 +77,7 @@ class EnduranceTest {
             to.add(Multiaddr.parse("/ip4/203.0.113.9/tcp/4001"));
             for (int i = 0; i < times; i++) {
                 try {
-                    client.connectAnew(
+                    client.dialNewConnection(
                                     List.of(to.get(random.nextInt(to.size()))),
                                     Duration.ofMillis(random.nextInt(1, patienceMs)))
                             .close();
@@ -89,12 +89,12 @@ class EnduranceTest {
 
         /** To somebody who cuts connections at any moment, before, while and after they are secured; and from one. */
         void cut(int times) {
-            LinkDriver raw = world.links();
+            LinkDriver raw = world.newLinkDriver();
             Listening listening = raw.listen(Multiaddr.parse("/ip4/0.0.0.0/tcp/5000"), this::cutting);
             for (int i = 0; i < times; i++) {
                 raw.dial(server.addresses().getFirst(), this::cutting, (code, reason) -> {});
                 try {
-                    client.connectAnew(listening.addresses(), Duration.ofMillis(random.nextInt(1, patienceMs)))
+                    client.dialNewConnection(listening.addresses(), Duration.ofMillis(random.nextInt(1, patienceMs)))
                             .close();
                 } catch (PeerException expected) {
                     // Cut, or given up before.

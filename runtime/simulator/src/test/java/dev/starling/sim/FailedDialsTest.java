@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
-import dev.starling.reach.Reach;
+import dev.starling.reach.Connectivity;
 import dev.starling.reach.RelayService;
 import dev.starling.relay.CircuitLimit;
 import dev.starling.relay.RelayLimits;
@@ -88,7 +88,7 @@ final class FailedDialsTest {
 
     @Test
     void a_routers_address_that_lets_nobody_in_is_named() {
-        String router = Reach.nat(behind(NatKind.PRC, relay())).orElseThrow().split(" ", -1)[1];
+        String router = Connectivity.describeNat(behind(NatKind.PRC, relay())).orElseThrow().split(" ", -1)[1];
         assertThat(why(behind(NatKind.PRC), "/ip4/" + router + "/tcp/4001"))
                 .contains(
                         "starling netcheck",

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.starling.core.Bytes;
-import dev.starling.peer.Cluster;
+import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Peer;
 import dev.starling.peer.Publication;
 import dev.starling.peer.PublishOptions;
@@ -18,17 +18,17 @@ import org.junit.jupiter.api.Test;
 /** What an application hears of a group, and what it is told about its own messages. */
 class GroupHandlersTest {
     private final SimulatedWorld world = SimulatedWorld.seeded(9);
-    private final List<Cluster> flock = new ArrayList<>();
+    private final List<PeerGroup> flock = new ArrayList<>();
     private final List<String> heard = new ArrayList<>();
     private final List<Peer> seeds = new ArrayList<>();
 
     @BeforeEach
     void three() {
         for (int i = 0; i < 2; i++) {
-            seeds.add(world.peer(options -> options.indexed(true).listen("0.0.0.0:9000")));
+            seeds.add(world.peer(options -> options.srpBootstrapNode(true).listen("0.0.0.0:9000")));
         }
         for (int i = 0; i < 3; i++) {
-            flock.add(peer().cluster("birds", "nest"));
+            flock.add(peer().joinGroup("birds", "nest"));
         }
     }
 
@@ -39,11 +39,11 @@ class GroupHandlersTest {
 
     private Peer peer() {
         return world.peer(options ->
-                seeds.forEach(seed -> options.bootstrap(seed.localEndpoint().toString())));
+                seeds.forEach(seed -> options.bootstrap(seed.srpEndpoint().toString())));
     }
 
     private static byte[] bytes(String text) {
-        return Bytes.utf8(text).shared();
+        return Bytes.utf8(text).backingArray();
     }
 
     @Test
@@ -79,7 +79,7 @@ class GroupHandlersTest {
         Publication read = flock.getFirst().publish("hello");
         Peer mistaken = peer();
         Publication unread =
-                mistaken.cluster("birds", "nets").publish(PublishOptions.DEFAULT.confirm(true), bytes("hello"));
+                mistaken.joinGroup("birds", "nets").publish(PublishOptions.DEFAULT.confirm(true), bytes("hello"));
         world.run(Duration.ofSeconds(10));
         assertThat(read.members()).isPositive();
         assertThat(unread.holders()).isPositive();

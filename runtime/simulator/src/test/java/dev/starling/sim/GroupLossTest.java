@@ -40,8 +40,8 @@ class GroupLossTest {
     private final SimulatedWorld world = SimulatedWorld.seeded(1).strict();
     private final MemoryStore seedsDisk = new MemoryStore();
     private final Peer seed =
-            world.peer(options -> options.indexed(true).listen("0.0.0.0:9000").store(seedsDisk));
-    private final String address = seed.localEndpoint().toString();
+            world.peer(options -> options.srpBootstrapNode(true).listen("0.0.0.0:9000").store(seedsDisk));
+    private final String address = seed.srpEndpoint().toString();
     private final List<String> read = new ArrayList<>();
 
     @AfterEach
@@ -137,11 +137,11 @@ class GroupLossTest {
 
     @Test
     void a_steady_publisher_is_never_refused_although_its_neighbours_evict_its_messages_at_once() {
-        Peer smallSeed = world.peer(options -> options.indexed(true)
+        Peer smallSeed = world.peer(options -> options.srpBootstrapNode(true)
                 .listen("0.0.0.0:9000")
                 .srp(srp -> srp.limits(srp.limits().cacheBytes(10_000))));
         PeerGroup shop = world.peer(
-                        options -> options.bootstrap(smallSeed.localEndpoint().toString())
+                        options -> options.bootstrap(smallSeed.srpEndpoint().toString())
                                 .srp(srp -> srp.limits(srp.limits().cacheBytes(200_000))))
                 .joinGroup(KEYS);
         world.run(MOMENT);
@@ -324,8 +324,8 @@ class GroupLossTest {
                     return null;
                 });
         Peer holder = world.peer(
-                options -> options.indexed(true).listen("0.0.0.0:9000").store(slowDisk));
-        return world.peer(options -> options.bootstrap(holder.localEndpoint().toString()))
+                options -> options.srpBootstrapNode(true).listen("0.0.0.0:9000").store(slowDisk));
+        return world.peer(options -> options.bootstrap(holder.srpEndpoint().toString()))
                 .joinGroup(KEYS);
     }
 

@@ -26,7 +26,7 @@ class GroupPrivacyTest {
     private static final Duration MOMENT = Duration.ofSeconds(10);
 
     private final SimulatedWorld world = SimulatedWorld.seeded(1);
-    private final Peer seed = world.peer(options -> options.indexed(true).listen("0.0.0.0:9000"));
+    private final Peer seed = world.peer(options -> options.srpBootstrapNode(true).listen("0.0.0.0:9000"));
     private final StringBuilder wire = new StringBuilder();
     private final List<String> read = new ArrayList<>();
 
@@ -36,7 +36,7 @@ class GroupPrivacyTest {
     }
 
     private Peer peer() {
-        return world.peer(options -> options.bootstrap(seed.localEndpoint().toString())
+        return world.peer(options -> options.bootstrap(seed.srpEndpoint().toString())
                 .tap(new DatagramTap() {
                     @Override
                     public boolean sends(long nowNs, Endpoint to, byte[] data) {

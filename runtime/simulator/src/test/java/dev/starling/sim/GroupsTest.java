@@ -3,7 +3,7 @@ package dev.starling.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
-import dev.starling.peer.Cluster;
+import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
 import java.time.Duration;
@@ -28,8 +28,8 @@ class GroupsTest {
 
     @BeforeEach
     void openSeeds() {
-        seeds.add(world.peer(options -> options.indexed(true).listen("0.0.0.0:9001")));
-        seeds.add(world.peer(options -> options.indexed(true).listen("0.0.0.0:9002")));
+        seeds.add(world.peer(options -> options.srpBootstrapNode(true).listen("0.0.0.0:9001")));
+        seeds.add(world.peer(options -> options.srpBootstrapNode(true).listen("0.0.0.0:9002")));
     }
 
     @AfterEach
@@ -38,18 +38,18 @@ class GroupsTest {
     }
 
     private void known(PeerOptions options) {
-        seeds.forEach(seed -> options.bootstrap(seed.localEndpoint().toString()));
+        seeds.forEach(seed -> options.bootstrap(seed.srpEndpoint().toString()));
     }
 
-    private static List<String> heard(Cluster cluster) {
+    private static List<String> heard(PeerGroup cluster) {
         List<String> texts = new ArrayList<>();
         cluster.subscribe(message -> texts.add(message.text()));
         return texts;
     }
 
     /** Whether a group knows exactly these members within a time. */
-    private boolean knows(Cluster group, Duration within, Peer... members) {
-        List<Bytes> wanted = Stream.of(members).map(Peer::id).sorted().toList();
+    private boolean knows(PeerGroup group, Duration within, Peer... members) {
+        List<Bytes> wanted = Stream.of(members).map(Peer::srpId).sorted().toList();
         for (Duration at = Duration.ZERO; at.compareTo(within) < 0; at = at.plusSeconds(1)) {
             if (group.peers().equals(wanted)) {
                 return true;
@@ -62,12 +62,12 @@ class GroupsTest {
     @Test
     void two_names_with_one_secret_are_two_groups_of_one_peer() {
         Peer peer = world.peer(this::known);
-        Cluster kitchen = peer.cluster("kitchen", SECRET);
-        Cluster garage = peer.cluster("garage", SECRET);
-        assertThat(kitchen).isNotSameAs(garage).isSameAs(peer.cluster("kitchen", SECRET));
+        PeerGroup kitchen = peer.joinGroup("kitchen", SECRET);
+        PeerGroup garage = peer.joinGroup("garage", SECRET);
+        assertThat(kitchen).isNotSameAs(garage).isSameAs(peer.joinGroup("kitchen", SECRET));
         Peer cook = world.peer(this::known);
-        List<String> inKitchen = heard(cook.cluster("kitchen", SECRET));
-        List<String> inGarage = heard(cook.cluster("garage", SECRET));
+        List<String> inKitchen = heard(cook.joinGroup("kitchen", SECRET));
+        List<String> inGarage = heard(cook.joinGroup("garage", SECRET));
         world.run(Duration.ofSeconds(10));
         kitchen.publish("soup");
         garage.publish("tyres");
@@ -76,7 +76,7 @@ class GroupsTest {
         assertThat(inGarage).containsExactly("tyres");
         garage.leave();
         kitchen.publish("salad");
-        cook.cluster("kitchen", SECRET).publish("bread");
+        cook.joinGroup("kitchen", SECRET).publish("bread");
         List<String> own = heard(kitchen);
         world.run(Duration.ofSeconds(20));
         assertThat(inKitchen).containsExactly("soup", "salad");
@@ -87,10 +87,10 @@ class GroupsTest {
     void what_is_said_in_one_group_stays_there_though_another_has_the_same_secret() {
         Peer cook = world.peer(this::known);
         Peer mechanic = world.peer(this::known);
-        Cluster kitchen = cook.cluster("kitchen", SECRET);
-        Cluster garage = mechanic.cluster("garage", SECRET);
+        PeerGroup kitchen = cook.joinGroup("kitchen", SECRET);
+        PeerGroup garage = mechanic.joinGroup("garage", SECRET);
         List<String> inGarage = heard(garage);
-        garage.onStream(message -> inGarage.add("directly: " + message.text()));
+        garage.onUnicast(message -> inGarage.add("directly: " + message.text()));
         garage.onQuery(question -> {
             inGarage.add("asked: " + question.json().text());
             return Optional.empty();
@@ -99,31 +99,31 @@ class GroupsTest {
         assertThat(kitchen.peers()).isEmpty();
         assertThat(garage.peers()).isEmpty();
         kitchen.publish("dinner is ready");
-        kitchen.stream(mechanic.id(), "message", "for you alone".getBytes(java.nio.charset.StandardCharsets.UTF_8));
+        kitchen.sendUnicast(mechanic.srpId(), "message", "for you alone".getBytes(java.nio.charset.StandardCharsets.UTF_8));
         kitchen.query("{\"hungry\":true}", answer -> {});
         world.run(MINUTE);
         assertThat(inGarage).isEmpty();
         // Joined later, the cached message comes after all, and to the right name.
-        List<String> late = heard(mechanic.cluster("kitchen", SECRET));
+        List<String> late = heard(mechanic.joinGroup("kitchen", SECRET));
         world.run(Duration.ofSeconds(20));
         assertThat(late).containsExactly("dinner is ready");
         assertThat(inGarage).isEmpty();
-        assertThat(kitchen.peers()).containsExactly(mechanic.id());
+        assertThat(kitchen.peers()).containsExactly(mechanic.srpId());
     }
 
     @Test
     void a_peer_that_has_left_is_no_member_any_more() {
         Peer one = world.peer(this::known);
         Peer two = world.peer(this::known);
-        Cluster group = one.cluster("g", "secret");
-        two.cluster("g", "secret");
-        two.cluster("another", "secret");
+        PeerGroup group = one.joinGroup("g", "secret");
+        two.joinGroup("g", "secret");
+        two.joinGroup("another", "secret");
         assertThat(knows(group, MINUTE, two)).isTrue();
-        two.cluster("g", "secret").leave();
+        two.joinGroup("g", "secret").leave();
         assertThat(knows(group, Duration.ofSeconds(20))).isTrue();
         world.run(Duration.ofMinutes(5));
         assertThat(group.peers()).isEmpty();
-        two.cluster("g", "secret");
+        two.joinGroup("g", "secret");
         assertThat(knows(group, Duration.ofSeconds(20), two)).isTrue();
     }
 
@@ -132,13 +132,13 @@ class GroupsTest {
     void members_of_many_groups_are_known_in_each() {
         Peer one = world.peer(this::known);
         Peer two = world.peer(this::known);
-        List<Cluster> groups = new ArrayList<>();
+        List<PeerGroup> groups = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
-            groups.add(one.cluster("group " + i, "secret"));
-            two.cluster("group " + (19 - i), "secret");
+            groups.add(one.joinGroup("group " + i, "secret"));
+            two.joinGroup("group " + (19 - i), "secret");
         }
         world.run(Duration.ofSeconds(40));
-        assertThat(groups).allMatch(group -> group.peers().equals(List.of(two.id())));
+        assertThat(groups).allMatch(group -> group.peers().equals(List.of(two.srpId())));
     }
 
     @ParameterizedTest
@@ -146,13 +146,13 @@ class GroupsTest {
     void a_peer_on_a_port_below_1024_takes_part(int port) {
         Peer low = world.nextNat(NatKind.OPEN).peer(options -> known(options.listen("0.0.0.0:" + port)));
         Peer other = world.nextNat(NatKind.PRC).peer(this::known);
-        List<String> texts = heard(low.cluster("g", "secret"));
-        Cluster group = other.cluster("g", "secret");
-        assertThat(low.ready().await(Duration.ofSeconds(10))).isPresent();
+        List<String> texts = heard(low.joinGroup("g", "secret"));
+        PeerGroup group = other.joinGroup("g", "secret");
+        assertThat(low.natDetection().await(Duration.ofSeconds(10))).isPresent();
         world.run(Duration.ofSeconds(10));
         group.publish("hello");
         assertThat(world.runUntil(() -> texts.contains("hello"), MINUTE)).isTrue();
-        assertThat(low.localEndpoint().port()).isEqualTo(port);
+        assertThat(low.srpEndpoint().port()).isEqualTo(port);
     }
 
     /** Two members without a common seed, and sixty peers of another application between them. */
@@ -161,23 +161,23 @@ class GroupsTest {
     void members_of_a_small_group_find_each_other_in_a_large_network() {
         for (int i = 2; i < 8; i++) {
             int port = 9001 + i;
-            seeds.add(world.peer(options -> options.indexed(true).listen("0.0.0.0:" + port)));
+            seeds.add(world.peer(options -> options.srpBootstrapNode(true).listen("0.0.0.0:" + port)));
         }
         for (int i = 0; i < 60; i++) {
-            between(i % 8, (i + 1 + i % 7) % 8).cluster("big", "secret");
+            between(i % 8, (i + 1 + i % 7) % 8).joinGroup("big", "secret");
             world.run(Duration.ofMillis(100));
         }
         world.run(Duration.ofSeconds(30));
         Peer one = between(0, 1);
         Peer two = between(6, 7);
-        Cluster small = one.cluster("small", "secret");
-        two.cluster("small", "secret");
+        PeerGroup small = one.joinGroup("small", "secret");
+        two.joinGroup("small", "secret");
         assertThat(knows(small, MINUTE, two)).isTrue();
     }
 
     private Peer between(int seed, int another) {
         return world.peer(
-                options -> options.bootstrap(seeds.get(seed).localEndpoint().toString())
-                        .bootstrap(seeds.get(another).localEndpoint().toString()));
+                options -> options.bootstrap(seeds.get(seed).srpEndpoint().toString())
+                        .bootstrap(seeds.get(another).srpEndpoint().toString()));
     }
 }

@@ -132,7 +132,7 @@ class LinkConnectTest {
         assertThat(dialer.failed).isEqualTo("timeout");
         assertThat(nowhere.failed).isEqualTo("timeout");
         assertThat(nowhere.failedNs).isEqualTo(127_000 * MS);
-        assertThat(simulator.pending()).isZero();
+        assertThat(simulator.queuedEvents()).isZero();
     }
 
     @Test
@@ -156,7 +156,7 @@ class LinkConnectTest {
 
     @Test
     void a_partition_is_dialed_through_when_it_heals() {
-        simulator.group(to.node(), 1);
+        simulator.partitionGroup(to.node(), 1);
         simulator.partitioned(true);
         dialer.dial(from, listener.at(to));
         run(5000);
@@ -218,7 +218,7 @@ class LinkConnectTest {
         assertThat(listener.link).as("the answer met a reset").isNull();
         assertThat(from.node().links().counters()).containsEntry("links-dialing", 0L);
         assertThat(to.node().host.tcp(simulator.wire()).connections()).isZero();
-        assertThat(simulator.pending()).isZero();
+        assertThat(simulator.queuedEvents()).isZero();
     }
 
     @Test
@@ -281,7 +281,7 @@ class LinkConnectTest {
         run(2000);
         // s + 2d for both, s = 20 ms and d = 50 ms; the first has the other's SYN-ACK already at 2d.
         assertThat(opened).containsExactly(100 * MS, 120 * MS);
-        assertThat(simulator.pending()).isZero();
+        assertThat(simulator.queuedEvents()).isZero();
     }
 
     @Test

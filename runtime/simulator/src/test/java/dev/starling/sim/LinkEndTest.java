@@ -38,7 +38,7 @@ class LinkEndTest {
     private void nothingIsLeft() {
         assertThat(connections(from)).isZero();
         assertThat(connections(to)).isZero();
-        assertThat(simulator.pending()).isZero();
+        assertThat(simulator.queuedEvents()).isZero();
         for (Party party : new Party[] {from, to}) {
             assertThat(party.node().links().counters()).containsEntry("links-open", 0L);
         }
@@ -167,7 +167,7 @@ class LinkEndTest {
 
     @Test
     void a_crash_is_noticed_by_who_sends_and_only_then() {
-        simulator.tcp(TcpModel.LINUX.giveUp(Duration.ofSeconds(60)));
+        simulator.tcp(TcpModel.LINUX.retransmissionTimeMax(Duration.ofSeconds(60)));
         to.node().kill();
         run(1000);
         assertThat(listener.log).containsExactly("closed crashed");
@@ -180,7 +180,7 @@ class LinkEndTest {
         simulator.run(Duration.ofSeconds(2));
         assertThat(dialer.log).containsExactly("closed timeout");
         assertThat((dialer.closedNs - begun) / MS).isEqualTo(60_000);
-        assertThat(simulator.pending()).isZero();
+        assertThat(simulator.queuedEvents()).isZero();
     }
 
     @Test
@@ -208,7 +208,7 @@ class LinkEndTest {
         LinkEnd late = new LinkEnd(simulator);
         late.dial(from, late.at(to));
         boolean[] ran = new boolean[1];
-        from.node().links().home().execute(() -> ran[0] = true);
+        from.node().links().hostLoop().execute(() -> ran[0] = true);
         run(500);
         assertThat(late.failed).isEqualTo("closed");
         assertThat(ran[0]).isFalse();
@@ -216,7 +216,7 @@ class LinkEndTest {
 
     @Test
     void a_partition_that_heals_in_time_only_delays() {
-        simulator.group(to.node(), 1);
+        simulator.partitionGroup(to.node(), 1);
         simulator.partitioned(true);
         dialer.write(new byte[200_000]);
         listener.write((byte) 1);
@@ -233,14 +233,14 @@ class LinkEndTest {
     void a_partition_that_lasts_is_a_timeout_for_who_has_sent() {
         dialer.write(new byte[10]);
         simulator.run(Duration.ofNanos(50 * MS - 1));
-        simulator.group(to.node(), 1);
+        simulator.partitionGroup(to.node(), 1);
         simulator.partitioned(true);
         simulator.run(Duration.ofHours(1));
         // What was on its way has arrived, but its acknowledgement could not come back.
         assertThat(listener.receivedBytes).isEqualTo(10);
         assertThat(listener.log).isEmpty();
         assertThat(dialer.log).containsExactly("closed timeout");
-        assertThat(simulator.pending()).isZero();
+        assertThat(simulator.queuedEvents()).isZero();
     }
 
     @Test
@@ -248,7 +248,7 @@ class LinkEndTest {
         listener.link().reading(false);
         dialer.write(new byte[1_000_000]);
         simulator.run(Duration.ofSeconds(5));
-        simulator.group(to.node(), 1);
+        simulator.partitionGroup(to.node(), 1);
         simulator.partitioned(true);
         listener.link().reading(true);
         simulator.run(Duration.ofSeconds(5));
@@ -262,7 +262,7 @@ class LinkEndTest {
     void what_has_arrived_without_its_acknowledgement_comes_again_and_is_read_once() {
         dialer.write(new byte[10]);
         simulator.run(Duration.ofNanos(50 * MS - 1));
-        simulator.group(to.node(), 1);
+        simulator.partitionGroup(to.node(), 1);
         simulator.partitioned(true);
         run(1000);
         assertThat(listener.receivedBytes).isEqualTo(10);
@@ -271,7 +271,7 @@ class LinkEndTest {
         simulator.run(Duration.ofHours(1));
         assertThat(listener.receivedBytes).isEqualTo(15);
         assertThat(dialer.log).isEmpty();
-        assertThat(simulator.pending()).isZero();
+        assertThat(simulator.queuedEvents()).isZero();
     }
 
     @Test

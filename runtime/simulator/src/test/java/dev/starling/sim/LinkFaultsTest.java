@@ -113,14 +113,14 @@ class LinkFaultsTest {
         run(1000);
         assertThat(dialer.failed).isEqualTo("reset");
         assertThat(listener.link).isNull();
-        assertThat(simulator.pending()).isZero();
+        assertThat(simulator.queuedEvents()).isZero();
     }
 
     @Test
     void a_one_way_path_carries_acknowledgements_but_no_answer() {
         connect();
-        simulator.tcp(TcpModel.LINUX.giveUp(Duration.ofSeconds(20)));
-        simulator.add(Rule.oneWay(to.node().site(), from.node().site()));
+        simulator.tcp(TcpModel.LINUX.retransmissionTimeMax(Duration.ofSeconds(20)));
+        simulator.add(Rule.dropOneWay(to.node().site(), from.node().site()));
         dialer.write((byte) 1);
         listener.write((byte) 2);
         run(30_000);
@@ -133,9 +133,9 @@ class LinkFaultsTest {
     @Test
     void a_share_of_dropped_and_delayed_flights_loses_nothing() {
         connect();
-        simulator.add(Rule.always(Rule.Verdict.DROP).forShare(0.1));
-        simulator.add(Rule.always(Rule.Verdict.DUPLICATE).forShare(0.1));
-        simulator.add(Rule.always(new Rule.Verdict.Delay(Duration.ofMillis(70))).forShare(0.2));
+        simulator.add(Rule.always(Rule.Verdict.DROP).forFraction(0.1));
+        simulator.add(Rule.always(Rule.Verdict.DUPLICATE).forFraction(0.1));
+        simulator.add(Rule.always(new Rule.Verdict.Delay(Duration.ofMillis(70))).forFraction(0.2));
         byte[] data = new byte[2_000_000];
         new java.util.SplittableRandom(5).nextBytes(data);
         dialer.write(data);
@@ -146,6 +146,6 @@ class LinkFaultsTest {
         assertThat(listener.bytes.toByteArray()).isEqualTo(data);
         assertThat(dialer.bytes.toByteArray()).isEqualTo(data);
         assertThat(dialer.code + listener.code).isEqualTo("finishedfinished");
-        assertThat(simulator.pending()).isZero();
+        assertThat(simulator.queuedEvents()).isZero();
     }
 }

@@ -72,7 +72,7 @@ class LinkFlowTest {
     @Test
     @Tag("large")
     void an_open_window_carries_its_size_in_each_round_trip() {
-        simulator.tcp(TcpModel.LINUX.window(176 * 1460));
+        simulator.tcp(TcpModel.LINUX.congestionWindowMax(176 * 1460));
         Pair pair = pair();
         secondsFor(pair, 4 << 20);
         double seconds = secondsFor(pair, 64 << 20);
@@ -242,7 +242,7 @@ class LinkFlowTest {
         pair.listener.write((byte) 1);
         simulator.run(Duration.ofSeconds(1));
         assertThat(pair.dialer.receivedBytes).isEqualTo(1);
-        assertThat(simulator.pending()).as("nobody asks again and again").isZero();
+        assertThat(simulator.queuedEvents()).as("nobody asks again and again").isZero();
         pair.listener.link().reading(true);
         simulator.run(Duration.ofSeconds(10));
         assertThat(pair.listener.bytes.toByteArray()).isEqualTo(noise(4 << 20));

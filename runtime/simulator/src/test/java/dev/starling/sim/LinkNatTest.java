@@ -158,7 +158,7 @@ class LinkNatTest {
 
     @Test
     void a_reboot_of_the_box_ends_the_stream_for_who_is_outside_with_silence_and_for_who_is_inside_with_a_reset() {
-        simulator.tcp(TcpModel.LINUX.giveUp(Duration.ofSeconds(30)));
+        simulator.tcp(TcpModel.LINUX.retransmissionTimeMax(Duration.ofSeconds(30)));
         Party inside = Party.behind(simulator, NatKind.SYM);
         dialer.dial(inside, listener.at(open));
         run(1);

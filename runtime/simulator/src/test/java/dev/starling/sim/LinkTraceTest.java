@@ -20,7 +20,7 @@ class LinkTraceTest {
                         .burst(new LinkModel.Burst(Duration.ofSeconds(2), Duration.ofMillis(200), 0.5))
                         .bandwidth(4_000_000, 65_536)
                         .downlink(9_000_000));
-        simulator.tcp(TcpModel.LINUX.giveUp(Duration.ofSeconds(20)));
+        simulator.tcp(TcpModel.LINUX.retransmissionTimeMax(Duration.ofSeconds(20)));
         RandomGenerator random = simulator.random("test", 0);
         List<Party> open = new ArrayList<>();
         List<Multiaddr> addresses = new ArrayList<>();
@@ -35,8 +35,8 @@ class LinkTraceTest {
                     .addresses()
                     .getFirst());
         }
-        simulator.add(Rule.always(Rule.Verdict.CORRUPT).forShare(0.02));
-        simulator.add(Rule.always(Rule.Verdict.RESET).forShare(0.002));
+        simulator.add(Rule.always(Rule.Verdict.CORRUPT).forFraction(0.02));
+        simulator.add(Rule.always(Rule.Verdict.RESET).forFraction(0.002));
         List<LinkEnd> ends = new ArrayList<>();
         for (int i = 0; i < 60; i++) {
             Party party = Party.behind(simulator, NatProfile.SRP_30.draw(random));
@@ -55,7 +55,7 @@ class LinkTraceTest {
         simulator.at(2_000_000_000L, () -> {
             open.get(2).node().kill();
             for (int i = 0; i < 4; i++) {
-                simulator.group(open.get(i).node(), 1);
+                simulator.partitionGroup(open.get(i).node(), 1);
             }
             simulator.partitioned(true);
         });
@@ -130,7 +130,7 @@ class LinkTraceTest {
         simulator.run(Duration.ofSeconds(2));
         double cpu = cpuSeconds() - begun;
         assertThat(ends).allMatch(end -> end.receivedBytes == 200);
-        assertThat(simulator.pending()).isZero();
+        assertThat(simulator.queuedEvents()).isZero();
         long each = (usedBytes() - before) / 20_000;
         // Measured: 0.23 CPU-seconds and 578 bytes an end, the test's own records included.
         assertThat(each).isLessThan(1000);

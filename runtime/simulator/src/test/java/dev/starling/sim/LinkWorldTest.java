@@ -87,8 +87,8 @@ class LinkWorldTest {
         try (SimulatedWorld world = SimulatedWorld.seeded(seed)
                 .natProfile("wild-2026")
                 .links(LinkModel.WILD)
-                .tcp(TcpModel.LINUX.giveUp(Duration.ofSeconds(15)))) {
-            List<Peer> stable = world.peers(3, options -> options.indexed(true));
+                .tcp(TcpModel.LINUX.retransmissionTimeMax(Duration.ofSeconds(15)))) {
+            List<Peer> stable = world.peers(3, options -> options.srpBootstrapNode(true));
             List<Multiaddr> at = new ArrayList<>();
             for (Peer peer : stable) {
                 at.add(world.node(peer)
@@ -119,7 +119,7 @@ class LinkWorldTest {
                     });
             world.run(Duration.ofSeconds(90));
             assertThat(ends).hasSizeGreaterThan(50);
-            return world.traceHash() + " " + world.events() + " "
+            return world.traceHash() + " " + world.eventCount() + " "
                     + ends.stream()
                             .map(end -> end.receivedBytes + end.failed + end.code)
                             .toList();
@@ -136,13 +136,13 @@ class LinkWorldTest {
     @Test
     void a_timer_that_is_moved_a_thousand_times_is_one_event() {
         Simulator simulator = new Simulator(1, LinkModel.DEFAULT);
-        LinkLoop loop = Party.open(simulator).node().links().home();
+        LinkLoop loop = Party.open(simulator).node().links().hostLoop();
         List<Long> fired = new ArrayList<>();
         LinkLoop.Timer timer = loop.timer(() -> fired.add(loop.nowNs()));
         for (int i = 1; i <= 1000; i++) {
             timer.at(i * 1_000_000L);
         }
-        assertThat(simulator.pending()).isEqualTo(1);
+        assertThat(simulator.queuedEvents()).isEqualTo(1);
         simulator.run(Duration.ofSeconds(2));
         assertThat(fired).containsExactly(1_000_000_000L);
         assertThat(simulator.steps()).isEqualTo(2);
@@ -153,11 +153,11 @@ class LinkWorldTest {
         long[] draws = new long[3];
         for (int i = 0; i < 2; i++) {
             Simulator simulator = new Simulator(1, LinkModel.DEFAULT);
-            draws[i] = Party.open(simulator).node().links().home().random().nextLong();
-            draws[2] = Party.open(simulator).node().links().home().random().nextLong();
+            draws[i] = Party.open(simulator).node().links().hostLoop().random().nextLong();
+            draws[2] = Party.open(simulator).node().links().hostLoop().random().nextLong();
         }
         assertThat(draws[0]).isEqualTo(draws[1]).isNotEqualTo(draws[2]);
         Simulator simulator = new Simulator(1, LinkModel.DEFAULT);
-        assertThat(Party.open(simulator).node().links().home().epochMs()).isEqualTo(simulator.epochMs());
+        assertThat(Party.open(simulator).node().links().hostLoop().epochMs()).isEqualTo(simulator.epochMs());
     }
 }

@@ -172,7 +172,7 @@ class LinksTest {
 
     @Test
     void a_one_way_link_drops_one_direction() {
-        Rule rule = Rule.oneWay(from.node().site(), to.node().site());
+        Rule rule = Rule.dropOneWay(from.node().site(), to.node().site());
         simulator.add(rule);
         send(3, MS, 10);
         to.say(0, from.local(0), 1);
@@ -215,15 +215,15 @@ class LinksTest {
 
     @Test
     void a_rule_may_take_a_share() {
-        simulator.add(Rule.always(Rule.Verdict.DROP).forShare(0.25));
+        simulator.add(Rule.always(Rule.Verdict.DROP).forFraction(0.25));
         send(4000, 10_000, 10);
         assertThat(simulator.drops(Drop.RULE)).isBetween(900L, 1100L);
     }
 
     @Test
     void a_partition_separates_until_it_heals() {
-        simulator.group(from.node(), 1);
-        simulator.group(to.node(), 2);
+        simulator.partitionGroup(from.node(), 1);
+        simulator.partitionGroup(to.node(), 2);
         send(1, MS, 10);
         simulator.partitioned(true);
         send(1, MS, 10);

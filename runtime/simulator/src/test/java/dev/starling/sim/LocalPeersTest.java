@@ -30,7 +30,7 @@ class LocalPeersTest {
     void peers_of_one_home_know_each_other_and_are_reached_without_an_address() {
         world.nextNat(NatKind.PRC);
         Peer one = world.peer(LocalPeersTest::found);
-        world.nextBeside(one);
+        world.nextInSameLan(one);
         Peer two = world.peer(LocalPeersTest::found);
         Peer elsewhere = world.peer(LocalPeersTest::found);
         two.handle("/hi/1", stream -> stream.write(new byte[] {1}));
@@ -47,9 +47,9 @@ class LocalPeersTest {
     @Tag("large")
     void all_peers_of_a_large_network_are_dialed_one_after_the_other() {
         world.nextNat(NatKind.PRC);
-        Peer one = world.peer(options -> found(options).mdnsDials(true));
+        Peer one = world.peer(options -> found(options).dialMdnsPeers(true));
         for (int i = 0; i < 70; i++) {
-            world.nextBeside(one);
+            world.nextInSameLan(one);
             world.peer(LocalPeersTest::found);
         }
         assertThat(world.runUntil(() -> one.connections().size() == 70, Duration.ofMinutes(2)))
@@ -60,8 +60,8 @@ class LocalPeersTest {
     @Test
     void who_wants_to_is_connected_at_once_and_again_when_somebody_comes_back() {
         world.nextNat(NatKind.PRC);
-        Peer one = world.peer(options -> found(options).mdnsDials(true));
-        world.nextBeside(one);
+        Peer one = world.peer(options -> found(options).dialMdnsPeers(true));
+        world.nextInSameLan(one);
         Peer two = world.peer(LocalPeersTest::found);
         assertThat(world.runUntil(() -> one.connections().size() == 1, SOON)).isTrue();
         assertThat(one.connections()).extracting(Connection::remote).containsExactly(two.peerId());

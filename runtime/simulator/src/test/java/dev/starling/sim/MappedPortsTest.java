@@ -6,7 +6,8 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
-import dev.starling.reach.Paths;
+import dev.starling.reach.Connectivity;
+import dev.starling.reach.PathKind;
 import dev.starling.reach.RelayService;
 import dev.starling.relay.RelayLimits;
 import dev.starling.sim.NatConfig.Doors;
@@ -29,7 +30,7 @@ final class MappedPortsTest {
     }
 
     private Peer home(NatKind kind, Doors doors, String... known) {
-        world.natDoors(doors);
+        world.natPortMapping(doors);
         world.nextNat(kind);
         return world.peer(options -> {
             options.srp(false).listen("/ip4/0.0.0.0/tcp/4001").mapPorts(true).onPortMapping(news::add);
@@ -81,13 +82,13 @@ final class MappedPortsTest {
         Connection mapped = caller.connect(outer(called), SOON);
         Connection plain = caller.connect(outer(open), SOON);
         world.run(SOON);
-        assertThat(Paths.of(caller, mapped)).isEqualTo(Paths.Way.MAPPED);
-        assertThat(Paths.of(called, called.connections().getFirst())).isEqualTo(Paths.Way.MAPPED);
-        assertThat(Paths.of(caller, plain)).isEqualTo(Paths.Way.DIALED);
+        assertThat(Connectivity.pathKind(caller, mapped)).isEqualTo(PathKind.MAPPED);
+        assertThat(Connectivity.pathKind(called, called.connections().getFirst())).isEqualTo(PathKind.MAPPED);
+        assertThat(Connectivity.pathKind(caller, plain)).isEqualTo(PathKind.DIALED);
     }
 
     private Peer member(Doors doors, boolean maps) {
-        world.natDoors(doors);
+        world.natPortMapping(doors);
         world.nextNat(NatKind.PRC);
         return world.peer(options -> options.bootstrap(List.of("11.0.0.1:9001", "11.0.0.2:9001"))
                 .mapPorts(maps)
@@ -97,11 +98,11 @@ final class MappedPortsTest {
     @Test
     void the_port_of_the_stream_relay_protocol_is_mapped_too_and_counts_once_a_stranger_has_come_in() {
         for (int i = 0; i < 2; i++) {
-            world.peer(options -> options.indexed(true).listen("0.0.0.0:9001"));
+            world.peer(options -> options.srpBootstrapNode(true).listen("0.0.0.0:9001"));
         }
         Peer mapped = member(Doors.GRANTED, true);
         Peer plain = member(Doors.GRANTED, false);
-        Peer lied = member(Doors.GRANTED.manner(Doors.Manner.LIES), true);
+        Peer lied = member(Doors.GRANTED.responseMode(Doors.Manner.LIES), true);
         world.run(Duration.ofSeconds(20));
         assertThat(mapped.status().natType()).isEqualTo("unrestricted");
         assertThat(plain.status().natType()).isEqualTo("port-restricted");
@@ -110,7 +111,7 @@ final class MappedPortsTest {
 
     @Test
     void a_peer_that_does_not_want_it_asks_for_nothing() {
-        world.natDoors(Doors.GRANTED);
+        world.natPortMapping(Doors.GRANTED);
         world.nextNat(NatKind.PRC);
         Peer peer = world.peer(options -> options.srp(false).listen("/ip4/0.0.0.0/tcp/4001"));
         long before = world.simulator().sent();
@@ -121,7 +122,7 @@ final class MappedPortsTest {
 
     @Test
     void nor_does_one_that_listens_for_its_own_machine_only() {
-        world.natDoors(Doors.GRANTED);
+        world.natPortMapping(Doors.GRANTED);
         world.nextNat(NatKind.PRC);
         Peer peer = world.peer(
                 options -> options.srp(false).listen("/ip4/127.0.0.1/tcp/4001").mapPorts(true));
@@ -132,7 +133,7 @@ final class MappedPortsTest {
 
     @Test
     void a_short_lease_is_renewed_while_the_peer_lives() {
-        Peer peer = home(NatKind.PRC, Doors.GRANTED.leaseMost(Duration.ofSeconds(60)));
+        Peer peer = home(NatKind.PRC, Doors.GRANTED.leaseMax(Duration.ofSeconds(60)));
         world.run(Duration.ofMinutes(5));
         assertThat(count(peer, "mapping-renewed")).isBetween(8L, 10L);
         assertThat(reaches(home(NatKind.PRC, Doors.GRANTED), outer(peer))).isTrue();
@@ -161,7 +162,7 @@ final class MappedPortsTest {
                     .getFirst()
                     .toString();
         }
-        Peer peer = home(NatKind.PRC, Doors.GRANTED.manner(Doors.Manner.LIES), known);
+        Peer peer = home(NatKind.PRC, Doors.GRANTED.responseMode(Doors.Manner.LIES), known);
         assertThat(world.runUntil(() -> !outer(peer).isEmpty(), SOON)).isTrue();
         assertThat(world.runUntil(() -> outer(peer).isEmpty(), Duration.ofMinutes(1)))
                 .as("%s", peer.status().counters())
@@ -173,7 +174,7 @@ final class MappedPortsTest {
 
     @Test
     void a_refusing_router_is_counted_and_asked_again_after_minutes() {
-        Peer peer = home(NatKind.PRC, Doors.GRANTED.manner(Doors.Manner.REFUSES));
+        Peer peer = home(NatKind.PRC, Doors.GRANTED.responseMode(Doors.Manner.REFUSES));
         world.run(Duration.ofMinutes(1));
         assertThat(count(peer, "mapping-failed")).isEqualTo(1);
         world.run(Duration.ofMinutes(5));
@@ -187,7 +188,7 @@ final class MappedPortsTest {
 
     @Test
     void an_address_behind_another_router_is_not_told() {
-        Peer one = home(NatKind.PRC, Doors.GRANTED.manner(Doors.Manner.PRIVATE));
+        Peer one = home(NatKind.PRC, Doors.GRANTED.responseMode(Doors.Manner.PRIVATE));
         Peer two = home(NatKind.PRC_PRC, Doors.GRANTED);
         world.run(SOON);
         for (Peer peer : List.of(one, two)) {

@@ -31,13 +31,13 @@ class NamesOfHostsTest {
 
     @Test
     void a_name_leads_to_the_peer_behind_it() {
-        world.names().address("peer.example", IpAddress.parse("2001:db8::1"), ip());
+        world.dns().address("peer.example", IpAddress.parse("2001:db8::1"), ip());
         for (String kind : List.of("dns4", "dns", "dns4")) {
             Connection connection = connect("/" + kind + "/peer.example/tcp/4001/p2p/" + listener.peerId());
             assertThat(connection.remote()).isEqualTo(listener.peerId());
         }
         // With a connection there is nothing to look up.
-        assertThat(world.names().asked()).isEqualTo(1);
+        assertThat(world.dns().queryCount()).isEqualTo(1);
         assertThat(connect("/dns4/peer.example/tcp/4001").remote()).isEqualTo(listener.peerId());
         world.close();
     }
@@ -45,8 +45,8 @@ class NamesOfHostsTest {
     @Test
     void a_dnsaddr_leads_to_the_wanted_peer_among_others() {
         String other = dialer.peerId().toString();
-        world.names()
-                .text(
+        world.dns()
+                .txtRecords(
                         "_dnsaddr.boot.example",
                         "dnsaddr=/ip4/192.0.2.77/tcp/4001/p2p/" + other,
                         "dnsaddr=/dns4/peer.example/tcp/4001/p2p/" + listener.peerId())
@@ -67,7 +67,7 @@ class NamesOfHostsTest {
 
     @Test
     void an_address_beside_a_name_without_an_answer_is_not_held_up_for_long() {
-        world.names().silent("silent.example");
+        world.dns().dropQueries("silent.example");
         Duration before = world.elapsed();
         List<Multiaddr> to = List.of(
                 Multiaddr.parse("/dns4/silent.example/tcp/4001/p2p/" + listener.peerId()),
@@ -79,7 +79,7 @@ class NamesOfHostsTest {
 
     @Test
     void a_name_is_dialed_while_another_name_and_an_address_stay_silent() {
-        world.names().silent("silent.example").address("peer.example", ip());
+        world.dns().dropQueries("silent.example").address("peer.example", ip());
         Duration before = world.elapsed();
         List<Multiaddr> to = List.of(
                 Multiaddr.parse("/ip4/11.99.0.1/tcp/4001").withPeerId(listener.peerId()),
@@ -95,7 +95,7 @@ class NamesOfHostsTest {
 
     @Test
     void whoever_waits_for_a_silent_name_gives_up_in_time_and_nothing_is_left_behind() {
-        world.names().silent("silent.example");
+        world.dns().dropQueries("silent.example");
         Duration before = world.elapsed();
         assertThatThrownBy(() -> connect("/dns4/silent.example/tcp/4001/p2p/" + listener.peerId()))
                 .hasMessageContaining("/dns4/silent.example/tcp/4001")

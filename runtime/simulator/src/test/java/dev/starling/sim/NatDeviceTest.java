@@ -92,7 +92,7 @@ class NatDeviceTest {
 
     @Test
     void where_inbound_packets_do_not_refresh_only_outbound_ones_keep_a_flow_alive() {
-        NatDevice box = box(NatConfig.LINUX.lives(
+        NatDevice box = box(NatConfig.LINUX.flowTimeouts(
                 new Lives(Duration.ofSeconds(4), Duration.ofSeconds(4), Duration.ZERO, false, Duration.ZERO)));
         Endpoint external = box.outbound(0, INNER, REMOTE);
         assertThat(box.inbound(3 * S, REMOTE, external)).isEqualTo(INNER);
@@ -169,7 +169,7 @@ class NatDeviceTest {
     @Test
     void each_inner_address_draws_from_its_own_block() {
         NatDevice box =
-                box(SYMMETRIC.allocation(new Allocation.Block(20_480, 64)).overload(false));
+                box(SYMMETRIC.allocation(new Allocation.Block(20_480, 64)).portOverloading(false));
         Set<Integer> ports = new HashSet<>();
         for (int i = 0; i < 64; i++) {
             ports.add(box.outbound(0, INNER, remote(i)).port());

@@ -23,7 +23,7 @@ class NatProfileTest {
                 .as("percent, up to rounding in the notes")
                 .isBetween(100.0, 102.0);
         assertThat(profile.shares().stream()
-                        .filter(share -> share.kind().hard())
+                        .filter(share -> share.kind().isSymmetric())
                         .mapToDouble(NatProfile.Share::weight)
                         .sum())
                 .isEqualTo(hard);
@@ -44,10 +44,10 @@ class NatProfileTest {
 
     @Test
     void a_share_of_one_kind_leaves_the_others_public() {
-        assertThat(NatProfile.share(0.25, NatKind.SYM).shares())
+        assertThat(NatProfile.withFraction(0.25, NatKind.SYM).shares())
                 .isEqualTo(List.of(new NatProfile.Share(NatKind.SYM, 0.25), new NatProfile.Share(NatKind.OPEN, 0.75)));
-        assertThatThrownBy(() -> NatProfile.share(1.5, NatKind.SYM)).hasMessageContaining("1.5");
-        assertThatThrownBy(() -> NatProfile.hardShare(-1)).hasMessageContaining("-1");
+        assertThatThrownBy(() -> NatProfile.withFraction(1.5, NatKind.SYM)).hasMessageContaining("1.5");
+        assertThatThrownBy(() -> NatProfile.withSymmetricFraction(-1)).hasMessageContaining("-1");
     }
 
     @Test

@@ -2,7 +2,7 @@ package dev.starling.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.peer.Cluster;
+import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Peer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ class NewcomersTest {
 
     private Peer open(SimulatedWorld world) {
         return world.peer(options ->
-                seeds.forEach(seed -> options.bootstrap(seed.localEndpoint().toString())));
+                seeds.forEach(seed -> options.bootstrap(seed.srpEndpoint().toString())));
     }
 
     private static long neighbours(Peer peer) {
@@ -32,19 +32,19 @@ class NewcomersTest {
     @Test
     @Tag("slow")
     void newcomers_have_connections_within_seconds() {
-        try (SimulatedWorld world = SimulatedWorld.seeded(1).nat(NatProfile.hardShare(0.2))) {
+        try (SimulatedWorld world = SimulatedWorld.seeded(1).nat(NatProfile.withSymmetricFraction(0.2))) {
             for (int i = 0; i < 2; i++) {
-                seeds.add(world.peer(options -> options.indexed(true).listen("0.0.0.0:9001")));
+                seeds.add(world.peer(options -> options.srpBootstrapNode(true).listen("0.0.0.0:9001")));
             }
-            List<Cluster> settled = new ArrayList<>();
+            List<PeerGroup> settled = new ArrayList<>();
             for (int i = 0; i < PEERS; i++) {
-                settled.add(open(world).cluster("town", "coffee"));
+                settled.add(open(world).joinGroup("town", "coffee"));
                 world.run(Duration.ofMillis(50));
             }
             world.run(Duration.ofMinutes(1));
             for (NatKind kind : List.of(NatKind.OPEN, NatKind.PRC, NatKind.SYM)) {
                 Peer newcomer = open(world.nextNat(kind));
-                Cluster cluster = newcomer.cluster("town", "coffee");
+                PeerGroup cluster = newcomer.joinGroup("town", "coffee");
                 cluster.subscribe(message -> heard++);
                 world.run(Duration.ofSeconds(5));
                 assertThat(neighbours(newcomer)).as("connections of %s", kind).isGreaterThanOrEqualTo(4);
@@ -64,13 +64,13 @@ class NewcomersTest {
     void each_of_many_short_lived_publishers_sees_the_subscriber() {
         try (SimulatedWorld world = SimulatedWorld.seeded(1).latency(Duration.ofMillis(1), Duration.ofMillis(2))) {
             for (int i = 0; i < 2; i++) {
-                seeds.add(world.peer(options -> options.indexed(true).listen("0.0.0.0:9001")));
+                seeds.add(world.peer(options -> options.srpBootstrapNode(true).listen("0.0.0.0:9001")));
             }
-            open(world).cluster("town", "coffee").subscribe(message -> heard++);
+            open(world).joinGroup("town", "coffee").subscribe(message -> heard++);
             world.run(Duration.ofSeconds(10));
             for (int i = 1; i <= 40; i++) {
                 Peer publisher = open(world);
-                Cluster cluster = publisher.cluster("town", "coffee");
+                PeerGroup cluster = publisher.joinGroup("town", "coffee");
                 cluster.publish("news " + i);
                 world.run(Duration.ofMillis(500));
                 assertThat(cluster.peers())
@@ -87,11 +87,11 @@ class NewcomersTest {
     @Tag("slow")
     void members_whom_only_their_seed_reaches_hear_it_from_there() {
         try (SimulatedWorld world = SimulatedWorld.seeded(1)) {
-            seeds.add(world.peer(options -> options.indexed(true).listen("0.0.0.0:9001")));
-            List<Cluster> members = new ArrayList<>();
+            seeds.add(world.peer(options -> options.srpBootstrapNode(true).listen("0.0.0.0:9001")));
+            List<PeerGroup> members = new ArrayList<>();
             for (int i = 0; i < 40; i++) {
-                Cluster cluster = open(world.nextNat(i % 3 == 2 ? NatKind.SYM : NatKind.PRC))
-                        .cluster("town", "coffee");
+                PeerGroup cluster = open(world.nextNat(i % 3 == 2 ? NatKind.SYM : NatKind.PRC))
+                        .joinGroup("town", "coffee");
                 cluster.subscribe(message -> heard++);
                 members.add(cluster);
             }

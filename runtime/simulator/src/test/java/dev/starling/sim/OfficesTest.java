@@ -2,7 +2,7 @@ package dev.starling.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.peer.Cluster;
+import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
 import java.time.Duration;
@@ -25,17 +25,17 @@ class OfficesTest {
     }
 
     private void known(PeerOptions options) {
-        seeds.forEach(seed -> options.bootstrap(seed.localEndpoint().toString()));
+        seeds.forEach(seed -> options.bootstrap(seed.srpEndpoint().toString()));
     }
 
     /** Two seeds, and peers that arrive a few each second. */
-    private List<Cluster> office(SimulatedWorld world, int peers) {
+    private List<PeerGroup> office(SimulatedWorld world, int peers) {
         for (int i = 0; i < 2; i++) {
-            seeds.add(world.peer(options -> options.indexed(true).listen("0.0.0.0:9001")));
+            seeds.add(world.peer(options -> options.srpBootstrapNode(true).listen("0.0.0.0:9001")));
         }
-        List<Cluster> office = new ArrayList<>();
+        List<PeerGroup> office = new ArrayList<>();
         for (int i = 0; i < peers; i++) {
-            Cluster cluster = open(world).cluster("office", "coffee");
+            PeerGroup cluster = open(world).joinGroup("office", "coffee");
             cluster.subscribe(message -> heard++);
             office.add(cluster);
             world.run(Duration.ofMillis(200));
@@ -43,9 +43,9 @@ class OfficesTest {
         return office;
     }
 
-    private void everybodyHears(SimulatedWorld world, List<Cluster> office) {
-        world.homesPerNetwork(1).peersPerHome(1);
-        Cluster outside = open(world).cluster("office", "coffee");
+    private void everybodyHears(SimulatedWorld world, List<PeerGroup> office) {
+        world.sitesPerSubnet(1).peersPerHome(1);
+        PeerGroup outside = open(world).joinGroup("office", "coffee");
         world.run(Duration.ofSeconds(15));
         outside.publish("from outside");
         assertThat(world.runUntil(() -> heard >= office.size(), MINUTE))
@@ -73,7 +73,7 @@ class OfficesTest {
     @Tag("large")
     void everybody_in_one_slash_24_hears_everything(int peers, NatKind kind) {
         try (SimulatedWorld world = SimulatedWorld.seeded(2)) {
-            world.homesPerNetwork(peers + 2).natFor(peer -> kind);
+            world.sitesPerSubnet(peers + 2).natFor(peer -> kind);
             everybodyHears(world, office(world, peers));
         }
     }
@@ -81,7 +81,7 @@ class OfficesTest {
     @Test
     void homes_share_networks_and_routers_as_asked_for() {
         try (SimulatedWorld world = SimulatedWorld.seeded(3)) {
-            world.homesPerNetwork(3).peersPerHome(2).natFor(peer -> NatKind.PRC);
+            world.sitesPerSubnet(3).peersPerHome(2).natFor(peer -> NatKind.PRC);
             List<SimHost> hosts = new ArrayList<>();
             for (int i = 0; i < 8; i++) {
                 hosts.add(world.node(open(world)).host);

@@ -13,7 +13,7 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.Stream;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peerstore.PeerBook;
-import dev.starling.reach.Reach;
+import dev.starling.reach.Connectivity;
 import dev.starling.reach.RelayService;
 import dev.starling.relay.RelayLimits;
 import java.nio.ByteBuffer;
@@ -101,7 +101,7 @@ final class OpenAddressesTest {
                 .bytes(1, asker.peerId().bytes())
                 .bytes(2, Multiaddr.parse("/ip4/10.0.0.2/tcp/4001").bytes());
         Bytes question = new ProtoWriter()
-                .number(1, 0)
+                .varint(1, 0)
                 .message(2, new ProtoWriter().message(1, who))
                 .toBytes();
         asker.connect(server.addresses(), Duration.ofSeconds(5));
@@ -116,7 +116,7 @@ final class OpenAddressesTest {
                 if (in.field() == 3) {
                     ProtoReader response = in.message();
                     response.next();
-                    return response.number();
+                    return response.varint();
                 }
                 in.skip();
             }
@@ -155,7 +155,7 @@ final class OpenAddressesTest {
         assertThat(peer.status().counters())
                 .as("those whom it has dialed get in")
                 .containsKey("host.reach-reached");
-        assertThat(Reach.doubtful(peer)).isNotEmpty();
+        assertThat(Connectivity.unconfirmedAddresses(peer)).isNotEmpty();
     }
 
     @Test
@@ -166,7 +166,7 @@ final class OpenAddressesTest {
         assertThat(serves(dht)).isFalse();
         open().connect(outer(peer), Duration.ofSeconds(5));
         assertThat(world.runUntil(() -> serves(dht), Duration.ofMillis(200))).isTrue();
-        assertThat(Reach.doubtful(peer)).isEmpty();
+        assertThat(Connectivity.unconfirmedAddresses(peer)).isEmpty();
     }
 
     private Peer knowingOfOthers(NatKind nat) {
@@ -174,8 +174,8 @@ final class OpenAddressesTest {
         for (Peer other : List.of(open(), open(), open())) {
             ProtocolHost host = ProtocolHost.of(peer);
             List<Multiaddr> there = ProtocolHost.of(other).addresses();
-            host.book(book -> book.learned(
-                    other.peerId(), there, PeerBook.ANYBODY, host.home().nowNs()));
+            host.withPeerBook(book -> book.learned(
+                    other.peerId(), there, PeerBook.ANYBODY, host.eventLoop().nowNs()));
         }
         return peer;
     }
@@ -216,7 +216,7 @@ final class OpenAddressesTest {
         Peer again = world.restart(world.leave(peer));
         world.run(Duration.ofMillis(1));
         Endpoint from = old.addresses().getFirst().endpoint().orElseThrow();
-        assertThat(ProtocolHost.of(again).hasApproached(from.ip())).isTrue();
+        assertThat(ProtocolHost.of(again).hasRecentlyDialed(from.ip())).isTrue();
     }
 
     @Test
@@ -225,6 +225,6 @@ final class OpenAddressesTest {
         Peer first = behind(NatKind.FULL, List.of(server));
         assertThat(world.runUntil(() -> !outer(first).isEmpty(), SOON)).isTrue();
         Multiaddr there = outer(first).getFirst().withoutPeerId().orElseThrow();
-        assertThat(Reach.reached(first)).containsExactly(there);
+        assertThat(Connectivity.confirmedAddresses(first)).containsExactly(there);
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.core.Bytes;
-import dev.starling.peer.Cluster;
+import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Message;
 import dev.starling.peer.Peer;
 import dev.starling.peer.Pending;
@@ -25,16 +25,16 @@ class OrderAndRotationTest {
     private static final ClusterKeys KEYS = ClusterKeys.derive("club", "secret").strict();
 
     private final SimulatedWorld world = SimulatedWorld.seeded(1);
-    private final Peer seed = world.peer(options -> options.indexed(true).listen("0.0.0.0:9000"));
+    private final Peer seed = world.peer(options -> options.srpBootstrapNode(true).listen("0.0.0.0:9000"));
     private final Peer ann = peer(config -> config);
     private final Peer bob = peer(config -> config);
     private final List<String> read = new ArrayList<>();
 
     private Peer peer(UnaryOperator<SrpConfig> change) {
         Peer peer = world.peer(options -> options.listen("0.0.0.0:0")
-                .bootstrap(seed.localEndpoint().toString())
+                .bootstrap(seed.srpEndpoint().toString())
                 .srp(change));
-        peer.cluster(KEYS);
+        peer.joinGroup(KEYS);
         world.run(MOMENT);
         return peer;
     }
@@ -45,8 +45,8 @@ class OrderAndRotationTest {
     }
 
     private static Bytes say(Peer peer, String text, PublishOptions options) {
-        return peer.cluster(KEYS)
-                .publish(options, Bytes.utf8(text).shared())
+        return peer.joinGroup(KEYS)
+                .publish(options, Bytes.utf8(text).backingArray())
                 .stored()
                 .await(MOMENT)
                 .orElseThrow();
@@ -55,8 +55,8 @@ class OrderAndRotationTest {
     @Test
     void a_chain_is_read_in_its_order_where_it_arrives_in_any() {
         List<String> arrived = new ArrayList<>();
-        bob.cluster(KEYS).subscribe(message -> arrived.add(message.text()));
-        bob.cluster(KEYS).subscribeInOrder(Duration.ofSeconds(30), message -> read.add(message.text()));
+        bob.joinGroup(KEYS).subscribe(message -> arrived.add(message.text()));
+        bob.joinGroup(KEYS).subscribeInOrder(Duration.ofSeconds(30), message -> read.add(message.text()));
         world.jitter(Duration.ofMillis(200));
         List<String> said = new ArrayList<>();
         PublishOptions next = PublishOptions.DEFAULT;
@@ -71,10 +71,10 @@ class OrderAndRotationTest {
 
     @Test
     void nothing_waits_for_an_own_message_or_one_from_before_the_subscription() {
-        bob.cluster(KEYS).subscribe(message -> {});
+        bob.joinGroup(KEYS).subscribe(message -> {});
         Bytes early = say(ann, "early", PublishOptions.DEFAULT);
         world.run(MOMENT);
-        bob.cluster(KEYS).subscribeInOrder(Duration.ofHours(1), message -> read.add(message.text()));
+        bob.joinGroup(KEYS).subscribeInOrder(Duration.ofHours(1), message -> read.add(message.text()));
         Bytes own = say(bob, "question", PublishOptions.DEFAULT);
         say(ann, "answer", PublishOptions.DEFAULT.after(own));
         say(ann, "afterthought", PublishOptions.DEFAULT.after(early));
@@ -84,7 +84,7 @@ class OrderAndRotationTest {
 
     @Test
     void when_the_patience_ends_what_waits_comes_without_its_predecessor_and_in_order() {
-        bob.cluster(KEYS).subscribeInOrder(Duration.ofSeconds(8), message -> read.add(message.text()));
+        bob.joinGroup(KEYS).subscribeInOrder(Duration.ofSeconds(8), message -> read.add(message.text()));
         Bytes orphan = say(ann, "orphan", PublishOptions.DEFAULT.after(Bytes.fromHex("ab".repeat(32))));
         say(ann, "its child", PublishOptions.DEFAULT.after(orphan));
         world.run(Duration.ofSeconds(8));
@@ -96,7 +96,7 @@ class OrderAndRotationTest {
     @Test
     void a_drain_reports_the_messages_that_wait_for_a_predecessor() {
         Subscription subscription =
-                bob.cluster(KEYS).subscribeInOrder(Duration.ofHours(1), message -> read.add(message.text()));
+                bob.joinGroup(KEYS).subscribeInOrder(Duration.ofHours(1), message -> read.add(message.text()));
         say(ann, "orphan", PublishOptions.DEFAULT.after(Bytes.fromHex("ab".repeat(32))));
         world.run(MOMENT);
         assertThat(subscription.drain(MOMENT).cutOff()).hasSize(1);
@@ -108,8 +108,8 @@ class OrderAndRotationTest {
         Bytes small = say(ann, "small", PublishOptions.DEFAULT);
         Bytes large = say(ann, "large ".repeat(600), PublishOptions.DEFAULT);
         world.run(MOMENT);
-        Cluster late = peer(config -> config.repair(config.repair().none())).cluster(KEYS);
-        assertThat(ann.cluster(KEYS).fetch(small).await(MOMENT).map(Message::text))
+        PeerGroup late = peer(config -> config.repair(config.repair().none())).joinGroup(KEYS);
+        assertThat(ann.joinGroup(KEYS).fetch(small).await(MOMENT).map(Message::text))
                 .contains("small");
         assertThat(late.fetch(small).await(MOMENT).map(Message::text)).contains("small");
         assertThat(late.fetch(large).await(MOMENT).map(Message::text)).contains("large ".repeat(600));
@@ -122,7 +122,7 @@ class OrderAndRotationTest {
     void a_cancelled_fetch_can_be_repeated() {
         Bytes id = say(ann, "wanted", PublishOptions.DEFAULT);
         world.run(MOMENT);
-        Cluster late = peer(config -> config.repair(config.repair().none())).cluster(KEYS);
+        PeerGroup late = peer(config -> config.repair(config.repair().none())).joinGroup(KEYS);
         assertThat(late.fetch(id).cancel()).isTrue();
         assertThat(late.fetch(id).await(MOMENT).map(Message::text)).contains("wanted");
     }
@@ -133,21 +133,21 @@ class OrderAndRotationTest {
         Bytes owner = ann.identity().publicKey();
         List<ClusterKeys> bobs = new ArrayList<>();
         List<ClusterKeys> eves = new ArrayList<>();
-        bob.cluster(KEYS).onRotation(owner, bobs::add);
-        eve.cluster(KEYS).onRotation(owner, eves::add);
-        bob.cluster(KEYS).subscribe(message -> read.add(message.text()));
-        bob.cluster(KEYS).subscribeInOrder(MOMENT, message -> read.add(message.text()));
+        bob.joinGroup(KEYS).onRotation(owner, bobs::add);
+        eve.joinGroup(KEYS).onRotation(owner, eves::add);
+        bob.joinGroup(KEYS).subscribe(message -> read.add(message.text()));
+        bob.joinGroup(KEYS).subscribeInOrder(MOMENT, message -> read.add(message.text()));
         ClusterKeys next = ClusterKeys.derive("club", "another secret").strict();
         List<Bytes> staying = List.of(bob.identity().publicKey());
-        eve.cluster(KEYS).rotate(ClusterKeys.derive("club", "eve's").strict(), staying);
-        ann.cluster(KEYS).rotate(next, staying);
+        eve.joinGroup(KEYS).rotate(ClusterKeys.derive("club", "eve's").strict(), staying);
+        ann.joinGroup(KEYS).rotate(next, staying);
         world.run(MOMENT);
         assertThat(bobs).containsExactly(next);
         assertThat(eves).isEmpty();
         assertThat(read).as("new keys are no message").isEmpty();
-        assertThatThrownBy(() -> ann.cluster(KEYS).rotate(KEYS, staying))
+        assertThatThrownBy(() -> ann.joinGroup(KEYS).rotate(KEYS, staying))
                 .hasMessageContaining("no member would be excluded");
-        assertThatThrownBy(() -> bob.cluster(KEYS).onRotation(Bytes.utf8("ann"), bobs::add))
+        assertThatThrownBy(() -> bob.joinGroup(KEYS).onRotation(Bytes.utf8("ann"), bobs::add))
                 .hasMessageContaining("not an Ed25519 public key");
         assertThatThrownBy(() -> ann.joinOpenGroup("club").rotate(next, staying))
                 .hasMessageContaining("ClusterKeys.derive");
@@ -155,7 +155,7 @@ class OrderAndRotationTest {
 
     @Test
     void a_handler_that_takes_long_loses_nothing_while_something_waits() {
-        Subscription ordered = bob.cluster(KEYS).subscribeInOrder(Duration.ofMillis(10), message -> {
+        Subscription ordered = bob.joinGroup(KEYS).subscribeInOrder(Duration.ofMillis(10), message -> {
             read.add(message.text());
             world.sleep(Duration.ofSeconds(10));
         });
@@ -170,9 +170,9 @@ class OrderAndRotationTest {
     @Test
     void what_is_cached_reaches_a_subscription_that_is_a_moment_behind_its_join() {
         ClusterKeys other = ClusterKeys.derive("club", "another secret");
-        ann.cluster(other).publish("cached");
+        ann.joinGroup(other).publish("cached");
         world.run(MOMENT);
-        Cluster joined = bob.cluster(other);
+        PeerGroup joined = bob.joinGroup(other);
         joined.subscribe("another event", message -> read.add("wrong"));
         world.run(Duration.ofMillis(100));
         joined.subscribe(message -> read.add(message.text()));
@@ -186,12 +186,12 @@ class OrderAndRotationTest {
     @Test
     void a_rotation_waits_for_who_asks_for_it_later() {
         ClusterKeys next = ClusterKeys.derive("club", "next").strict();
-        ann.cluster(KEYS).rotate(next, List.of(bob.identity().publicKey()));
-        ann.cluster(KEYS).rotate(next, List.of(seed.identity().publicKey()));
+        ann.joinGroup(KEYS).rotate(next, List.of(bob.identity().publicKey()));
+        ann.joinGroup(KEYS).rotate(next, List.of(seed.identity().publicKey()));
         world.run(MOMENT);
         List<ClusterKeys> told = new ArrayList<>();
         for (Peer owner : List.of(seed, ann, ann)) {
-            bob.cluster(KEYS).onRotation(owner.identity().publicKey(), told::add);
+            bob.joinGroup(KEYS).onRotation(owner.identity().publicKey(), told::add);
             world.run(MOMENT);
         }
         assertThat(told).containsExactly(next);

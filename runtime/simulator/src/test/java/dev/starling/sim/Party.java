@@ -54,7 +54,7 @@ final class Party implements Machine<DatagramInput<Party.Say>, DatagramOutput<Vo
     }
 
     Party beside() {
-        return new Party(simulator, party -> simulator.addBeside(node, party, nothing -> {}));
+        return new Party(simulator, party -> simulator.addInSameLan(node, party, nothing -> {}));
     }
 
     Party onHeard(Consumer<Heard> value) {

@@ -29,15 +29,15 @@ class PeerDefaultsTest {
     void a_group_peer_finds_a_seed_whose_name_resolves_only_later() {
         try (SimulatedWorld world = SimulatedWorld.seeded(1)) {
             Peer seed = world.peer(
-                    options -> options.indexed(true).listen("0.0.0.0:9001").listen("/ip4/0.0.0.0/tcp/9001"));
+                    options -> options.srpBootstrapNode(true).listen("0.0.0.0:9001").listen("/ip4/0.0.0.0/tcp/9001"));
             Peer member = world.peer(options -> options.bootstrap("seed.example:9001"));
             world.run(Duration.ofSeconds(20));
-            world.names()
+            world.dns()
                     .address(
                             "seed.example",
                             seed.addresses().getFirst().endpoint().orElseThrow().ip());
 
-            assertThat(member.awaitLinks(1, Duration.ofMinutes(1))).isTrue();
+            assertThat(member.awaitSrpLinks(1, Duration.ofMinutes(1))).isTrue();
         }
     }
 

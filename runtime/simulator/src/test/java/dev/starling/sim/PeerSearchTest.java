@@ -76,7 +76,7 @@ final class PeerSearchTest {
         Peer one = reachable();
         Peer two = atHome();
         ProtocolHost.of(two)
-                .book(book -> book.learned(
+                .withPeerBook(book -> book.learned(
                         one.peerId(),
                         List.of(Multiaddr.parse("/ip4/198.51.100.77/tcp/9")),
                         java.util.Optional.empty(),
@@ -100,13 +100,13 @@ final class PeerSearchTest {
 
             @Override
             public void search(PeerSearch search) {
-                Runnable done = search.looking();
-                host.home()
+                Runnable done = search.beginLookup();
+                host.eventLoop()
                         .timer(() -> {
                             search.found(one.addresses());
                             done.run();
                         })
-                        .at(host.home().nowNs() + Duration.ofSeconds(9).toNanos());
+                        .at(host.eventLoop().nowNs() + Duration.ofSeconds(9).toNanos());
             }
         }));
 

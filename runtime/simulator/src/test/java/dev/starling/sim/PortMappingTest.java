@@ -26,7 +26,7 @@ final class PortMappingTest {
     private Party party = stranger;
 
     private SimNode<DoorCommand, DoorEvent> home(NatConfig.Doors doors) {
-        party = Party.behind(simulator, List.of(SYMMETRIC.doors(doors)));
+        party = Party.behind(simulator, List.of(SYMMETRIC.portMapping(doors)));
         party.node().open(1, PORT);
         SimHost host = party.node().host;
         IpAddress router = Objects.requireNonNull(host.site.router());
@@ -64,7 +64,7 @@ final class PortMappingTest {
 
     @Test
     void a_short_lease_is_renewed_and_without_that_it_ends() {
-        SimNode<?, ?> asker = home(NatConfig.Doors.GRANTED.withoutPcp().leaseMost(Duration.ofSeconds(60)));
+        SimNode<?, ?> asker = home(NatConfig.Doors.GRANTED.withoutPcp().leaseMax(Duration.ofSeconds(60)));
         simulator.run(Duration.ofMinutes(10));
         assertThat(letsIn(outer())).isTrue();
         asker.kill();

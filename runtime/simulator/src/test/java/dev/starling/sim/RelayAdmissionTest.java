@@ -65,7 +65,7 @@ final class RelayAdmissionTest {
 
     private Map<String, Long> counters() {
         Pending<Map<String, Long>> answer = world.pending();
-        ProtocolHost.of(relay).home().execute(() -> answer.complete(service.counters()));
+        ProtocolHost.of(relay).eventLoop().execute(() -> answer.complete(service.counters()));
         return answer.await(SOON).orElseThrow();
     }
 

@@ -118,7 +118,7 @@ final class RelayLimitTest {
     @StillUses(accounts = StillUses.OPEN_STREAM, reason = "the stream stays open")
     void both_are_warned_at_three_quarters_of_the_bytes() {
         Pair pair = pair(new CircuitLimit(0, 100_000));
-        RelayLimit limit = pair.back.limit().orElseThrow();
+        RelayLimit limit = pair.back.relayLimit().orElseThrow();
         assertThat(limit.timeLeft()).isEmpty();
         pair.there.open(SINK).write(new byte[40_000]);
         world.run(Duration.ofSeconds(2));
@@ -128,7 +128,7 @@ final class RelayLimitTest {
         // Some relays add up both directions.
         pair.back.open(SINK).write(new byte[40_000]);
         assertThat(limit.nearlyReached().await(Duration.ZERO).orElseThrow()).contains("100000 bytes");
-        assertThat(pair.there.limit().orElseThrow().nearlyReached().await(SOON)).isPresent();
+        assertThat(pair.there.relayLimit().orElseThrow().nearlyReached().await(SOON)).isPresent();
     }
 
     @Test
@@ -136,7 +136,7 @@ final class RelayLimitTest {
         Pair pair = pair(new CircuitLimit(40, 0));
         Stream old = pair.there.open(SINK);
         old.write(new byte[1]);
-        RelayLimit limit = pair.there.limit().orElseThrow();
+        RelayLimit limit = pair.there.relayLimit().orElseThrow();
         assertThat(limit.nearlyReached().await(Duration.ofMinutes(1))).isPresent();
         assertThat(limit.timeLeft()).contains(Duration.ofSeconds(8));
         assertThat(pair.there.isOpen()).as("ways are still looked for over it").isTrue();
@@ -174,15 +174,15 @@ final class RelayLimitTest {
     @Test
     void a_relay_without_limits_names_none() {
         Pair pair = pair(CircuitLimit.NONE);
-        assertThat(pair.there.limit()).isEmpty();
-        assertThat(pair.back.limit()).isEmpty();
+        assertThat(pair.there.relayLimit()).isEmpty();
+        assertThat(pair.back.relayLimit()).isEmpty();
     }
 
     @Test
     void the_milliseconds_of_js_libp2p_are_not_taken_for_seconds() {
-        RelayLimit limit = pair(new CircuitLimit(120_000, 0)).there.limit().orElseThrow();
+        RelayLimit limit = pair(new CircuitLimit(120_000, 0)).there.relayLimit().orElseThrow();
         assertThat(limit.timeLeft().orElseThrow()).isBetween(Duration.ofSeconds(110), Duration.ofSeconds(120));
-        RelayLimit day = pair(new CircuitLimit(86_400, 0)).there.limit().orElseThrow();
+        RelayLimit day = pair(new CircuitLimit(86_400, 0)).there.relayLimit().orElseThrow();
         assertThat(day.timeLeft().orElseThrow()).isGreaterThan(Duration.ofHours(23));
     }
 

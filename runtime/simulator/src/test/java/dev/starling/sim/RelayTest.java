@@ -173,7 +173,7 @@ final class RelayTest {
         Peer two = atHome(relay);
         untilReachable(one, two);
         world.run(Duration.ofSeconds(10));
-        Connection visit = one.connectAnew(relay.addresses(), SOON);
+        Connection visit = one.dialNewConnection(relay.addresses(), SOON);
         world.run(Duration.ofMillis(500));
         String there = relay.addresses().getFirst() + "/p2p-circuit/p2p/" + one.peerId();
         Connection call = two.connect(List.of(Multiaddr.parse(there)), SOON);

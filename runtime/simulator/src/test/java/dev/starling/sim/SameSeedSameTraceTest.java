@@ -40,7 +40,7 @@ class SameSeedSameTraceTest {
         for (Party party : parties) {
             reflectors.ask(party, 0, 0, 0, 0, 0).ifPresent(seen::add);
         }
-        simulator.add(Rule.always(Rule.Verdict.CORRUPT).forShare(0.05));
+        simulator.add(Rule.always(Rule.Verdict.CORRUPT).forFraction(0.05));
         for (int i = 0; i < 2000; i++) {
             Party party = parties.get(random.nextInt(parties.size()));
             Endpoint to = seen.get(random.nextInt(seen.size()));
@@ -50,7 +50,7 @@ class SameSeedSameTraceTest {
         }
         simulator.at(simulator.nowNs() + 2_000_000_000L, () -> {
             for (int i = 0; i < parties.size(); i++) {
-                simulator.group(parties.get(i).node(), i % 2);
+                simulator.partitionGroup(parties.get(i).node(), i % 2);
             }
             simulator.partitioned(true);
             simulator.rebootNat(parties.get(7).node(), true);
@@ -75,28 +75,28 @@ class SameSeedSameTraceTest {
     static String runPeers(long seed) {
         try (SimulatedWorld world =
                 SimulatedWorld.seeded(seed).natProfile("srp-30").loss(0.02).jitter(Duration.ofMillis(5))) {
-            List<Peer> seeds = world.peers(2, options -> options.indexed(true).listen("0.0.0.0:9000"));
+            List<Peer> seeds = world.peers(2, options -> options.srpBootstrapNode(true).listen("0.0.0.0:9000"));
             List<Peer> peers = world.peers(
                     12,
                     options -> seeds.forEach(known -> options.listen("0.0.0.0:0")
-                            .bootstrap(known.localEndpoint().toString())));
+                            .bootstrap(known.srpEndpoint().toString())));
             List<String> log = new ArrayList<>();
-            peers.forEach(peer -> peer.cluster("news", "secret").subscribe(message -> {
+            peers.forEach(peer -> peer.joinGroup("news", "secret").subscribe(message -> {
                 world.sleep(Duration.ofMillis(100));
                 log.add(message.text());
             }));
             world.churn(
                     peers.subList(4, 12),
                     Churn.exponential(Duration.ofSeconds(15), Duration.ofSeconds(5)),
-                    peer -> peer.cluster("news", "secret").subscribe(message -> log.add(message.text())));
+                    peer -> peer.joinGroup("news", "secret").subscribe(message -> log.add(message.text())));
             world.at(Duration.ofSeconds(12), () -> world.partition(List.of(List.of(seeds.getFirst(), peers.get(1)))));
             world.at(Duration.ofSeconds(16), world::heal);
             for (int i = 0; i < 8; i++) {
                 world.run(Duration.ofSeconds(3));
-                peers.get(i % 4).cluster("news", "secret").publish("message " + i);
+                peers.get(i % 4).joinGroup("news", "secret").publish("message " + i);
             }
             world.run(Duration.ofSeconds(6));
-            return world.traceHash() + " " + world.events() + " " + log.hashCode();
+            return world.traceHash() + " " + world.eventCount() + " " + log.hashCode();
         }
     }
 

@@ -62,15 +62,15 @@ class SrpTraversalMatrixTest {
         try (SimulatedWorld world = SimulatedWorld.seeded(seed)) {
             List<Peer> seeds = new ArrayList<>();
             for (int i = 0; i < 2; i++) {
-                seeds.add(world.peer(options -> options.indexed(true).listen("0.0.0.0:9000")));
+                seeds.add(world.peer(options -> options.srpBootstrapNode(true).listen("0.0.0.0:9000")));
             }
             Peer one = member(world, first, seeds);
-            one.cluster("matrix", "secret").subscribe(message -> {});
-            assertThat(one.ready().await(PATIENCE)).isPresent();
+            one.joinGroup("matrix", "secret").subscribe(message -> {});
+            assertThat(one.natDetection().await(PATIENCE)).isPresent();
             world.run(Duration.ofSeconds(5));
             Duration began = world.elapsed();
             Peer other = member(world, later, seeds);
-            other.cluster("matrix", "secret").subscribe(message -> {});
+            other.joinGroup("matrix", "secret").subscribe(message -> {});
             Duration until = began.plus(PATIENCE);
             while (path(one, other).equals("none") || path(other, one).equals("none")) {
                 if (world.elapsed().compareTo(until) > 0) {
@@ -92,7 +92,7 @@ class SrpTraversalMatrixTest {
     }
 
     private static String path(Peer from, Peer to) {
-        return from.link(to.id()).map(PeerStatus.Link::path).orElse("none");
+        return from.srpLink(to.srpId()).map(PeerStatus.Link::path).orElse("none");
     }
 
     private static Peer member(SimulatedWorld world, NatKind kind, List<Peer> seeds) {
@@ -100,6 +100,6 @@ class SrpTraversalMatrixTest {
     }
 
     private static void bootstrap(PeerOptions options, List<Peer> seeds) {
-        seeds.forEach(seed -> options.bootstrap(seed.localEndpoint().toString()));
+        seeds.forEach(seed -> options.bootstrap(seed.srpEndpoint().toString()));
     }
 }

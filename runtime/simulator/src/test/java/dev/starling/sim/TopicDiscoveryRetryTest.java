@@ -78,8 +78,8 @@ class TopicDiscoveryRetryTest {
         assertThat(topic.awaitPeers(1, Duration.ofMillis(500))).isFalse();
 
         ProtocolHost host = ProtocolHost.of(peer);
-        host.book(book -> book.learned(
-                other.peerId(), other.addresses(), Optional.empty(), host.home().nowNs()));
+        host.withPeerBook(book -> book.learned(
+                other.peerId(), other.addresses(), Optional.empty(), host.eventLoop().nowNs()));
 
         assertThat(topic.awaitPeers(1, Duration.ofSeconds(10))).isTrue();
     }

@@ -228,15 +228,15 @@ class TopicsTest {
     @Test
     void two_who_know_nothing_but_a_kademlia_network_find_each_other_by_the_topic() {
         Peer seed = open();
-        Dht.on(seed, DhtOptions.open().mode(DhtOptions.Mode.SERVER));
+        Dht.on(seed, DhtOptions.publicIpfs().mode(DhtOptions.Mode.SERVER));
         List<List<String>> heard = new ArrayList<>();
         List<Topic> topics = new ArrayList<>();
         for (int i = 0; i < 2; i++) {
             Peer peer = open(seed);
             // Who only asks is in nobody's table: they meet by the topic alone.
-            Dht dht = Dht.on(peer, DhtOptions.open().mode(DhtOptions.Mode.CLIENT));
+            Dht dht = Dht.on(peer, DhtOptions.publicIpfs().mode(DhtOptions.Mode.CLIENT));
             Gossip gossip = Gossip.on(peer);
-            gossip.discovery(dht.discovery());
+            gossip.discovery(dht.topicDiscovery());
             topics.add(gossip.topic("chess"));
             heard.add(texts(topics.getLast()));
         }

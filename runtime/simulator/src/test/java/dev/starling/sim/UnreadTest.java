@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
 import dev.starling.identity.Identity;
-import dev.starling.peer.Cluster;
+import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PublishOptions;
 import dev.starling.peer.Subscription;
@@ -27,7 +27,7 @@ class UnreadTest {
     private static final List<String> SAID = List.of("one", "two ".repeat(600), "three");
 
     private final SimulatedWorld world = SimulatedWorld.seeded(1);
-    private final Peer seed = world.peer(options -> options.indexed(true).listen("0.0.0.0:9000"));
+    private final Peer seed = world.peer(options -> options.srpBootstrapNode(true).listen("0.0.0.0:9000"));
     private final Identity reader = world.newIdentity();
     private final MemoryStore store = new MemoryStore();
     private final List<String> read = new ArrayList<>();
@@ -39,12 +39,12 @@ class UnreadTest {
 
     private void say(ClusterKeys keys) {
         Peer writer =
-                world.peer(options -> options.bootstrap(seed.localEndpoint().toString()));
-        Cluster cluster = writer.cluster(keys);
+                world.peer(options -> options.bootstrap(seed.srpEndpoint().toString()));
+        PeerGroup cluster = writer.joinGroup(keys);
         PublishOptions next = PublishOptions.DEFAULT;
         for (String text : SAID) {
             world.run(MOMENT);
-            next = next.after(cluster.publish(next, Bytes.utf8(text).shared())
+            next = next.after(cluster.publish(next, Bytes.utf8(text).backingArray())
                     .stored()
                     .await(MOMENT)
                     .orElseThrow());
@@ -53,18 +53,18 @@ class UnreadTest {
     }
 
     /** What is read in one life. */
-    private List<String> life(ClusterKeys keys, Consumer<Cluster> subscribes) {
+    private List<String> life(ClusterKeys keys, Consumer<PeerGroup> subscribes) {
         read.clear();
         Peer peer = world.peer(
                 reader,
-                options -> options.bootstrap(seed.localEndpoint().toString()).store(store));
-        subscribes.accept(peer.cluster(keys));
+                options -> options.bootstrap(seed.srpEndpoint().toString()).store(store));
+        subscribes.accept(peer.joinGroup(keys));
         world.run(MOMENT);
         world.leave(peer);
         return List.copyOf(read);
     }
 
-    private void all(Cluster cluster) {
+    private void all(PeerGroup cluster) {
         cluster.subscribe(message -> read.add(message.text()));
     }
 
@@ -109,7 +109,7 @@ class UnreadTest {
     void a_store_of_the_first_release_delivers_nothing_again() {
         say(KEYS);
         life(KEYS, cluster -> {});
-        store.shelf("srp-read").whole(Bytes.EMPTY);
+        store.protocolStore("srp-read").writeBlob(Bytes.EMPTY);
         assertThat(life(KEYS, this::all)).isEmpty();
         assertThat(life(KEYS, this::all)).isEmpty();
     }
@@ -125,8 +125,8 @@ class UnreadTest {
     void a_backlog_longer_than_a_subscription_s_queue_comes_whole() {
         ClusterKeys keys = KEYS.strict();
         Peer writer =
-                world.peer(options -> options.bootstrap(seed.localEndpoint().toString()));
-        Cluster cluster = writer.cluster(keys);
+                world.peer(options -> options.bootstrap(seed.srpEndpoint().toString()));
+        PeerGroup cluster = writer.joinGroup(keys);
         life(keys, unheard -> {
             for (int i = 0; i < 4200; i++) {
                 cluster.publish("line " + i);

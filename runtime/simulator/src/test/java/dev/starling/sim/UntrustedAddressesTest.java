@@ -55,7 +55,7 @@ final class UntrustedAddressesTest {
         });
         Dht dht = Dht.on(victim);
         victim.connect(node.addresses(), SOON);
-        assertThat(dht.awaitMembers(1, SOON)).isTrue();
+        assertThat(dht.awaitRoutingTableSize(1, SOON)).isTrue();
         assertThatThrownBy(() -> victim.open(named, "/echo/1")).isInstanceOf(PeerException.class);
         assertThatThrownBy(() -> dht.connect(closer, SOON)).isInstanceOf(PeerException.class);
     }
@@ -63,7 +63,7 @@ final class UntrustedAddressesTest {
     @ParameterizedTest
     @CsvSource({"127.0.0.1, 4001", "10.1.2.3, 4001", "11.99.0.1, 25"})
     void a_name_from_the_dht_is_checked_after_resolution(String ip, int port) {
-        world.names().address("trap.example", IpAddress.parse(ip));
+        world.dns().address("trap.example", IpAddress.parse(ip));
         searchThroughNodeThatNames("/dns4/trap.example/tcp/" + port);
         assertThat(dialed).noneMatch(address -> address.contains(ip));
         assertThat(victim.status().counters()).containsKey("host.untrusted-address-rejected");
@@ -71,17 +71,17 @@ final class UntrustedAddressesTest {
 
     @Test
     void a_name_from_the_dht_may_lead_to_a_public_address() {
-        world.names().address("peer.example", IpAddress.parse("11.99.0.1"));
+        world.dns().address("peer.example", IpAddress.parse("11.99.0.1"));
         searchThroughNodeThatNames("/dns4/peer.example/tcp/4001");
         assertThat(dialed).contains("/ip4/11.99.0.1/tcp/4001");
     }
 
     @Test
     void the_name_of_a_relay_in_the_address_book_is_checked_after_resolution() {
-        world.names().address("trap.example", IpAddress.LOOPBACK);
+        world.dns().address("trap.example", IpAddress.LOOPBACK);
         Multiaddr circuit = Multiaddr.parse(
                 "/dns4/trap.example/tcp/25/p2p/" + world.newIdentity().peerId() + "/p2p-circuit");
-        ProtocolHost.of(victim).book(book -> book.learned(named, List.of(circuit), PeerBook.ANYBODY, 0));
+        ProtocolHost.of(victim).withPeerBook(book -> book.learned(named, List.of(circuit), PeerBook.ANYBODY, 0));
         assertThatThrownBy(() -> victim.open(named, "/echo/1")).hasMessageContaining("not dialed");
         assertThat(dialed).noneMatch(address -> address.contains("127.0.0.1"));
     }

@@ -6,7 +6,8 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.protocol.HostProtocol;
-import dev.starling.reach.Paths;
+import dev.starling.reach.Connectivity;
+import dev.starling.reach.PathKind;
 import dev.starling.reach.RelayService;
 import dev.starling.relay.CircuitLimit;
 import dev.starling.relay.RelayLimits;
@@ -59,7 +60,7 @@ final class WaysOfHostsTest {
     }
 
     /** How they are connected in the end. */
-    private Paths.Way meet(NatKind called, NatKind caller, HostProtocol service) {
+    private PathKind meet(NatKind called, NatKind caller, HostProtocol service) {
         Peer relay = relay(service);
         Peer one = home(called, relay);
         Peer two = home(caller, relay);
@@ -69,8 +70,8 @@ final class WaysOfHostsTest {
         world.runUntil(() -> direct(two, one).isPresent(), SOON);
         took = world.elapsed().minus(asked);
         world.run(Duration.ofMillis(200));
-        whyRelayed = Paths.whyRelayed(two, first);
-        return Paths.of(two, direct(two, one).orElse(first));
+        whyRelayed = Connectivity.whyRelayed(two, first);
+        return Connectivity.pathKind(two, direct(two, one).orElse(first));
     }
 
     @ParameterizedTest
@@ -97,12 +98,12 @@ final class WaysOfHostsTest {
 
     @Test
     void with_a_relay_of_others_hole_punching_alone_brings_them_together() {
-        assertThat(meet(NatKind.PRC, NatKind.PRC, new PlainRelay())).isEqualTo(Paths.Way.PUNCHED);
+        assertThat(meet(NatKind.PRC, NatKind.PRC, new PlainRelay())).isEqualTo(PathKind.PUNCHED);
     }
 
     @ParameterizedTest
     @CsvSource({"PRC, PRC, PUNCHED", "OPEN, PRC, DIALED", "PRC, OPEN, PUNCHED", "PRCR, CGNEIM, PUNCHED"})
-    void a_relay_that_introduces_them_has_them_meet_at_once(NatKind called, NatKind caller, Paths.Way way) {
+    void a_relay_that_introduces_them_has_them_meet_at_once(NatKind called, NatKind caller, PathKind way) {
         assertThat(meet(called, caller, new RelayService(LIMITS))).isEqualTo(way);
         // 50 ms for the relay's word; the model of QUIC takes 100 ms for what QUIC does in 50.
         assertThat(took).isLessThanOrEqualTo(Duration.ofMillis(151));
@@ -117,7 +118,7 @@ final class WaysOfHostsTest {
         "SYM, SYM, RELAYED",
         "PRC, BLOCKED, RELAYED"
     })
-    void hard_nats_are_passed_where_a_port_can_be_found(NatKind called, NatKind caller, Paths.Way way) {
+    void hard_nats_are_passed_where_a_port_can_be_found(NatKind called, NatKind caller, PathKind way) {
         assertThat(meet(called, caller, new RelayService(LIMITS))).isEqualTo(way);
     }
 

@@ -17,8 +17,8 @@ class WorldOfPeersTest {
     private static final Duration SOON = Duration.ofSeconds(20);
 
     private final SimulatedWorld world = SimulatedWorld.seeded(9);
-    private final Peer seed = world.peer(options -> options.indexed(true).listen("0.0.0.0:9000"));
-    private final Peer second = world.peer(options -> options.indexed(true).listen("0.0.0.0:9000"));
+    private final Peer seed = world.peer(options -> options.srpBootstrapNode(true).listen("0.0.0.0:9000"));
+    private final Peer second = world.peer(options -> options.srpBootstrapNode(true).listen("0.0.0.0:9000"));
 
     @AfterEach
     void close() {
@@ -27,8 +27,8 @@ class WorldOfPeersTest {
 
     private PeerOptions known(PeerOptions options) {
         return options.listen("0.0.0.0:0")
-                .bootstrap(seed.localEndpoint().toString())
-                .bootstrap(second.localEndpoint().toString());
+                .bootstrap(seed.srpEndpoint().toString())
+                .bootstrap(second.srpEndpoint().toString());
     }
 
     private Peer member() {
@@ -37,15 +37,15 @@ class WorldOfPeersTest {
 
     @Test
     void peers_live_at_public_addresses_or_behind_boxes_as_asked() {
-        assertThat(seed.localEndpoint().port()).isEqualTo(9000);
-        assertThat(seed.localEndpoint().ip().isPrivate()).isFalse();
+        assertThat(seed.srpEndpoint().port()).isEqualTo(9000);
+        assertThat(seed.srpEndpoint().ip().isPrivate()).isFalse();
         world.natFor(i -> i % 2 == 0 ? NatKind.SYM : NatKind.OPEN);
         Peer hidden = member();
         Peer open = member();
         Peer chosen = world.nextNat(NatKind.PRC).peer(this::known);
-        assertThat(hidden.localEndpoint().ip().isPrivate()).isTrue();
-        assertThat(open.localEndpoint().ip().isPrivate()).isFalse();
-        assertThat(chosen.localEndpoint().ip().isPrivate()).isTrue();
+        assertThat(hidden.srpEndpoint().ip().isPrivate()).isTrue();
+        assertThat(open.srpEndpoint().ip().isPrivate()).isFalse();
+        assertThat(chosen.srpEndpoint().ip().isPrivate()).isTrue();
         assertThatThrownBy(() -> world.natProfile("wild")).hasMessageContaining("wild-2026");
     }
 
@@ -53,15 +53,15 @@ class WorldOfPeersTest {
     void a_handler_waits_in_virtual_time_for_what_peers_do() {
         List<String> log = new ArrayList<>();
         Peer reader = member();
-        reader.cluster("news", "secret").subscribe(message -> {
+        reader.joinGroup("news", "secret").subscribe(message -> {
             world.sleep(Duration.ofSeconds(3));
             log.add("read " + message.text() + " at " + world.elapsed().toSeconds());
         });
         world.spawn("writer", () -> {
             Peer writer = member();
-            assertThat(writer.ready().await(SOON)).isPresent();
+            assertThat(writer.natDetection().await(SOON)).isPresent();
             world.sleep(Duration.ofSeconds(10).minus(world.elapsed()));
-            writer.cluster("news", "secret").publish("hello");
+            writer.joinGroup("news", "secret").publish("hello");
             log.add("published at " + world.elapsed().toSeconds());
         });
         world.run(Duration.ofSeconds(20));
@@ -72,20 +72,20 @@ class WorldOfPeersTest {
     void a_peer_that_crashed_is_gone_at_once_and_comes_back_as_itself_with_its_store() {
         MemoryStore store = new MemoryStore();
         Peer writer = world.peer(options -> known(options).store(store));
-        assertThat(writer.ready().await(SOON)).isPresent();
-        assertThat(writer.cluster("news", "secret").publish("kept").stored().await(SOON))
+        assertThat(writer.natDetection().await(SOON)).isPresent();
+        assertThat(writer.joinGroup("news", "secret").publish("kept").stored().await(SOON))
                 .isPresent();
         Absent absent = world.crash(writer);
         assertThat(world.contains(writer)).isFalse();
-        assertThatThrownBy(() -> writer.cluster("news", "secret").publish("more"))
+        assertThatThrownBy(() -> writer.joinGroup("news", "secret").publish("more"))
                 .isInstanceOf(PeerException.class);
         world.run(Duration.ofMinutes(1));
         Peer again = world.restart(absent);
-        assertThat(again.id()).isEqualTo(writer.id());
-        assertThat(again.localEndpoint().ip()).isEqualTo(writer.localEndpoint().ip());
+        assertThat(again.srpId()).isEqualTo(writer.srpId());
+        assertThat(again.srpEndpoint().ip()).isEqualTo(writer.srpEndpoint().ip());
         List<String> read = new ArrayList<>();
-        member().cluster("news", "secret").subscribe(message -> read.add(message.text()));
-        again.cluster("news", "secret");
+        member().joinGroup("news", "secret").subscribe(message -> read.add(message.text()));
+        again.joinGroup("news", "secret");
         world.runUntil(() -> !read.isEmpty(), Duration.ofMinutes(2));
         assertThat(read).containsExactly("kept");
     }
@@ -94,14 +94,14 @@ class WorldOfPeersTest {
     void a_peer_that_lost_its_state_comes_back_without_it() {
         MemoryStore store = new MemoryStore();
         Peer writer = world.peer(options -> known(options).store(store));
-        assertThat(writer.ready().await(SOON)).isPresent();
-        assertThat(writer.cluster("news", "secret").publish("kept").stored().await(SOON))
+        assertThat(writer.natDetection().await(SOON)).isPresent();
+        assertThat(writer.joinGroup("news", "secret").publish("kept").stored().await(SOON))
                 .isPresent();
         assertThat(store.load().packets()).hasSize(1);
         Absent absent = world.leave(writer);
         Peer again = world.restartWithoutState(absent);
         world.run(Duration.ofSeconds(5));
-        assertThat(again.id()).isEqualTo(writer.id());
+        assertThat(again.srpId()).isEqualTo(writer.srpId());
         assertThat(again.status().toString()).isNotEmpty();
         assertThat(store.load().packets()).as("the lost disk").hasSize(1);
     }
@@ -127,7 +127,7 @@ class WorldOfPeersTest {
         assertThat(run.leaves() + run.crashes()).isBetween(56L, 110L);
         assertThat(run.crashes()).isBetween(22L, 62L);
         assertThat(run.joins()).isBetween(50L, 105L);
-        assertThat(run.present()).hasSizeBetween(7, 19).allMatch(world::contains);
+        assertThat(run.onlinePeers()).hasSizeBetween(7, 19).allMatch(world::contains);
         assertThat((long) back.size()).isBetween(run.joins() - 2, run.joins());
         run.stop();
         long before = run.joins() + run.leaves() + run.crashes();
@@ -140,12 +140,12 @@ class WorldOfPeersTest {
         Peer one = member();
         Peer other = member();
         List<String> read = new ArrayList<>();
-        one.cluster("news", "secret");
-        other.cluster("news", "secret").subscribe(message -> read.add(message.text()));
+        one.joinGroup("news", "secret");
+        other.joinGroup("news", "secret").subscribe(message -> read.add(message.text()));
         world.run(SOON);
         world.partition(List.of(List.of(one, seed), List.of(other, second)));
         long before = world.simulator().drops(Drop.PARTITION);
-        one.cluster("news", "secret").publish("through");
+        one.joinGroup("news", "secret").publish("through");
         world.run(SOON);
         assertThat(read).isEmpty();
         assertThat(world.simulator().drops(Drop.PARTITION)).isGreaterThan(before);
@@ -171,9 +171,9 @@ class WorldOfPeersTest {
         Peer neighbour = member();
         Absent absent = world.leave(neighbour);
         Peer back = world.restart(absent);
-        assertThat(back.localEndpoint().ip())
-                .isEqualTo(neighbour.localEndpoint().ip());
-        assertThatThrownBy(() -> world.node(back).open(5, back.localEndpoint().port()))
+        assertThat(back.srpEndpoint().ip())
+                .isEqualTo(neighbour.srpEndpoint().ip());
+        assertThatThrownBy(() -> world.node(back).open(5, back.srpEndpoint().port()))
                 .hasMessageContaining("is taken");
     }
 

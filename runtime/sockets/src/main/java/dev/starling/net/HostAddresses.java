@@ -75,16 +75,4 @@ public final class HostAddresses {
     public static List<IpAddress> localAddresses() {
         return InterfaceAddresses.own();
     }
-
-    /** @deprecated Use {@link #localHostName}. */
-    @Deprecated
-    public static String ownName() {
-        return localHostName();
-    }
-
-    /** @deprecated Use {@link #localAddresses}. */
-    @Deprecated
-    public static List<IpAddress> own() {
-        return localAddresses();
-    }
 }

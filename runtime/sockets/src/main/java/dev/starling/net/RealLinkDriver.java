@@ -110,9 +110,8 @@ final class RealLinkDriver
         return HeapBudgets.PROCESS;
     }
 
-    @Deprecated
-    @Override
-    public LinkLoop home() {
+        @Override
+    public LinkLoop hostLoop() {
         return sockets.hostLoop();
     }
 
@@ -233,9 +232,8 @@ final class RealLinkDriver
                 new ProxySettings(Variables.ofProcess()), host, port, allowed, connected, failure);
     }
 
-    @Deprecated
-    @Override
-    public TextLink converse(URI server, TextLink.Handler handler) {
+        @Override
+    public TextLink openWebSocket(URI server, TextLink.Handler handler) {
         return WebSocketTextLink.open(server, handler);
     }
 

@@ -268,16 +268,14 @@ public final class RealWorld implements World {
         }
     }
 
-    @Deprecated
-    @Override
-    public LinkDriver links() {
+        @Override
+    public LinkDriver newLinkDriver() {
         // Its sockets are closed with the loops, even if the caller forgets to close it.
         return ioLoops().driver();
     }
 
-    @Deprecated
-    @Override
-    public DatagramDriver datagrams() {
+        @Override
+    public DatagramDriver newDatagramDriver() {
         refuseIfClosed();
         UdpDatagramDriver made = new UdpDatagramDriver(clock, LocalNetworks.DEFAULT, datagrams::remove);
         datagrams.add(made);
@@ -397,17 +395,5 @@ public final class RealWorld implements World {
     /** Returns the logger. It is looked up only when needed, because that adds 8 ms to the start. */
     private static System.Logger log() {
         return System.getLogger("dev.starling.net");
-    }
-
-    /** @deprecated Use {@link #trustCertificates}. */
-    @Deprecated
-    public RealWorld trust(Path certificates) {
-        return trustCertificates(certificates);
-    }
-
-    /** @deprecated Use {@link #onInvariantViolation}. */
-    @Deprecated
-    public RealWorld whenBroken(Consumer<? super Peer> listener) {
-        return onInvariantViolation(listener);
     }
 }

@@ -200,22 +200,4 @@ public final class RunningPeers {
             // The next query tries again.
         }
     }
-
-    /** @deprecated Use {@link #serveStatus}. */
-    @Deprecated
-    public Optional<Answering> answer(Supplier<String> status) {
-        return serveStatus(status);
-    }
-
-    /** @deprecated Use {@link #queryStatus()}. */
-    @Deprecated
-    public List<String> ask() {
-        return queryStatus();
-    }
-
-    /** @deprecated Use {@link #queryStatus(Duration)}. */
-    @Deprecated
-    public Survey ask(Duration timeout) {
-        return queryStatus(timeout);
-    }
 }

@@ -35,7 +35,7 @@ class GivenUpDialsTest {
         try (RealWorld world = RealWorld.open((text, cause) -> {})) {
             Peer server = world.peer(options -> options.listen("/ip4/127.0.0.1" + transport));
             Peer client = world.peer(options -> {});
-            client.connectAnew(server.addresses(), SOON).close();
+            client.dialNewConnection(server.addresses(), SOON).close();
             awaitNothing(server, client);
             Map<String, Integer> before = held(server, client);
             AtomicInteger turn = new AtomicInteger();
@@ -66,7 +66,7 @@ class GivenUpDialsTest {
     private static void giveUp(Peer client, List<Multiaddr> to, int afterUs) {
         Thread dialer = Thread.ofVirtual().start(() -> {
             try {
-                client.connectAnew(to, SOON).close();
+                client.dialNewConnection(to, SOON).close();
             } catch (PeerException givenUp) {
                 // As wanted.
             }

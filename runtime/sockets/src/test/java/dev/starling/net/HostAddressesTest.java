@@ -14,7 +14,7 @@ class HostAddressesTest {
 
     @Test
     void loopback_comes_last_among_the_own_addresses() {
-        assertThat(HostAddresses.own())
+        assertThat(HostAddresses.localAddresses())
                 .extracting(IpAddress::isLoopback)
                 .isSorted()
                 .contains(true);

@@ -32,7 +32,7 @@ class LinksOfPeersTest {
             assertThat(driver.links()).isSameAs(links);
             assertThat(driver.counters()).containsKey("links-open");
             CountDownLatch ran = new CountDownLatch(1);
-            links.home().execute(ran::countDown);
+            links.hostLoop().execute(ran::countDown);
             assertThat(ran.await(30, TimeUnit.SECONDS)).isTrue();
             driver.close();
             assertThatExceptionOfType(PeerException.class)

@@ -3,7 +3,7 @@ package dev.starling.net;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import dev.starling.peer.Cluster;
+import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
@@ -44,15 +44,15 @@ class RealWorldTest {
         for (int i = 0; i < 2; i++) {
             int number = i;
             seeds.add(world.peer(options -> {
-                options.indexed(true).label("seed-" + number);
-                seeds.forEach(seed -> options.bootstrap(seed.localEndpoint().toString()));
+                options.srpBootstrapNode(true).label("seed-" + number);
+                seeds.forEach(seed -> options.bootstrap(seed.srpEndpoint().toString()));
             }));
         }
         return seeds;
     }
 
     private static String bootstrap(Peer peer) {
-        return peer.localEndpoint().toString();
+        return peer.srpEndpoint().toString();
     }
 
     @Test
@@ -60,11 +60,11 @@ class RealWorldTest {
         List<Peer> seeds = seeds();
         BlockingQueue<String> received = new LinkedBlockingQueue<>();
         Peer listening = world.peer(options -> seeds.forEach(seed -> options.bootstrap(bootstrap(seed))));
-        listening.cluster("birds", "secret").subscribe(message -> received.add(message.text()));
+        listening.joinGroup("birds", "secret").subscribe(message -> received.add(message.text()));
         Peer publishing = world.peer(options -> seeds.forEach(seed -> options.bootstrap(bootstrap(seed))));
-        Cluster birds = publishing.cluster("birds", "secret");
-        assertThat(listening.ready().await(PATIENCE)).isPresent();
-        assertThat(publishing.ready().await(PATIENCE)).isPresent();
+        PeerGroup birds = publishing.joinGroup("birds", "secret");
+        assertThat(listening.natDetection().await(PATIENCE)).isPresent();
+        assertThat(publishing.natDetection().await(PATIENCE)).isPresent();
 
         birds.publish("chirp");
 
@@ -80,7 +80,7 @@ class RealWorldTest {
         int packets;
         try (StateFolder folder = StateFolder.open(path, warnings::add)) {
             Peer peer = world.peer(folder.identity(), options -> options.store(folder.store()));
-            assertThat(peer.cluster("birds", "secret").publish("chirp").stored().await(PATIENCE))
+            assertThat(peer.joinGroup("birds", "secret").publish("chirp").stored().await(PATIENCE))
                     .isPresent();
             packets = peer.status().cachePackets();
             assertThat(packets).isPositive();
@@ -119,7 +119,7 @@ class RealWorldTest {
         Eventually.holds(() -> loops() == 0);
         for (Peer peer : peers) {
             assertThatExceptionOfType(PeerException.class)
-                    .isThrownBy(() -> peer.cluster("birds", "secret"))
+                    .isThrownBy(() -> peer.joinGroup("birds", "secret"))
                     .satisfies(e -> assertThat(e.code()).isEqualTo(PeerException.Code.CLOSED));
         }
         assertThatExceptionOfType(PeerException.class)
@@ -190,7 +190,7 @@ class RealWorldTest {
         BlockingQueue<PeerException.Code> heard = new LinkedBlockingQueue<>();
         Thread waiter = Thread.ofPlatform().start(() -> {
             try {
-                peer.ready().await(Duration.ofDays(1));
+                peer.natDetection().await(Duration.ofDays(1));
             } catch (PeerException e) {
                 heard.add(e.code());
             }

@@ -51,7 +51,7 @@ class StreamsOnlyTest {
             assertThat(two.status().counters())
                     .doesNotContainKey("net.socket.sent")
                     .containsKey("net.links-open");
-            assertThatThrownBy(() -> two.cluster("x", "secret"))
+            assertThatThrownBy(() -> two.joinGroup("x", "secret"))
                     .isInstanceOfSatisfying(
                             PeerException.class, e -> assertThat(e.code()).isEqualTo(PeerException.Code.UNSUPPORTED))
                     .hasMessageContaining("srp(false)");

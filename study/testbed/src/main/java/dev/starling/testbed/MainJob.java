@@ -45,12 +45,6 @@ public sealed interface MainJob extends AutoCloseable permits SrpJob, StreamJob 
             };
         }
 
-        /** @deprecated The simulator supports every transport, so this returns the transport itself. */
-        @Deprecated
-        public Transport simulated() {
-            return this;
-        }
-
         /** Returns the part of a listen multiaddr that follows the host, with port 0. */
         String listenSuffix() {
             return switch (this) {

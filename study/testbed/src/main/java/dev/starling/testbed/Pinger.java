@@ -2,9 +2,8 @@ package dev.starling.testbed;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.SpanRecord.Kind;
-import dev.starling.peer.Cluster;
-import dev.starling.peer.Peer;
 import dev.starling.peer.PeerGroup;
+import dev.starling.peer.Peer;
 import dev.starling.peer.Pending;
 import dev.starling.peer.StreamMessage;
 import dev.starling.peer.Subscription;
@@ -137,9 +136,4 @@ public final class Pinger implements AutoCloseable {
         questions.close();
     }
 
-    /** @deprecated Use {@link #Pinger(World, Peer, PeerGroup)}. */
-    @Deprecated
-    public Pinger(World world, Peer peer, Cluster cluster) {
-        this(world, peer, (PeerGroup) cluster);
-    }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
 import dev.starling.net.RealWorld;
-import dev.starling.peer.Cluster;
+import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Peer;
 import dev.starling.peer.World;
 import dev.starling.sim.SimulatedWorld;
@@ -31,7 +31,7 @@ class BothWorldsTest {
 
     private final ConcurrentHashMap<String, SortedSet<String>> received = new ConcurrentHashMap<>();
     private final List<Peer> peers = new ArrayList<>();
-    private final List<Cluster> clusters = new ArrayList<>();
+    private final List<PeerGroup> clusters = new ArrayList<>();
 
     @Test
     void the_same_messages_streams_and_answers_arrive_at_the_same_peers() {
@@ -58,17 +58,17 @@ class BothWorldsTest {
         peers.clear();
         clusters.clear();
         String host = world.name().equals("real") ? "127.0.0.1" : "0.0.0.0";
-        Peer seed = world.peer(options -> options.indexed(true).listen(host + ":0"));
+        Peer seed = world.peer(options -> options.srpBootstrapNode(true).listen(host + ":0"));
         for (int i = 0; i < PEERS; i++) {
             join(world, "peer-" + i, host, seed);
         }
-        peers.forEach(peer -> assertThat(peer.ready().await(PATIENCE)).isPresent());
-        peers.forEach(peer -> assertThat(peer.awaitLinks(PEERS, PATIENCE)).isTrue());
+        peers.forEach(peer -> assertThat(peer.natDetection().await(PATIENCE)).isPresent());
+        peers.forEach(peer -> assertThat(peer.awaitSrpLinks(PEERS, PATIENCE)).isTrue());
 
         clusters.get(0).publish("hello from 0");
         clusters.get(5).publish(LARGE);
-        Bytes third = peers.get(3).id();
-        assertThat(clusters.get(1).stream(third, "note", utf8("only for 3")).await(PATIENCE))
+        Bytes third = peers.get(3).srpId();
+        assertThat(clusters.get(1).sendUnicast(third, "note", utf8("only for 3")).await(PATIENCE))
                 .contains(true);
         clusters.get(2)
                 .query(
@@ -92,11 +92,11 @@ class BothWorldsTest {
     private void join(World world, String name, String host, Peer seed) {
         Peer peer = world.peer(options -> options.label(name)
                 .listen(host + ":0")
-                .bootstrap(seed.localEndpoint().toString()));
-        Cluster cluster = peer.cluster("both worlds", "secret");
+                .bootstrap(seed.srpEndpoint().toString()));
+        PeerGroup cluster = peer.joinGroup("both worlds", "secret");
         cluster.subscribe(message -> note(
                 name, message.text().length() > 100 ? "chunks " + message.text().hashCode() : message.text()));
-        cluster.onStream(message -> note(name, message.text()));
+        cluster.onUnicast(message -> note(name, message.text()));
         int number = peers.size();
         cluster.onQuery(question -> number % 2 == 0 ? Optional.of(utf8("answer of " + name)) : Optional.empty());
         peers.add(peer);

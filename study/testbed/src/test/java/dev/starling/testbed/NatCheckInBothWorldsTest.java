@@ -61,8 +61,8 @@ class NatCheckInBothWorldsTest {
     @EnumSource
     void a_public_host_is_told_that_it_is_open(Place place) {
         try (World world = place.world.get();
-                DatagramDriver one = world.datagrams();
-                DatagramDriver other = world.datagrams()) {
+                DatagramDriver one = world.newDatagramDriver();
+                DatagramDriver other = world.newDatagramDriver()) {
             DatagramRun<Void> server = one.open(job(
                     new StunServerMachine(StunServerMachine.Config.DEFAULT),
                     List.of(place.any, place.any),

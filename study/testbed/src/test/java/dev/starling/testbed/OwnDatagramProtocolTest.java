@@ -102,8 +102,8 @@ class OwnDatagramProtocolTest {
     @EnumSource
     void a_machine_of_one_s_own_runs_on_the_sockets_that_it_names(Place place) {
         try (World world = place.world.get();
-                DatagramDriver one = world.datagrams();
-                DatagramDriver other = world.datagrams()) {
+                DatagramDriver one = world.newDatagramDriver();
+                DatagramDriver other = world.newDatagramDriver()) {
             DatagramRun<Endpoint> mirror =
                     one.open(job("mirror", new Mirror(), List.of(place.any, place.any), event -> {}));
             Pending<String> answer = world.pending();
@@ -121,7 +121,7 @@ class OwnDatagramProtocolTest {
     @EnumSource
     void a_port_that_is_taken_is_refused_with_a_reason(Place place) {
         try (World world = place.world.get();
-                DatagramDriver one = world.datagrams()) {
+                DatagramDriver one = world.newDatagramDriver()) {
             DatagramRun<Endpoint> first = one.open(job("first", new Mirror(), List.of(place.any), event -> {}));
             List<Endpoint> taken = List.of(first.local(0));
             assertThatThrownBy(() -> one.open(job("second", new Mirror(), taken, event -> {})))

@@ -200,7 +200,7 @@ final class Bridge implements HostProtocol, Transport {
                                                 address,
                                                 address,
                                                 connected,
-                                                (code, reason) -> host().home().execute(() -> {
+                                                (code, reason) -> host().eventLoop().execute(() -> {
                                                     if (!cancelled[0]) {
                                                         failure.failed(code, reason);
                                                     }

@@ -70,7 +70,7 @@ public final class Hallway {
             Multiaddr address = whom.withoutPeerId().orElse(whom);
             Door door = doors.get(address);
             if (door == null) {
-                host.home().execute(() -> failure.failed("refused", "nobody is at " + address));
+                host.eventLoop().execute(() -> failure.failed("refused", "nobody is at " + address));
                 return () -> {};
             }
             HallwayLink here = link(host, address, door.host());
@@ -84,8 +84,8 @@ public final class Hallway {
 
         private HallwayLink link(ProtocolHost own, Multiaddr address, ProtocolHost other) {
             return secured
-                    ? new HallwayLink.Secured(own.home(), address, other.identity())
-                    : new HallwayLink(own.home(), address);
+                    ? new HallwayLink.Secured(own.eventLoop(), address, other.identity())
+                    : new HallwayLink(own.eventLoop(), address);
         }
     }
 }

@@ -77,7 +77,7 @@ public final class Moods implements HostProtocol {
 
     private void tell(HostConnection connection) {
         connection.loop().execute(() -> {
-            if (connection.speaks(ID)) {
+            if (connection.supportsProtocol(ID)) {
                 OpenedStream stream = connection.open(List.of(ID), StreamUse.of(new Word()));
                 stream.write(StandardCharsets.UTF_8.encode(own));
                 stream.finish();

@@ -51,7 +51,7 @@ final class DocumentTargets {
 
     private static Document written() {
         Document document = new Document(1);
-        document.weightMax(WEIGHT_MAX);
+        document.memoryBytesMax(WEIGHT_MAX);
         document.text("t").insert(0, "hello 😀 all");
         document.text("t").format(1, 3, Map.of("b", true));
         document.array("a").push(1, "two", new SharedMap());
@@ -61,7 +61,7 @@ final class DocumentTargets {
 
     /** Not the order: who lies about his neighbours stands elsewhere in each copy, as with Yjs. */
     private static List<Integer> sizes(Document document) {
-        document.text("t").content();
+        document.text("t").toDelta();
         return List.of(document.text("t").length(), document.array("a").size());
     }
 
@@ -69,7 +69,7 @@ final class DocumentTargets {
     private static void updates(byte[] input, boolean second) {
         Document document = written();
         Consumer<Change> reading = change -> {
-            change.steps();
+            change.delta();
             change.entries();
             change.path();
         };
@@ -80,23 +80,23 @@ final class DocumentTargets {
         for (Script script = new Script(input); script.more(); ) {
             byte[] update = script.bytes(script.number()).toArray();
             if (second) {
-                mayBeRefused(() -> document.apply2(update, null));
+                mayBeRefused(() -> document.applyV2(update, null));
             } else {
                 mayBeRefused(() -> document.apply(update));
-                mayBeRefused(() -> Updates.merge(List.of(update, document.state())));
-                mayBeRefused(() -> document.difference(update));
-                mayBeRefused(() -> Position.of(update).in(document));
+                mayBeRefused(() -> Updates.merge(List.of(update, document.encodeState())));
+                mayBeRefused(() -> document.encodeDiff(update));
+                mayBeRefused(() -> Position.of(update).resolve(document));
                 mayBeRefused(() -> new Awareness(1, 0).apply(update, null, 0));
             }
-            assertThat(document.weight()).isBetween(0L, 2L * WEIGHT_MAX);
+            assertThat(document.memoryBytes()).isBetween(0L, 2L * WEIGHT_MAX);
         }
         assertThat(document.array("a").toPlain()).hasSize(document.array("a").size());
         document.map("m").toPlain();
         // Somebody may have written under our number.
         Document copy = new Document(0x7654_3210_ffL);
-        copy.apply(document.state());
+        copy.apply(document.encodeState());
         Document again = new Document(5);
-        again.apply2(copy.state2(), null);
+        again.applyV2(copy.encodeStateV2(), null);
         assertThat(sizes(again)).isEqualTo(sizes(copy));
         int length = copy.text("t").length();
         copy.text("t").insert(length / 2, "x");

@@ -167,7 +167,7 @@ final class SctpScript implements Session.Wire, Session.Listener {
                 .put((byte) type)
                 .put((byte) flags)
                 .putChar((char) (4 + value.length()))
-                .put(value.shared());
+                .put(value.backingArray());
         CRC32C crc = new CRC32C();
         crc.update(packet.array());
         remoteDtls.send(

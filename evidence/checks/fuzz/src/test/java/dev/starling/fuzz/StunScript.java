@@ -126,7 +126,7 @@ final class StunScript extends ScriptEnv<DatagramOutput<NatReport>> {
         switch (output) {
             case DatagramOutput.Send<NatReport> send -> {
                 IpAddress to = send.to().ip();
-                assertThat(to.isPrivate() || to.isLoopback() || to.isAny() || to.isMulticastOrReserved())
+                assertThat(to.isPrivate() || to.isLoopback() || to.isWildcard() || to.isMulticastOrReserved())
                         .as("sent to %s", to)
                         .isFalse();
                 assertThat(++sent).isLessThan(SENT_MAX);

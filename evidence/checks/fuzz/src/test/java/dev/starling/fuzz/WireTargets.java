@@ -27,7 +27,7 @@ final class WireTargets {
     private static final Identity IDENTITY = Identity.generate(new SplittableRandom(1));
     private static final Bytes RECORD_TYPE = Bytes.of((byte) 3, (byte) 1);
     private static final List<Function<ProtoReader, Object>> WAYS =
-            List.of(ProtoReader::number, in -> new Fixed(in.fixed64()), in -> in.bytes(Integer.MAX_VALUE), in -> {
+            List.of(ProtoReader::varint, in -> new Fixed(in.fixed64()), in -> in.bytes(Integer.MAX_VALUE), in -> {
                 in.skip();
                 return "passed over";
             });
@@ -99,7 +99,7 @@ final class WireTargets {
         ProtoWriter out = new ProtoWriter();
         for (Field field : fields) {
             switch (field.value()) {
-                case Long number when number >= 0 -> out.number(field.number(), number);
+                case Long number when number >= 0 -> out.varint(field.number(), number);
                 case Fixed fixed -> out.fixed64(field.number(), fixed.value());
                 case Bytes bytes -> out.bytes(field.number(), bytes);
                 default -> {
@@ -149,7 +149,7 @@ final class WireTargets {
         assertThat(EncodingTargets.read(() -> IpnsRecord.open(IDENTITY.peerId(), Bytes.of(input))))
                 .isEmpty();
         byte[] signature = IDENTITY.sign(
-                Bytes.concat(Bytes.utf8("ipns-signature:"), Bytes.of(input)).shared());
+                Bytes.concat(Bytes.utf8("ipns-signature:"), Bytes.of(input)).backingArray());
         Bytes signed = new ProtoWriter().bytes(8, signature).bytes(9, input).toBytes();
         EncodingTargets.read(() -> IpnsRecord.open(IDENTITY.peerId(), signed))
                 .ifPresent(record -> assertThat(record.sequence()).isNotNegative());

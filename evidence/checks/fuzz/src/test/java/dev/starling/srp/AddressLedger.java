@@ -73,7 +73,7 @@ final class AddressLedger {
         if (proven.contains(to)) {
             return;
         }
-        assertThat(to.ip().isAny() || to.ip().isMulticastOrReserved())
+        assertThat(to.ip().isWildcard() || to.ip().isMulticastOrReserved())
                 .as("sent to %s", to)
                 .isFalse();
         assertThat(DestinationFilter.dialable(to.port()) || heard.contains(to))

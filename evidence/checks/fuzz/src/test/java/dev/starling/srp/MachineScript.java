@@ -114,7 +114,7 @@ public final class MachineScript {
     private void step() {
         switch (script.number() % 18) {
             case 0 -> peer.advance(STEPS_MS[script.number() % STEPS_MS.length] * FuzzedPeer.MS);
-            case 1 -> peer.receive(socket(), sender(), script.text().shared());
+            case 1 -> peer.receive(socket(), sender(), script.text().backingArray());
             case 2 -> send(packet(body()));
             case 3 -> send(ping());
             case 4 -> honest(sender(), script.of(PEERS), script.of(NAT_TYPES));
@@ -122,7 +122,7 @@ public final class MachineScript {
             case 6 -> send(join());
             case 7 -> send(intro());
             case 8 -> publish(script.text());
-            case 9 -> publish(Bytes.wrap(SEALING.seal(script.text().shared(), random)));
+            case 9 -> publish(Bytes.wrap(SEALING.seal(script.text().backingArray(), random)));
             case 10 -> stream();
             case 11 -> send(summary());
             case 12 -> query();
@@ -368,7 +368,7 @@ public final class MachineScript {
     }
 
     private void stream() {
-        Bytes sealed = Bytes.wrap(SEALING.seal(script.text().shared(), random));
+        Bytes sealed = Bytes.wrap(SEALING.seal(script.text().backingArray(), random));
         fragments(SrpPacket.of(SrpType.STREAM).usr3(id()).usr4(id()), sealed);
     }
 

@@ -38,7 +38,7 @@ final class GroupNetwork implements AutoCloseable {
     GroupNetwork(long number) {
         world = SimulatedWorld.seeded(number);
         seed = world.peer(options -> options.srpBootstrapNode(true).listen("0.0.0.0:9001"));
-        address = seed.localEndpoint().toString();
+        address = seed.srpEndpoint().toString();
     }
 
     Peer seed() {

@@ -343,7 +343,7 @@ class HostWavesTest {
                         dht.stopProviding(content);
                     }
                 }),
-                "peer.Shelf");
+                "peer.MemoryProtocolStore");
         assertReached(first, "dht-store");
     }
 

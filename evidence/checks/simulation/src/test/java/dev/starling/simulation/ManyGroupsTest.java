@@ -28,7 +28,7 @@ class ManyGroupsTest {
     private static final int MANY = 200;
 
     private static boolean haveOnly(List<PeerGroup> groups, Peer member) {
-        return groups.stream().allMatch(group -> group.peers().equals(List.of(member.id())));
+        return groups.stream().allMatch(group -> group.peers().equals(List.of(member.srpId())));
     }
 
     private static List<String> limitsOf(Peer peer) {

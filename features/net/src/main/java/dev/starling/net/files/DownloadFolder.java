@@ -205,28 +205,4 @@ public final class DownloadFolder implements Store {
     static PeerException cannotWrite(Path path, IOException e) {
         return new PeerException(FileProblems.code(e), "cannot write " + path + ": " + FileProblems.text(e), e);
     }
-
-    /** @deprecated Use {@link #hasPartialDownload}. */
-    @Deprecated
-    public boolean begun() {
-        return hasPartialDownload();
-    }
-
-    /** @deprecated Use {@link #hasConflictingFiles}. */
-    @Deprecated
-    public boolean inTheWay(Listing listing) {
-        return hasConflictingFiles(listing);
-    }
-
-    /** @deprecated Use {@link #withUnusedName()}. */
-    @Deprecated
-    public DownloadFolder beside() {
-        return withUnusedName();
-    }
-
-    /** @deprecated Use {@link #withUnusedName(Predicate)}. */
-    @Deprecated
-    public DownloadFolder beside(Predicate<DownloadFolder> taken) {
-        return withUnusedName(taken);
-    }
 }

@@ -18,7 +18,7 @@ import java.util.Set;
 /**
  * Complete local files that are only read, for seeding a torrent. It is thread-safe, and its methods block on the disk.
  */
-public class SeededFiles implements Store.Part {
+public final class SeededFiles implements Store.Part {
     private final Path root;
     private final int pieces;
     /** The path of each entry of the listing. */
@@ -45,7 +45,6 @@ public class SeededFiles implements Store.Part {
      * @param pieces the number of pieces, which padding between files can make larger than the sizes suggest
      * @throws PeerException with {@code STORAGE} if a file is missing or has a different size
      */
-    @SuppressWarnings("deprecation") // GivenPart.of returns the subclass.
     public static SeededFiles of(Path path, Listing listing, int pieces) {
         List<Path> paths = locate(path, listing);
         for (int number = 0; number < paths.size(); number++) {
@@ -65,7 +64,7 @@ public class SeededFiles implements Store.Part {
             }
         }
         try {
-            return new GivenPart(path, listing, pieces, paths);
+            return new SeededFiles(path, listing, pieces, paths);
         } catch (IOException e) {
             throw cannotRead(path, e);
         }

@@ -114,10 +114,4 @@ public record LocalCall(URI page, String token) {
     public String toString() {
         return page.toString();
     }
-
-    /** @deprecated Use {@link #fromUrl}. */
-    @Deprecated
-    public static LocalCall of(String address) {
-        return fromUrl(address);
-    }
 }

@@ -35,10 +35,4 @@ public sealed interface WebAnswer {
                 "application/json; charset=utf-8",
                 ("{\"error\":\"" + plain + "\"}").getBytes(StandardCharsets.UTF_8));
     }
-
-    /** @deprecated Use {@link #error}. */
-    @Deprecated
-    static WebAnswer refusal(int status, String why) {
-        return error(status, why);
-    }
 }

@@ -27,10 +27,4 @@ public record WebRequest(String method, String path, Map<String, String> query, 
         }
         return Math.clamp(Long.parseLong(text), min, max);
     }
-
-    /** @deprecated Use {@link #numericParameter}. */
-    @Deprecated
-    public long number(String name, long min, long max, long otherwise) {
-        return numericParameter(name, min, max, otherwise);
-    }
 }

@@ -171,7 +171,7 @@ class DownloadFolderTest {
         DownloadFolder store = DownloadFolder.of(folder, "film.mkv");
         assertThat(store.exists()).isTrue();
         assertThatThrownBy(() -> store.part(Listing.file("film.mkv", 1, 0, 0))).hasMessageContaining("not replaced");
-        assertThat(store.beside().target()).isEqualTo(folder.resolve("film (2).mkv"));
+        assertThat(store.withUnusedName().target()).isEqualTo(folder.resolve("film (2).mkv"));
         assertThat(folder.resolve("film.mkv")).hasBinaryContent(HELLO);
     }
 

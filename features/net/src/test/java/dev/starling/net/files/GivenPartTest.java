@@ -36,7 +36,7 @@ class GivenPartTest {
 
     @Test
     void they_are_read_and_never_written() throws IOException {
-        try (Store.Part part = GivenPart.of(film, listing, 3)) {
+        try (Store.Part part = SeededFiles.of(film, listing, 3)) {
             assertThat(part.present().cardinality()).isEqualTo(3);
             byte[] read = new byte[4];
             part.read(1, read, 0, 3);
@@ -48,7 +48,7 @@ class GivenPartTest {
 
     @Test
     void one_of_another_length_is_not_taken() {
-        assertThatThrownBy(() -> GivenPart.of(film, Listing.file("film", 5, 0, 0), 1))
+        assertThatThrownBy(() -> SeededFiles.of(film, Listing.file("film", 5, 0, 0), 1))
                 .hasMessage(film + " has 4 bytes, not 5 as the torrent says; use an unchanged copy");
     }
 
@@ -72,7 +72,7 @@ class GivenPartTest {
         Path old = Files.createDirectory(folder.resolve("old"));
         Files.writeString(Path.of(URI.create(old.toUri() + "caf%E9")), "hot");
         try (FolderContents contents = FolderContents.of(old);
-                Store.Part part = GivenPart.of(old, contents.listing(), 1)) {
+                Store.Part part = SeededFiles.of(old, contents.listing(), 1)) {
             byte[] read = new byte[3];
             part.read(0, read, 0, 3);
             assertThat(read).asString().isEqualTo("hot");

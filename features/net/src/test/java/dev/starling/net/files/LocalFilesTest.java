@@ -170,7 +170,7 @@ class LocalFilesTest {
                 new Listing("d", true, List.of(file("a", 1, 0), file("a", 1, 0), file("b".repeat(300), 1, 0)));
         assertThat(save(DownloadFolder.of(folder, "d"), listing, "123")).hasSize(2);
         byte[] read = new byte[3];
-        try (Store.Part part = GivenPart.of(folder.resolve("d"), listing, 1)) {
+        try (Store.Part part = SeededFiles.of(folder.resolve("d"), listing, 1)) {
             part.read(0, read, 0, 3);
         }
         assertThat(read).asString(UTF_8).isEqualTo("123");

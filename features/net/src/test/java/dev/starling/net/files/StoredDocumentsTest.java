@@ -68,10 +68,10 @@ class StoredDocumentsTest {
             for (int i = 0; i < 20; i++) {
                 plan.edit(document -> document.array("lines").push(line));
             }
-            assertThat(plan.keep(DISK)).isTrue();
+            assertThat(plan.awaitStored(DISK)).isTrue();
         });
         withDocument(plan -> assertThat(
-                        plan.<List<?>>with(document -> document.array("lines").toList()))
+                        plan.<List<?>>withLock(document -> document.array("lines").toList()))
                 .hasSize(20)
                 .allMatch(line::equals));
         assertThat(problems).isEmpty();
@@ -85,11 +85,11 @@ class StoredDocumentsTest {
                 String value = i + "x".repeat(10_000);
                 plan.edit(document -> document.map("map").set("key", value));
             }
-            assertThat(plan.keep(DISK)).isTrue();
+            assertThat(plan.awaitStored(DISK)).isTrue();
             assertThat(journalBytes()).isBetween(10_000L, 100_000L);
         });
         withDocument(plan -> assertThat(
-                        plan.<Object>with(document -> document.map("map").get("key")))
+                        plan.<Object>withLock(document -> document.map("map").get("key")))
                 .isEqualTo(499 + "x".repeat(10_000)));
     }
 
@@ -130,13 +130,13 @@ class StoredDocumentsTest {
     void a_document_is_written_again_when_its_state_folder_is_removed() {
         withDocument(plan -> {
             plan.edit(document -> document.text("text").insert(0, "before"));
-            assertThat(plan.keep(DISK)).isTrue();
+            assertThat(plan.awaitStored(DISK)).isTrue();
             files().reversed().forEach(file -> file.toFile().delete());
             plan.edit(document -> document.text("text").insert(6, " and after"));
-            assertThat(plan.keep(DISK)).isTrue();
+            assertThat(plan.awaitStored(DISK)).isTrue();
         });
         withDocument(plan -> assertThat(
-                        plan.<String>with(document -> document.text("text").toString()))
+                        plan.<String>withLock(document -> document.text("text").toString()))
                 .isEqualTo("before and after"));
     }
 }

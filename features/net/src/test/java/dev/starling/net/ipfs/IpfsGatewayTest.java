@@ -80,7 +80,7 @@ class IpfsGatewayTest {
             String more = Arrays.stream(headers).map(header -> header + "\r\n").collect(Collectors.joining());
             socket.getOutputStream()
                     .write(Bytes.utf8(line + " HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n" + more + "\r\n")
-                            .shared());
+                            .backingArray());
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
         }
     }
@@ -183,7 +183,7 @@ class IpfsGatewayTest {
                 .doesNotContain("immutable");
         assertThat(request("GET /ipfs/nonsense", "127.0.0.1")).startsWith("HTTP/1.1 400");
         assertThat(request("POST /ipfs/" + root, "127.0.0.1")).startsWith("HTTP/1.1 405");
-        Cid unknown = ipfs.hash(text("unknown"), ImportProfile.UNIXFS_V1_2025);
+        Cid unknown = ipfs.computeCid(text("unknown"), ImportProfile.UNIXFS_V1_2025);
         assertThat(request("GET /ipfs/" + unknown, "127.0.0.1"))
                 .startsWith("HTTP/1.1 504")
                 .contains("no Bitswap peer is connected");
@@ -192,8 +192,8 @@ class IpfsGatewayTest {
     private byte[] fetchFilm(List<URI> routers, List<URI> gateways) throws IOException {
         Peer client = world.peer(options -> options.srp(false).listenByDefault(false));
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        Ipfs.on(client, DIRECT.http(world.links(), routers, gateways))
-                .copy(IpfsPath.of(root).resolve("film.mp4"), 0, Long.MAX_VALUE, out);
+        Ipfs.on(client, DIRECT.http(world.newLinkDriver(), routers, gateways))
+                .copyRange(IpfsPath.of(root).resolve("film.mp4"), 0, Long.MAX_VALUE, out);
         return out.toByteArray();
     }
 

@@ -354,7 +354,7 @@ class TunnelsTest {
             throw new PeerException(PeerException.Code.CLOSED, "a bug in the listener");
         });
         assertReset(dial(forwarding));
-        Eventually.holds(() -> client.connections().stream().allMatch(connection -> connection.streams() == 0));
+        Eventually.holds(() -> client.connections().stream().allMatch(connection -> connection.streamCount() == 0));
     }
 
     @Test

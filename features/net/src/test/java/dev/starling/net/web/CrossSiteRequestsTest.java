@@ -40,9 +40,9 @@ class CrossSiteRequestsTest implements FilePage.Listener {
     void no_spelling_of_the_path_gives_another_site_the_turn_password() throws IOException {
         RoomPage page = new RoomPage(() -> "", room -> "", password -> "[\"turnpass\"]");
         try (World world = RealWorld.open();
-                WebDoor server = WebDoor.open(
+                RoomServer server = RoomServer.open(
                         BrowserRooms.on(world.peer(options -> options.srp(false)), BrowserRoomsOptions::openRooms),
-                        WebDoor.Settings.of("127.0.0.1", 0),
+                        RoomServer.Settings.of("127.0.0.1", 0),
                         page)) {
             String host = "127.0.0.1:" + server.port();
             for (String path : List.of("/-/ice.json", "/-%2Fice.json", "/-/%69ce.json", "/%2D/ice.json?x=1")) {

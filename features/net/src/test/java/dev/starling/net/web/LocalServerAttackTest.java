@@ -482,7 +482,7 @@ final class LocalServerAttackTest {
     void a_port_that_is_taken_is_said_to_be() {
         assertThatThrownBy(() -> LocalServer.open(
                         new LocalServer.Settings("localhost", port, TOKEN, BODY_MAX),
-                        request -> WebAnswer.refusal(404, "")))
+                        request -> WebAnswer.error(404, "")))
                 .isInstanceOf(LocalServer.PortTaken.class)
                 .hasMessageContaining("port " + port + " is taken");
     }

@@ -115,15 +115,15 @@ class WebDoorTest {
         assertThat(client.messages.poll(30, TimeUnit.SECONDS)).isEqualTo(new byte[] {0, 0, 1, 0});
         Document theirs = new Document(10);
         theirs.text("t").insert(0, "hello");
-        byte[] update = SyncMessages.update(theirs.state());
+        byte[] update = SyncMessages.update(theirs.encodeState());
         ByteBuffer message =
                 ByteBuffer.allocate(1 + update.length).put((byte) 0).put(update);
         // In two frames, as browsers send long ones.
         socket.sendBinary(message.slice(0, 5), false).join();
         socket.sendBinary(message.slice(5, message.capacity() - 5), true).join();
         try (OpenDocument document = Documents.on(peer).open("the plan", "secret")) {
-            Eventually.holds(() -> document.with(open -> open.text("t").length()) > 0);
-            String text = document.with(open -> open.text("t").toString());
+            Eventually.holds(() -> document.withLock(open -> open.text("t").length()) > 0);
+            String text = document.withLock(open -> open.text("t").toString());
             assertThat(text).isEqualTo("hello");
             document.edit(open -> open.text("t").insert(5, "!"));
             assertThat(client.messages.poll(30, TimeUnit.SECONDS)).startsWith(0, 2);
@@ -197,14 +197,14 @@ class WebDoorTest {
         MemoryBudget backlog = new MemoryBudget(64 << 20, 20 << 20);
         BrowserRooms rooms = BrowserRooms.on(peer, BrowserRoomsOptions::openRooms);
         RoomServer.Settings settings = new RoomServer.Settings("127.0.0.1", 0, Set.of(), refused::add);
-        door = RoomServer.open(rooms, settings, request -> WebAnswer.refusal(404, ""), backlog);
+        door = RoomServer.open(rooms, settings, request -> WebAnswer.error(404, ""), backlog);
         Client reader = new Client();
         connect("/busy", reader);
         try (OpenDocument busy = Documents.on(peer).open("busy", "busy");
                 OpenDocument calm = Documents.on(peer).open("calm", "calm");
                 Socket slowest = sleeper("/busy");
                 Socket slow = sleeper("/calm")) {
-            Eventually.holds(() -> rooms.browsers() == 3);
+            Eventually.holds(() -> rooms.browserCount() == 3);
             int written = 0;
             // What was held for the slowest is let go at once, a second before he is.
             for (long most = 0; backlog.bytes() > most - (8 << 20) && written < 100; written++) {
@@ -223,7 +223,7 @@ class WebDoorTest {
             }
             Eventually.holds(() -> !refused.isEmpty());
             assertThat(refused).containsExactly("a browser in the room \"busy\" reads too slowly");
-            Eventually.holds(() -> rooms.browsers() == 2);
+            Eventually.holds(() -> rooms.browserCount() == 2);
             assertThat(written).isBetween(18, 99);
             assertThat(slowest.isConnected() && slow.isConnected()).isTrue();
             assertThat(reader.closed).isEmpty();

@@ -541,34 +541,4 @@ public final class Job implements AutoCloseable {
         run.close();
         release();
     }
-
-    /** @deprecated Use {@link #restoreSettled}. */
-    @Deprecated
-    public void recall(int unit, String answer, Iterable<String> workers) {
-        restoreSettled(unit, answer, workers);
-    }
-
-    /** @deprecated Use {@link #restoreUnsettled}. */
-    @Deprecated
-    public void recallUnsettled(int unit, String note) {
-        restoreUnsettled(unit, note);
-    }
-
-    /** @deprecated Use {@link #restoreBan}. */
-    @Deprecated
-    public void distrust(String worker) {
-        restoreBan(worker);
-    }
-
-    /** @deprecated Use {@link #snapshot}. */
-    @Deprecated
-    public Optional<JobPicture> picture(int places) {
-        return snapshot(places);
-    }
-
-    /** @deprecated Use {@link #unitDetails}. */
-    @Deprecated
-    public Optional<JobPicture.Closely> closely(int unit) {
-        return unitDetails(unit);
-    }
 }

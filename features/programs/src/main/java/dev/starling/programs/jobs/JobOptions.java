@@ -43,10 +43,4 @@ public record JobOptions(String name, Limits limits, WorkRules rules, int cores)
     public JobOptions quorum(int value) {
         return new JobOptions(name, limits, WorkRules.always(value), cores);
     }
-
-    /** @deprecated Use {@link #quorum}. */
-    @Deprecated
-    public JobOptions copies(int value) {
-        return quorum(value);
-    }
 }

@@ -66,10 +66,4 @@ public record JobPicture(JobStatus status, int each, List<Stage> stages, List<He
      * @param accepted whether it matches the accepted result; empty while none is accepted
      */
     public record Said(String worker, Optional<Boolean> accepted) {}
-
-    /** @deprecated Use {@link #needsConfirmingWorkers}. */
-    @Deprecated
-    public boolean lacksOpinions() {
-        return needsConfirmingWorkers();
-    }
 }

@@ -422,16 +422,4 @@ public final class Volunteer implements AutoCloseable {
         executor.close();
         streams.forEach(WorkStream::close);
     }
-
-    /** @deprecated Use {@link #runningUnits}. */
-    @Deprecated
-    public int running() {
-        return runningUnits();
-    }
-
-    /** @deprecated Use {@link #jobs()}. */
-    @Deprecated
-    public List<Employment> employments() {
-        return jobs();
-    }
 }

@@ -221,7 +221,7 @@ class LiveServentsTest {
     @Test
     void whoever_connects_and_says_nothing_is_given_up() {
         List<String> ends = Collections.synchronizedList(new ArrayList<>());
-        world.links()
+        world.newLinkDriver()
                 .dial(
                         Multiaddr.of(ultrapeer.address(), "tcp"),
                         link -> ByteLink.begin(link, new Silent(ends)),

@@ -101,7 +101,7 @@ class NapsterTransfersTest {
         byte[] text = ("nobody " + "f".repeat(NapsterCodec.TEXT_BYTES_MAX - 7)).getBytes(StandardCharsets.UTF_8);
         ByteBuffer ask = ByteBuffer.allocate(4 + text.length).order(ByteOrder.LITTLE_ENDIAN);
         ask.putShort((short) text.length).putShort((short) 203).put(text);
-        world.links()
+        world.newLinkDriver()
                 .dial(
                         Multiaddr.of(hub.address(), "tcp"),
                         link -> {

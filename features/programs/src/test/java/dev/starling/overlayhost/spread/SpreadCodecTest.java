@@ -82,7 +82,7 @@ class SpreadCodecTest {
         // An address without a peer id names nobody.
         Multiaddr nobody = Multiaddr.parse("/ip4/127.0.0.1/tcp/2");
         byte[] frame = new ProtoWriter()
-                .message(2, new ProtoWriter().number(2, 1).bytes(4, nobody.bytes()))
+                .message(2, new ProtoWriter().varint(2, 1).bytes(4, nobody.bytes()))
                 .toArray();
         assertThatThrownBy(() -> codec.decode(frame)).hasMessageContaining("without a peer id");
     }

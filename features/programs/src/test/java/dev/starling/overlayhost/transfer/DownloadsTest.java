@@ -22,7 +22,7 @@ class DownloadsTest {
         data.duplicate().get(came);
         assertThat(came).isEqualTo(new Songs(FILE).content(FILE, offset, came.length));
     });
-    private final LinkDriver wanting = world.links();
+    private final LinkDriver wanting = world.newLinkDriver();
 
     /** How both programs ask for a file and give it. */
     enum Way {
@@ -52,10 +52,10 @@ class DownloadsTest {
     @ParameterizedTest
     @EnumSource
     void where_a_source_dies_the_next_one_goes_on_with_what_is_missing(Way way) {
-        LinkDriver first = world.links();
+        LinkDriver first = world.newLinkDriver();
         Downloads.Download download =
                 downloads.begin(wanting, Songs.wanted(FILE), serve(way, first, FILE), way.protocol());
-        download.addSource(serve(way, world.links(), FILE));
+        download.addSource(serve(way, world.newLinkDriver(), FILE));
         world.run(Duration.ofMillis(1500));
         first.close();
         // More than half of two seconds' worth was there: all of it anew would take longer than this.
@@ -67,7 +67,7 @@ class DownloadsTest {
     @ParameterizedTest
     @EnumSource
     void without_another_source_it_has_failed(Way way) {
-        LinkDriver only = world.links();
+        LinkDriver only = world.newLinkDriver();
         downloads.begin(wanting, Songs.wanted(FILE), serve(way, only, FILE), way.protocol());
         world.run(Duration.ofSeconds(1));
         assertThat(downloads.inProgress()).isEqualTo(1);
@@ -79,7 +79,7 @@ class DownloadsTest {
     @ParameterizedTest
     @EnumSource
     void a_file_that_is_not_there_is_not_fetched(Way way) {
-        downloads.begin(wanting, Songs.wanted(FILE), serve(way, world.links(), FILE + 1), way.protocol());
+        downloads.begin(wanting, Songs.wanted(FILE), serve(way, world.newLinkDriver(), FILE + 1), way.protocol());
         world.run(Duration.ofSeconds(3));
         assertThat(downloads.failed()).isEqualTo(1);
         assertThat(downloads.done()).isZero();
@@ -88,7 +88,7 @@ class DownloadsTest {
     @ParameterizedTest
     @EnumSource
     void the_downloads_of_who_is_gone_count_for_nothing(Way way) {
-        downloads.begin(wanting, Songs.wanted(FILE), serve(way, world.links(), FILE), way.protocol());
+        downloads.begin(wanting, Songs.wanted(FILE), serve(way, world.newLinkDriver(), FILE), way.protocol());
         world.run(Duration.ofSeconds(1));
         downloads.abandon(wanting);
         wanting.close();

@@ -128,7 +128,7 @@ class JobsTest {
     }
 
     private static void seen(Job job) {
-        JobPicture picture = job.picture(30).orElseThrow();
+        JobPicture picture = job.snapshot(30).orElseThrow();
         assertThat(picture.each()).isEqualTo(10);
         assertThat(picture.stages()).hasSize(30).containsOnly(Stage.DONE, Stage.GIVEN_UP);
         assertThat(picture.stages().get(1)).as("thirteen is among these").isEqualTo(Stage.GIVEN_UP);
@@ -136,8 +136,8 @@ class JobsTest {
         assertThat(picture.incidents())
                 .contains(new JobPicture.Incident(JobPicture.What.GIVEN_UP, 13, ""))
                 .anyMatch(one -> one.what() == JobPicture.What.CAUGHT);
-        assertThat(job.closely(13).orElseThrow().problem()).isEqualTo("thirteen is missing");
-        assertThat(job.closely(14).orElseThrow().answers())
+        assertThat(job.unitDetails(13).orElseThrow().problem()).isEqualTo("thirteen is missing");
+        assertThat(job.unitDetails(14).orElseThrow().answers())
                 .anyMatch(said -> said.accepted().orElse(false));
     }
 
@@ -197,8 +197,8 @@ class JobsTest {
         assertThat(job.status().workers()).hasSize(5);
         assertThat(volunteers)
                 .allSatisfy(
-                        one -> assertThat(one.employments().getFirst().done()).isPositive());
-        assertThat(liar.employments().getFirst().credit()).isZero();
+                        one -> assertThat(one.jobs().getFirst().done()).isPositive());
+        assertThat(liar.jobs().getFirst().credit()).isZero();
         jobs.close();
         volunteers.forEach(Volunteer::close);
         liar.close();
@@ -215,7 +215,7 @@ class JobsTest {
             try (Jobs jobs = Jobs.on(submitter, JobAccess.withSecret("nest"), squares)) {
                 Numbers numbers = new Numbers(5);
                 Job job = jobs.submit(
-                        PROGRAM, numbers, JobOptions.of("squares").cores(0).copies(1));
+                        PROGRAM, numbers, JobOptions.of("squares").cores(0).quorum(1));
                 // The identify push that announces the job protocol arrives before the volunteer exists.
                 world.sleep(Duration.ofSeconds(5));
                 VolunteerOptions options = new VolunteerOptions(1, 1 << 30, Duration.ofHours(1));
@@ -251,7 +251,7 @@ class JobsTest {
             try (Jobs jobs = Jobs.on(peer(world, List.of()), JobAccess.withSecret("nest"), squares)) {
                 Job job =
                         jobs.prepare(PROGRAM, numbers, new JobOptions("squares", Limits.DEFAULT, WorkRules.DEFAULT, 2));
-                job.recall(4, "", List.of(Job.OWN));
+                job.restoreSettled(4, "", List.of(Job.OWN));
                 numbers.results.put(4, "16");
                 job.begin();
                 assertThat(job.await(Duration.ofSeconds(20)))
@@ -281,7 +281,7 @@ class JobsTest {
                 assertThat(runs).hasValue(4);
                 assertThat(List.of(one, other))
                         .as("both have credit, whoever answered first")
-                        .allMatch(each -> each.employments().getFirst().credit() == 1);
+                        .allMatch(each -> each.jobs().getFirst().credit() == 1);
             }
         }
     }
@@ -299,7 +299,7 @@ class JobsTest {
 
     @Test
     void one_volunteer_finishes_a_job_that_goes_on_with_one_copy() {
-        assertThat(runsAfterRestart(JobOptions.of("squares").copies(1), 0)).isEqualTo(3);
+        assertThat(runsAfterRestart(JobOptions.of("squares").quorum(1), 0)).isEqualTo(3);
     }
 
     /** One volunteer has answered all three units before the restart. */
@@ -313,9 +313,9 @@ class JobsTest {
                 Job first =
                         jobs.submit(PROGRAM, numbers, JobOptions.of("squares").cores(0));
                 assertThat(first.await(Duration.ofSeconds(90))).isFalse();
-                assertThat(first.picture(1).orElseThrow().lacksOpinions()).isFalse();
+                assertThat(first.snapshot(1).orElseThrow().needsConfirmingWorkers()).isFalse();
                 assertThat(first.await(Duration.ofMinutes(5))).isFalse();
-                assertThat(first.picture(1).orElseThrow().lacksOpinions()).isTrue();
+                assertThat(first.snapshot(1).orElseThrow().needsConfirmingWorkers()).isTrue();
                 first.suspend();
                 runs.set(0);
                 try (Volunteer _ = newcomers == 0 ? null : volunteer(world, boss, runs)) {
@@ -341,7 +341,7 @@ class JobsTest {
 
     private static void finish(Jobs jobs, Numbers numbers, JobOptions options) {
         Job job = jobs.prepare(PROGRAM, numbers, options);
-        numbers.notes.forEach(note -> job.recallUnsettled(note.getKey(), note.getValue()));
+        numbers.notes.forEach(note -> job.restoreUnsettled(note.getKey(), note.getValue()));
         job.begin();
         assertThat(job.await(Duration.ofMinutes(20))).isTrue();
         numbers.areRight();
@@ -352,7 +352,7 @@ class JobsTest {
         try (World world = SimulatedWorld.seeded(3)) {
             Peer boss = peer(world, List.of());
             Squares squares = new Squares(world, Duration.ofMillis(20), number -> number * number);
-            JobOptions options = JobOptions.of("squares").cores(0).copies(1);
+            JobOptions options = JobOptions.of("squares").cores(0).quorum(1);
             VolunteerOptions lent = new VolunteerOptions(1, 1 << 30, Duration.ofHours(1));
             try (Jobs jobs = Jobs.on(boss, JobAccess.withSecret("nest"), squares);
                     Volunteer _ = Volunteer.on(

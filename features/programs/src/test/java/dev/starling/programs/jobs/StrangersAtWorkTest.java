@@ -170,7 +170,7 @@ class StrangersAtWorkTest {
         try (Volunteer volunteer = Volunteer.on(
                 peer(boss), JobAccess.OPEN, new Echo(), new VolunteerOptions(1, 1 << 30, LONG), news::add)) {
             world.sleep(Duration.ofMinutes(2));
-            assertThat(volunteer.running()).isZero();
+            assertThat(volunteer.runningUnits()).isZero();
             assertThat(news).hasSize(1);
             assertThat(news.getFirst().refused())
                     .isEqualTo("it needs results of up to 2047 MiB, but at most 16 MiB can be sent");
@@ -199,7 +199,7 @@ class StrangersAtWorkTest {
         try (Volunteer volunteer = Volunteer.on(
                 peer(boss), JobAccess.OPEN, new Echo(), new VolunteerOptions(1, 1 << 30, LONG), news -> {})) {
             world.sleep(Duration.ofSeconds(30));
-            assertThat(volunteer.employments()).hasSize(1);
+            assertThat(volunteer.jobs()).hasSize(1);
             assertThat(heard.stream().filter(WorkMessage.Return.class::isInstance))
                     .as("64 MiB wait, and those that are begun make room")
                     .hasSizeBetween(1, 30 - 16)
@@ -228,7 +228,7 @@ class StrangersAtWorkTest {
                 assertThat(open).as("places where programs run").hasValue(0);
             }
         }
-        assertThat(volunteer.employments()).hasSize(2).allMatch(one -> one.done() > 0);
+        assertThat(volunteer.jobs()).hasSize(2).allMatch(one -> one.done() > 0);
         volunteer.close();
     }
 }

@@ -215,7 +215,7 @@ public final class Torrent implements AutoCloseable {
         return all;
     }
 
-    /** Returns how many bytes of valid pieces were already there at the start; 0 until {@link #checked} completes. */
+    /** Returns how many bytes of valid pieces were already there at the start; 0 until {@link #whenInitialCheckDone} completes. */
     public long resumedBytes() {
         return keptBytes;
     }
@@ -538,53 +538,5 @@ public final class Torrent implements AutoCloseable {
 
     Pending<Boolean> whenFilesClosed() {
         return filesClosed;
-    }
-
-    /** @deprecated Use {@link #resumedBytes}. */
-    @Deprecated
-    public long keptBytes() {
-        return resumedBytes();
-    }
-
-    /** @deprecated Use {@link #addPeers}. */
-    @Deprecated
-    public void found(List<Endpoint> peers, boolean own) {
-        addPeers(peers, own);
-    }
-
-    /** @deprecated Use {@link #whenMetadataKnown}. */
-    @Deprecated
-    public Pending<Metainfo> described() {
-        return whenMetadataKnown();
-    }
-
-    /** @deprecated Use {@link #whenInitialCheckDone}. */
-    @Deprecated
-    public Pending<Integer> checked() {
-        return whenInitialCheckDone();
-    }
-
-    /** @deprecated Use {@link #whenFailed}. */
-    @Deprecated
-    public Pending<String> over() {
-        return whenFailed();
-    }
-
-    /** @deprecated Use {@link #whenFirstAnnounced}. */
-    @Deprecated
-    public Pending<Boolean> known() {
-        return whenFirstAnnounced();
-    }
-
-    /** @deprecated Use {@link #metainfo}. */
-    @Deprecated
-    public Optional<Metainfo> torrent() {
-        return metainfo();
-    }
-
-    /** @deprecated Use {@link #whenComplete}. */
-    @Deprecated
-    public Pending<String> complete() {
-        return whenComplete();
     }
 }

@@ -441,22 +441,4 @@ public final class TorrentClient implements AutoCloseable {
             }
         }
     }
-
-    /** @deprecated Use {@link #listenAddress}. */
-    @Deprecated
-    public Endpoint listening() {
-        return listenAddress();
-    }
-
-    /** @deprecated Use {@link #addDhtBootstrap}. */
-    @Deprecated
-    public void meet(List<Endpoint> nodes) {
-        addDhtBootstrap(nodes);
-    }
-
-    /** @deprecated Use {@link #makeDhtReadOnly}. */
-    @Deprecated
-    public void onlyReadDht() {
-        makeDhtReadOnly();
-    }
 }

@@ -185,10 +185,4 @@ public final class TrackerServer implements AutoCloseable {
         datagrams.close();
         links.close();
     }
-
-    /** @deprecated Use {@link #listenAddress}. */
-    @Deprecated
-    public Endpoint listening() {
-        return listenAddress();
-    }
 }

@@ -39,7 +39,7 @@ class DhtTest {
 
     private <C, E> DatagramRun<C> run(
             Machine<DatagramInput<C>, DatagramOutput<E>> machine, Consumer<? super E> events) {
-        DatagramRun<C> run = world.datagrams()
+        DatagramRun<C> run = world.newDatagramDriver()
                 .open(new DatagramJob<>(
                         "node", machine, List.of(Endpoint.parse("0.0.0.0:6881")), 2_000, events, broken -> {
                             throw new AssertionError(broken);
@@ -49,7 +49,7 @@ class DhtTest {
     }
 
     private DatagramRun<DhtCommand> node(int number, List<DhtEvent> news) {
-        Bytes id = Bytes.wrap(Hashes.sha1(Bytes.utf8("node " + number).shared()));
+        Bytes id = Bytes.wrap(Hashes.sha1(Bytes.utf8("node " + number).backingArray()));
         return run(new DhtMachine(id, id, false), news::add);
     }
 

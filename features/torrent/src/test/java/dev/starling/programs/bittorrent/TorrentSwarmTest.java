@@ -50,16 +50,16 @@ class TorrentSwarmTest {
     private Endpoint seed(MemoryFiles files) {
         TorrentClient client = client();
         client.add(torrent, known -> files);
-        return client.listening();
+        return client.listenAddress();
     }
 
     @Test
     void a_file_comes_from_who_has_it() {
         MemoryFiles got = new MemoryFiles(BYTES);
         Torrent fetched = client().add(torrent, known -> got);
-        fetched.found(List.of(seed(MemoryFiles.of(film, PIECE))), false);
+        fetched.addPeers(List.of(seed(MemoryFiles.of(film, PIECE))), false);
 
-        assertThat(fetched.complete().await(Duration.ofMinutes(1))).contains("memory");
+        assertThat(fetched.whenComplete().await(Duration.ofMinutes(1))).contains("memory");
         assertThat(got.bytes).isEqualTo(film);
         assertThat(fetched.progress().state().wasted()).isZero();
     }
@@ -72,9 +72,9 @@ class TorrentSwarmTest {
             all.add(Endpoint.parse("81.2.3." + i + ":6881"));
         }
         all.add(seed(MemoryFiles.of(film, PIECE)));
-        fetched.found(all, false);
+        fetched.addPeers(all, false);
 
-        assertThat(fetched.complete().await(Duration.ofSeconds(30))).isPresent();
+        assertThat(fetched.whenComplete().await(Duration.ofSeconds(30))).isPresent();
     }
 
     @Test
@@ -83,15 +83,15 @@ class TorrentSwarmTest {
         TorrentClient first = client();
         Torrent given = first.add(torrent, known -> MemoryFiles.of(film, PIECE));
         List<Torrent> all = new ArrayList<>();
-        List<Endpoint> where = new ArrayList<>(List.of(first.listening()));
+        List<Endpoint> where = new ArrayList<>(List.of(first.listenAddress()));
         for (int i = 0; i < 8; i++) {
             TorrentClient client = client();
             all.add(client.add(torrent, known -> new MemoryFiles(BYTES)));
-            all.getLast().found(where, false);
-            where.add(client.listening());
+            all.getLast().addPeers(where, false);
+            where.add(client.listenAddress());
         }
         for (Torrent one : all) {
-            assertThat(one.complete().await(Duration.ofMinutes(2))).isPresent();
+            assertThat(one.whenComplete().await(Duration.ofMinutes(2))).isPresent();
         }
         world.run(Duration.ofSeconds(2));
 
@@ -125,8 +125,8 @@ class TorrentSwarmTest {
         Endpoint from = seed(MemoryFiles.of(film, PIECE));
         Torrent fetched = client().add(new Magnet(torrent.infoHash(), "", List.of(), List.of(from)), known -> got);
 
-        assertThat(fetched.complete().await(Duration.ofMinutes(1))).isPresent();
-        assertThat(fetched.torrent()).map(Metainfo::name).contains("film");
+        assertThat(fetched.whenComplete().await(Duration.ofMinutes(1))).isPresent();
+        assertThat(fetched.metainfo()).map(Metainfo::name).contains("film");
         assertThat(got.bytes).isEqualTo(film);
     }
 
@@ -137,10 +137,10 @@ class TorrentSwarmTest {
         got.present.set(0, 60);
         got.bytes[7 * PIECE + 5]++;
         Torrent fetched = client().add(torrent, known -> got);
-        fetched.found(List.of(seed(MemoryFiles.of(film, PIECE))), false);
+        fetched.addPeers(List.of(seed(MemoryFiles.of(film, PIECE))), false);
 
-        assertThat(fetched.complete().await(Duration.ofMinutes(1))).isPresent();
-        assertThat(fetched.checked().await(Duration.ofSeconds(1))).contains(59);
+        assertThat(fetched.whenComplete().await(Duration.ofMinutes(1))).isPresent();
+        assertThat(fetched.whenInitialCheckDone().await(Duration.ofSeconds(1))).contains(59);
         assertThat(got.bytes).isEqualTo(film);
         assertThat(got.written.cardinality()).isEqualTo(BYTES - 59 * PIECE);
     }
@@ -153,9 +153,9 @@ class TorrentSwarmTest {
             world.sleep(Duration.ofSeconds(5));
             return opened.getFirst();
         });
-        fetched.found(List.of(seed(MemoryFiles.of(film, PIECE))), false);
+        fetched.addPeers(List.of(seed(MemoryFiles.of(film, PIECE))), false);
 
-        assertThat(fetched.complete().await(Duration.ofMinutes(1))).isPresent();
+        assertThat(fetched.whenComplete().await(Duration.ofMinutes(1))).isPresent();
         assertThat(opened).singleElement().extracting(files -> files.bytes).isEqualTo(film);
     }
 
@@ -163,7 +163,7 @@ class TorrentSwarmTest {
     void pieces_that_the_torrent_does_not_have_are_not_looked_for() {
         MemoryFiles files = MemoryFiles.of(film, PIECE);
         files.present.set(101, 109);
-        assertThat(client().add(torrent, known -> files).complete().await(Duration.ofMinutes(1)))
+        assertThat(client().add(torrent, known -> files).whenComplete().await(Duration.ofMinutes(1)))
                 .isPresent();
     }
 
@@ -172,17 +172,17 @@ class TorrentSwarmTest {
         MemoryFiles files = MemoryFiles.of(film, PIECE);
         TorrentClient client = client();
         Torrent given = client.add(torrent, known -> files);
-        assertThat(given.complete().await(Duration.ofMinutes(1))).isPresent();
+        assertThat(given.whenComplete().await(Duration.ofMinutes(1))).isPresent();
         files.changed = true;
         Torrent fetched = client().add(torrent, known -> new MemoryFiles(BYTES));
-        fetched.found(List.of(client.listening()), false);
+        fetched.addPeers(List.of(client.listenAddress()), false);
 
-        assertThatThrownBy(() -> given.over().await(Duration.ofMinutes(1))).hasMessage("it has changed");
+        assertThatThrownBy(() -> given.whenFailed().await(Duration.ofMinutes(1))).hasMessage("it has changed");
         assertThat(fetched.progress().have()).isZero();
     }
 
     private DatagramRun<Void> tracker(List<Announce> heard) {
-        DatagramRun<Void> tracker = world.datagrams()
+        DatagramRun<Void> tracker = world.newDatagramDriver()
                 .open(new DatagramJob<>(
                         "tracker",
                         new UdpTrackerServer(
@@ -209,8 +209,8 @@ class TorrentSwarmTest {
         Torrent fetched = client.add(told, known -> new MemoryFiles(BYTES));
         // After a minute our address has to be proven to the tracker again.
         world.run(Duration.ofSeconds(70));
-        fetched.found(List.of(seed(MemoryFiles.of(film, PIECE))), false);
-        assertThat(fetched.complete().await(Duration.ofMinutes(1))).isPresent();
+        fetched.addPeers(List.of(seed(MemoryFiles.of(film, PIECE))), false);
+        assertThat(fetched.whenComplete().await(Duration.ofMinutes(1))).isPresent();
         client.close();
         world.run(Duration.ofSeconds(5));
 
@@ -229,7 +229,7 @@ class TorrentSwarmTest {
                 MemoryFiles.of(film, PIECE), PIECE, List.of(List.of("udp://" + tracker.local(0))), false, read -> {});
         Torrent given = client().add(told, known -> MemoryFiles.of(film, PIECE));
 
-        assertThat(given.known().await(Duration.ofSeconds(5))).isPresent();
+        assertThat(given.whenFirstAnnounced().await(Duration.ofSeconds(5))).isPresent();
         world.run(Duration.ofSeconds(5));
         assertThat(heard).hasSize(1);
         assertThat(heard.getFirst().event()).isEqualTo(Announce.Event.STARTED);
@@ -248,23 +248,23 @@ class TorrentSwarmTest {
         for (int at = 0; at < BYTES; at += PIECE * 3) {
             bad.bytes[at]++;
         }
-        fetched.found(List.of(liar), false);
+        fetched.addPeers(List.of(liar), false);
         world.run(Duration.ofSeconds(20));
         assertThat(fetched.progress().banned()).containsExactly(liar);
-        fetched.found(List.of(seed(MemoryFiles.of(film, PIECE))), false);
+        fetched.addPeers(List.of(seed(MemoryFiles.of(film, PIECE))), false);
 
-        assertThat(fetched.complete().await(Duration.ofMinutes(2))).isPresent();
+        assertThat(fetched.whenComplete().await(Duration.ofMinutes(2))).isPresent();
         assertThat(got.bytes).isEqualTo(film);
     }
 
     @Test
     void nobody_is_sent_to_private_addresses_by_strangers() {
         Torrent fetched = client().add(torrent, known -> new MemoryFiles(BYTES));
-        fetched.found(List.of(Endpoint.parse("192.168.1.1:8080"), Endpoint.parse("127.0.0.1:6881")), false);
-        fetched.found(List.of(Endpoint.parse("203.0.113.5:22")), false);
+        fetched.addPeers(List.of(Endpoint.parse("192.168.1.1:8080"), Endpoint.parse("127.0.0.1:6881")), false);
+        fetched.addPeers(List.of(Endpoint.parse("203.0.113.5:22")), false);
         world.run(Duration.ofSeconds(5));
 
         assertThat(fetched.progress().state().peers()).isZero();
-        assertThat(world.events()).isLessThan(200);
+        assertThat(world.eventCount()).isLessThan(200);
     }
 }

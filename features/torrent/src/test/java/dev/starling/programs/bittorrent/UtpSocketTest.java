@@ -26,7 +26,7 @@ class UtpSocketTest {
     private final CompletableFuture<byte[]> delivered = new CompletableFuture<>();
 
     private DatagramRun<UtpCommand> open(World world, Consumer<UtpEvent> events) {
-        DatagramRun<UtpCommand> run = world.datagrams()
+        DatagramRun<UtpCommand> run = world.newDatagramDriver()
                 .open(new DatagramJob<>(
                         "utp",
                         new UtpMachine(),

@@ -33,7 +33,7 @@ class UtpTest {
         final List<UtpEvent> news = new ArrayList<>();
         final ByteArrayOutputStream received = new ByteArrayOutputStream();
         int stream;
-        final DatagramRun<UtpCommand> run = world.datagrams()
+        final DatagramRun<UtpCommand> run = world.newDatagramDriver()
                 .open(new DatagramJob<>(
                         "port",
                         new UtpMachine(),

@@ -312,7 +312,7 @@ final class TransportsTest {
         Peer server = listener();
         Peer tester = peer(options -> {});
         Pending<Object> result = world.pending();
-        ProtocolHost.of(tester).tryOut(server.peerId(), server.addresses().getFirst(), SOON, completing(result));
+        ProtocolHost.of(tester).dialBack(server.peerId(), server.addresses().getFirst(), SOON, completing(result));
 
         assertThat(result.await(SOON)).contains(server.peerId());
         assertThat(server.connections())

@@ -46,7 +46,7 @@ class DhtMachineTest {
     private long nowNs = SECOND;
 
     private static Bytes id(String name) {
-        return Bytes.wrap(Hashes.sha1(Bytes.utf8(name).shared()));
+        return Bytes.wrap(Hashes.sha1(Bytes.utf8(name).backingArray()));
     }
 
     private DhtMachine node(String at) {

@@ -414,7 +414,7 @@ class TorrentMachineTest {
         pass(61);
         Bencoded told = said(2, WireMessage.Extended.class).stream()
                 .filter(one -> one.kind() == 5)
-                .map(one -> Bencoded.first(one.body().shared(), 100))
+                .map(one -> Bencoded.first(one.body().backingArray(), 100))
                 .findFirst()
                 .orElseThrow();
 
@@ -549,7 +549,7 @@ class TorrentMachineTest {
         said(1, WireMessage.Extended.class).stream()
                 .filter(one -> one.kind() == 3)
                 .forEach(one ->
-                        kinds.merge(Bencoded.first(one.body().shared(), 9).number("msg_type", 9), 1, Integer::sum));
+                        kinds.merge(Bencoded.first(one.body().backingArray(), 9).number("msg_type", 9), 1, Integer::sum));
 
         assertThat(kinds).isEqualTo(Map.of(1L, 3, 2L, 97));
     }

@@ -124,8 +124,8 @@ final class IpnsRecordTest {
                 new ProtoWriter()
                         .text(1, value)
                         .text(4, UNTIL.toString())
-                        .number(5, RECORD.sequence())
-                        .number(6, RECORD.ttlNs())
+                        .varint(5, RECORD.sequence())
+                        .varint(6, RECORD.ttlNs())
                         .toBytes(),
                 RECORD.seal(SITE));
     }

@@ -85,7 +85,7 @@ final class KadCodecTest {
         ProtoWriter peer = new ProtoWriter().bytes(1, id(1).bytes());
         many.forEach(address -> peer.bytes(2, address.bytes()));
         KadMessage read =
-                KadCodec.decode(new ProtoWriter().number(1, 4).message(8, peer).toBytes());
+                KadCodec.decode(new ProtoWriter().varint(1, 4).message(8, peer).toBytes());
         assertThat(read.closer().getFirst().addresses()).hasSize(16).contains(ADDRESS);
         KadMessage sent = new KadMessage(
                 KadMessage.Type.FIND_NODE, Bytes.EMPTY, Optional.empty(), List.of(new KadPeer(id(1), many)), List.of());
@@ -106,7 +106,7 @@ final class KadCodecTest {
                 .bytes(2, own);
         ProtoWriter nobody = new ProtoWriter().bytes(1, Bytes.fromHex("0102"));
         Bytes message = new ProtoWriter()
-                .number(1, 4)
+                .varint(1, 4)
                 .message(8, nobody)
                 .message(8, told)
                 .toBytes();
@@ -118,7 +118,7 @@ final class KadCodecTest {
     void more_than_anybody_needs_is_not_read() {
         Bytes huge = KadCodec.encode(KadMessage.about(KadMessage.Type.GET_VALUE, Bytes.wrap(new byte[2000])));
         assertThatIllegalArgumentException().isThrownBy(() -> KadCodec.decode(huge));
-        ProtoWriter many = new ProtoWriter().number(1, 4);
+        ProtoWriter many = new ProtoWriter().varint(1, 4);
         IntStream.range(0, 5000).forEach(i -> many.message(8, new ProtoWriter().bytes(1, id(i).bytes())));
         assertThat(KadCodec.decode(many.toBytes()).closer()).hasSize(KadCodec.PEERS_MAX);
         assertThatIllegalArgumentException().isThrownBy(() -> KadCodec.decode(Bytes.fromHex("0806")));

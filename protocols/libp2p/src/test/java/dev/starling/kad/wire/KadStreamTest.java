@@ -21,7 +21,7 @@ final class KadStreamTest {
                 List<Object> out = new ArrayList<>();
                 stream.handle(
                         new LayerInput.FromBelow(
-                                ByteBuffer.wrap(Bytes.fromHex(hex).shared())),
+                                ByteBuffer.wrap(Bytes.fromHex(hex).backingArray())),
                         new TestEnv<>(0, out::add));
                 assertThat(out).as(hex).singleElement().isInstanceOf(LayerOutput.Fail.class);
             }

@@ -36,7 +36,7 @@ final class ResponseReaderTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 1000, 1 << 22})
     void closer_peers_behind_thousands_of_providers_are_read_in_chunks_of_any_size(int chunk) {
-        ProtoWriter message = new ProtoWriter().number(1, KadMessage.Type.GET_PROVIDERS.ordinal());
+        ProtoWriter message = new ProtoWriter().varint(1, KadMessage.Type.GET_PROVIDERS.ordinal());
         ProtoWriter provider = peer(id(1));
         for (int i = 0; i < 4000; i++) {
             message.message(9, provider);
@@ -64,7 +64,7 @@ final class ResponseReaderTest {
     @ParameterizedTest
     @ValueSource(strings = {"81808002", "0108", "020880", "024a05", "010b", "0100", "0109", "03080480"})
     void an_answer_that_is_too_long_or_truncated_is_refused(String hex) {
-        ByteBuffer wire = ByteBuffer.wrap(Bytes.fromHex(hex).shared());
+        ByteBuffer wire = ByteBuffer.wrap(Bytes.fromHex(hex).backingArray());
         assertThatThrownBy(() -> new ResponseReader().read(wire)).isInstanceOf(IllegalArgumentException.class);
     }
 }

@@ -11,7 +11,7 @@ final class SeenPacketsTest {
     private static final long TICK = 30_000_000_000L;
 
     private static Bytes id(int number) {
-        return Bytes.wrap(Hashes.sha256(Bytes.utf8("id" + number).shared()));
+        return Bytes.wrap(Hashes.sha256(Bytes.utf8("id" + number).backingArray()));
     }
 
     @Test

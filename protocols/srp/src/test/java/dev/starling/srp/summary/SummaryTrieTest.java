@@ -140,6 +140,6 @@ final class SummaryTrieTest {
     }
 
     private static Bytes sha1(StringBuilder text) {
-        return Bytes.wrap(Hashes.sha1(Bytes.utf8(text.toString()).shared()));
+        return Bytes.wrap(Hashes.sha1(Bytes.utf8(text.toString()).backingArray()));
     }
 }

@@ -6,7 +6,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.peer.Addresses;
-import dev.starling.peer.Cluster;
+import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Connection;
 import dev.starling.peer.ConnectionEvent;
 import dev.starling.peer.DrainReport;
@@ -154,9 +154,8 @@ final class DefaultPeer
         return identity;
     }
 
-    @Deprecated
-    @Override
-    public Bytes id() {
+        @Override
+    public Bytes srpId() {
         return id;
     }
 
@@ -165,15 +164,13 @@ final class DefaultPeer
         return options.label().isEmpty() ? id.hex().substring(0, LABEL_DIGITS) : options.label();
     }
 
-    @Deprecated
-    @Override
-    public Endpoint localEndpoint() {
+        @Override
+    public Endpoint srpEndpoint() {
         return srp().localEndpoint();
     }
 
-    @Deprecated
-    @Override
-    public Pending<Reachability> ready() {
+        @Override
+    public Pending<Reachability> natDetection() {
         SrpHost present = srp;
         if (present != null) {
             return present.ready();
@@ -183,21 +180,18 @@ final class DefaultPeer
         return never;
     }
 
-    @Deprecated
-    @Override
-    public void introduce(Endpoint endpoint) {
+        @Override
+    public void addSrpBootstrap(Endpoint endpoint) {
         srp().introduce(endpoint);
     }
 
-    @Deprecated
-    @Override
-    public Cluster cluster(ClusterKeys keys) {
-        return (Cluster) srp().cluster(keys);
+        @Override
+    public PeerGroup joinGroup(ClusterKeys keys) {
+        return srp().cluster(keys);
     }
 
-    @Deprecated
-    @Override
-    public Subscription onPacket(Consumer<Message> handler) {
+        @Override
+    public Subscription onGroupMessage(Consumer<Message> handler) {
         Objects.requireNonNull(handler, "handler");
         return srp().onPacket(handler);
     }
@@ -324,9 +318,8 @@ final class DefaultPeer
                 .connect(Addresses.commonPeerId(addresses), Addresses.filterDialable(addresses), false, timeout);
     }
 
-    @Deprecated
-    @Override
-    public Connection connectAnew(List<Multiaddr> addresses, Duration timeout) {
+        @Override
+    public Connection dialNewConnection(List<Multiaddr> addresses, Duration timeout) {
         return startedHost()
                 .connect(Addresses.commonPeerId(addresses), Addresses.filterDialable(addresses), true, timeout);
     }
@@ -383,15 +376,13 @@ final class DefaultPeer
         return new PeerStatus("unknown", List.of(), counters, 0, 0);
     }
 
-    @Deprecated
-    @Override
-    public Optional<PeerStatus.Link> link(Bytes peerId) {
+        @Override
+    public Optional<PeerStatus.Link> srpLink(Bytes peerId) {
         return withSrp().flatMap(present -> present.link(peerId));
     }
 
-    @Deprecated
-    @Override
-    public boolean awaitLinks(int count, Duration timeout) {
+        @Override
+    public boolean awaitSrpLinks(int count, Duration timeout) {
         return srp().awaitLinks(count, timeout);
     }
 

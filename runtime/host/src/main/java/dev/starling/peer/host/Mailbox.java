@@ -328,10 +328,4 @@ public final class Mailbox<T> implements Inbox<T> {
         waitPoint.signal();
         onClose.accept(this);
     }
-
-    /** @deprecated Use {@link #putWithoutLimit}. */
-    @Deprecated
-    public void keep(T message) {
-        putWithoutLimit(message);
-    }
 }

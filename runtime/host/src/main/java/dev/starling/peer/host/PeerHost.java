@@ -23,17 +23,6 @@ public final class PeerHost {
     private final Peer outer;
 
     /**
-     * Creates a host for a driver of the first release, without starting anything.
-     *
-     * @deprecated see {@link PeerDriver}
-     */
-    @Deprecated(since = "0.2")
-    @SuppressWarnings("InlineMeSuggester") // Callers have to implement a different interface.
-    public PeerHost(Identity identity, PeerOptions options, PeerDriver driver) {
-        this(identity, options, (WorldDriver) driver);
-    }
-
-    /**
      * Creates a host without starting anything.
      *
      * @throws PeerException with {@code UNSUPPORTED} if the options have an SRP bootstrap peer but disable SRP, or
@@ -92,50 +81,6 @@ public final class PeerHost {
             outer.close();
             throw e;
         }
-    }
-
-    /**
-     * Returns the Stream Relay Protocol machine for a world that runs it itself. The world must run it on sockets 0
-     * (main) and 1 (probe) and pass every event to {@link #onEvent}. For a peer without that protocol, the machine does
-     * nothing.
-     *
-     * @deprecated implement {@link WorldDriver} and call {@link #open()} instead
-     */
-    @Deprecated(since = "0.2")
-    public Machine<DatagramInput<SrpCommand>, DatagramOutput<SrpEvent>> machine() {
-        return peer.withSrp().map(SrpHost::machine).orElse((input, env) -> {});
-    }
-
-    /**
-     * Queues the initial commands and may read from disk. Call this once, after both sockets are open.
-     *
-     * @deprecated see {@link #machine()}
-     */
-    @Deprecated(since = "0.2")
-    public void start() {
-        peer.withSrp().ifPresent(SrpHost::start);
-    }
-
-    /**
-     * Binds the configured libp2p listeners. Call this once, after {@link #start}, and not on an event loop.
-     *
-     * @throws dev.starling.peer.PeerException if an address cannot be bound, in which case the world must close the
-     *     peer
-     * @deprecated see {@link #machine()}
-     */
-    @Deprecated(since = "0.2")
-    public void listen() {
-        peer.listen();
-    }
-
-    /**
-     * Processes an event of the machine without blocking. Call this on the machine's event loop.
-     *
-     * @deprecated see {@link #machine()}
-     */
-    @Deprecated(since = "0.2")
-    public void onEvent(SrpEvent event) {
-        peer.withSrp().ifPresent(srp -> srp.onEvent(event));
     }
 
     /** Returns the peer that the application uses. */

@@ -125,9 +125,8 @@ final class TracedConnection implements Connection {
         return connection.outbound();
     }
 
-    @Deprecated
-    @Override
-    public Optional<RelayLimit> limit() {
+        @Override
+    public Optional<RelayLimit> relayLimit() {
         return connection.relayLimit();
     }
 
@@ -156,9 +155,8 @@ final class TracedConnection implements Connection {
         return connection.identified();
     }
 
-    @Deprecated
-    @Override
-    public int streams() {
+        @Override
+    public int streamCount() {
         return connection.streamCount();
     }
 

@@ -8,7 +8,7 @@ import dev.starling.core.Tracing;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
-import dev.starling.peer.Cluster;
+import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Connection;
 import dev.starling.peer.ConnectionEvent;
 import dev.starling.peer.DrainReport;
@@ -190,9 +190,8 @@ final class TracedPeer
         return dial(() -> peer.connect(addresses, timeout), addresses);
     }
 
-    @Deprecated
-    @Override
-    public Connection connectAnew(List<Multiaddr> addresses, Duration timeout) {
+        @Override
+    public Connection dialNewConnection(List<Multiaddr> addresses, Duration timeout) {
         return dial(() -> peer.dialNewConnection(addresses, timeout), addresses);
     }
 
@@ -224,9 +223,8 @@ final class TracedPeer
         return peer.identity();
     }
 
-    @Deprecated
-    @Override
-    public Bytes id() {
+        @Override
+    public Bytes srpId() {
         return peer.srpId();
     }
 
@@ -235,33 +233,28 @@ final class TracedPeer
         return peer.label();
     }
 
-    @Deprecated
-    @Override
-    public Endpoint localEndpoint() {
+        @Override
+    public Endpoint srpEndpoint() {
         return peer.srpEndpoint();
     }
 
-    @Deprecated
-    @Override
-    public Pending<Reachability> ready() {
+        @Override
+    public Pending<Reachability> natDetection() {
         return peer.natDetection();
     }
 
-    @Deprecated
-    @Override
-    public void introduce(Endpoint endpoint) {
+        @Override
+    public void addSrpBootstrap(Endpoint endpoint) {
         peer.addSrpBootstrap(endpoint);
     }
 
-    @Deprecated
-    @Override
-    public Cluster cluster(ClusterKeys keys) {
-        return peer.cluster(keys);
+        @Override
+    public PeerGroup joinGroup(ClusterKeys keys) {
+        return peer.joinGroup(keys);
     }
 
-    @Deprecated
-    @Override
-    public Subscription onPacket(Consumer<Message> handler) {
+        @Override
+    public Subscription onGroupMessage(Consumer<Message> handler) {
         Objects.requireNonNull(handler, "handler");
         return peer.onGroupMessage(handler);
     }
@@ -297,15 +290,13 @@ final class TracedPeer
         return peer.status();
     }
 
-    @Deprecated
-    @Override
-    public Optional<PeerStatus.Link> link(Bytes peerId) {
+        @Override
+    public Optional<PeerStatus.Link> srpLink(Bytes peerId) {
         return peer.srpLink(peerId);
     }
 
-    @Deprecated
-    @Override
-    public boolean awaitLinks(int count, Duration timeout) {
+        @Override
+    public boolean awaitSrpLinks(int count, Duration timeout) {
         return peer.awaitSrpLinks(count, timeout);
     }
 

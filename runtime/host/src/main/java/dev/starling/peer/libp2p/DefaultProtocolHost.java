@@ -12,7 +12,6 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerStore;
 import dev.starling.peer.Pending;
 import dev.starling.peer.ProtocolStore;
-import dev.starling.peer.Shelf;
 import dev.starling.peer.StreamHandler;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.bootstrap.BootstrapStatus;
@@ -21,7 +20,6 @@ import dev.starling.peer.flow.ListenIp;
 import dev.starling.peer.host.Mailbox;
 import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.host.WorldDriver;
-import dev.starling.peer.journal.ShelfAdapter;
 import dev.starling.peer.libp2p.stream.ApplicationStream;
 import dev.starling.peer.libp2p.stream.CarrierHost;
 import dev.starling.peer.link.DatagramDriver;
@@ -186,9 +184,8 @@ record DefaultProtocolHost(
         host.withdraw(protocolId);
     }
 
-    @Deprecated
-    @Override
-    public <T extends HostProtocol> Optional<T> joined(Class<T> kind) {
+        @Override
+    public <T extends HostProtocol> Optional<T> findProtocol(Class<T> kind) {
         return host.protocols().joined(kind);
     }
 
@@ -199,9 +196,8 @@ record DefaultProtocolHost(
                 .toList();
     }
 
-    @Deprecated
-    @Override
-    public List<Multiaddr> bound() {
+        @Override
+    public List<Multiaddr> boundAddresses() {
         return host.hostAddresses().bound();
     }
 
@@ -210,15 +206,13 @@ record DefaultProtocolHost(
         return host.addressesFor(observed);
     }
 
-    @Deprecated
-    @Override
-    public void reachedAt(String source, List<Multiaddr> addresses) {
+        @Override
+    public void setExternalAddresses(String source, List<Multiaddr> addresses) {
         eventLoop.execute(() -> host.hostAddresses().setFromSource(source, addresses));
     }
 
-    @Deprecated
-    @Override
-    public List<DatagramDoor> doors() {
+        @Override
+    public List<DatagramDoor> mappableUdpSockets() {
         return host.mappableSockets();
     }
 
@@ -227,15 +221,13 @@ record DefaultProtocolHost(
         host.tag(peer, reason, 0, wanted);
     }
 
-    @Deprecated
-    @Override
-    public void prefer(PeerId peer, String reason, int weight) {
+        @Override
+    public void tagPeer(PeerId peer, String reason, int weight) {
         host.tag(peer, reason, weight, false);
     }
 
-    @Deprecated
-    @Override
-    public boolean beginsWith(PeerId peer) {
+        @Override
+    public boolean isBootstrapPeer(PeerId peer) {
         return swarm.bootstrap().includes(peer);
     }
 
@@ -311,21 +303,18 @@ record DefaultProtocolHost(
         return host.closed || host.inFlight().isDraining();
     }
 
-    @Deprecated
-    @Override
-    public boolean hasApproached(IpAddress ip) {
+        @Override
+    public boolean hasRecentlyDialed(IpAddress ip) {
         return links.hasContacted(ip);
     }
 
-    @Deprecated
-    @Override
-    public boolean dials(Multiaddr address) {
+        @Override
+    public boolean canDial(Multiaddr address) {
         return links.dials(address);
     }
 
-    @Deprecated
-    @Override
-    public boolean prepares(Multiaddr address) {
+        @Override
+    public boolean preloadTransport(Multiaddr address) {
         if (!links.dials(address)) {
             return false;
         }
@@ -362,9 +351,8 @@ record DefaultProtocolHost(
                 answer);
     }
 
-    @Deprecated
-    @Override
-    public void connectAt(Multiaddr to, Duration timeout, Answer answer) {
+        @Override
+    public void connectToAnyPeerAt(Multiaddr to, Duration timeout, Answer answer) {
         submit(Optional.empty(), List.of(to), true, timeout, answer);
     }
 
@@ -378,9 +366,8 @@ record DefaultProtocolHost(
                 answer);
     }
 
-    @Deprecated
-    @Override
-    public void connectFrom(int port, PeerId peer, Multiaddr to, Duration timeout, Answer answer) {
+        @Override
+    public void connectFromPort(int port, PeerId peer, Multiaddr to, Duration timeout, Answer answer) {
         connectFrom(new TransportRegistry.SourcePort.Port(port), peer, List.of(to), timeout, answer);
     }
 
@@ -427,9 +414,8 @@ record DefaultProtocolHost(
         };
     }
 
-    @Deprecated
-    @Override
-    public void tryOut(PeerId peer, Multiaddr address, Duration timeout, Answer answer) {
+        @Override
+    public void dialBack(PeerId peer, Multiaddr address, Duration timeout, Answer answer) {
         eventLoop.execute(() -> swarm.dialBack(peer, address, timeout, new Answer() {
             @Override
             public void connected(HostConnection connection) {
@@ -443,9 +429,8 @@ record DefaultProtocolHost(
         }));
     }
 
-    @Deprecated
-    @Override
-    public Dialing meet(Multiaddr address, Dialing.Failure failure) {
+        @Override
+    public Dialing acceptHolePunch(Multiaddr address, Dialing.Failure failure) {
         return links.meet(address, swarm::incoming, failure);
     }
 
@@ -454,9 +439,8 @@ record DefaultProtocolHost(
         return links.listen(address, swarm::incoming);
     }
 
-    @Deprecated
-    @Override
-    public void apart(String name, Runnable task) {
+        @Override
+    public void spawn(String name, Runnable task) {
         driver.spawn(name, () -> guarded(task));
     }
 
@@ -466,17 +450,15 @@ record DefaultProtocolHost(
         host.failures().report(handler, cause);
     }
 
-    @Deprecated
-    @Override
-    public Dialing dialPlainly(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        @Override
+    public Dialing dialRaw(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         return NameResolver.hasDnsName(address)
                 ? ResolvingDial.begin(links, eventLoop, address, connected, failure)
                 : links.dialFromAnyPort(address, connected, failure);
     }
 
-    @Deprecated
-    @Override
-    public Listening listenPlainly(Multiaddr address, LinkAcceptor acceptor) {
+        @Override
+    public Listening listenRaw(Multiaddr address, LinkAcceptor acceptor) {
         return links.listen(address, acceptor);
     }
 
@@ -491,9 +473,8 @@ record DefaultProtocolHost(
         return ProxyDialer.of(links).dialThroughProxy(host, port, allowed, connected, failure);
     }
 
-    @Deprecated
-    @Override
-    public TextLink converse(URI server, TextLink.Handler handler) {
+        @Override
+    public TextLink openWebSocket(URI server, TextLink.Handler handler) {
         return TextStreams.isUrl(server)
                 ? TextStreams.connect(this, server, handler)
                 : links.openWebSocket(server, handler);
@@ -515,9 +496,8 @@ record DefaultProtocolHost(
         return swarm::incoming;
     }
 
-    @Deprecated
-    @Override
-    public void book(Consumer<? super PeerBook> use) {
+        @Override
+    public void withPeerBook(Consumer<? super PeerBook> use) {
         eventLoop.execute(() -> guarded(() -> swarm.useBook(use)));
     }
 
@@ -536,13 +516,6 @@ record DefaultProtocolHost(
     @Override
     public ProtocolStore protocolStore(String name) {
         return host.protocolStore(name);
-    }
-
-    @Deprecated
-    @Override
-    public Shelf shelf(String name) {
-        ProtocolStore store = protocolStore(name);
-        return store instanceof Shelf released ? released : new ShelfAdapter(store);
     }
 
     @Override
@@ -569,15 +542,13 @@ record DefaultProtocolHost(
         return new Mailbox<>(driver, name, handler, bytesOf, closed);
     }
 
-    @Deprecated
-    @Override
-    public void count(String name) {
+        @Override
+    public void incrementCounter(String name) {
         host.count(name);
     }
 
-    @Deprecated
-    @Override
-    public LinkLoop home() {
+        @Override
+    public LinkLoop eventLoop() {
         return eventLoop;
     }
 }

@@ -393,9 +393,8 @@ final class HostedConnection implements LinkedConnection, LinkHandler, RequestSe
         loop().execute(() -> streams.listeners.applications().forEach(HostedStream::interruptReaders));
     }
 
-    @Deprecated
-    @Override
-    public Traffic traffic() {
+        @Override
+    public Traffic activityMonitor() {
         return writer.traffic;
     }
 
@@ -467,9 +466,8 @@ final class HostedConnection implements LinkedConnection, LinkHandler, RequestSe
         return gracefulClose;
     }
 
-    @Deprecated
-    @Override
-    public boolean speaks(String protocol) {
+        @Override
+    public boolean supportsProtocol(String protocol) {
         return remoteIdentify.speaks(protocol);
     }
 
@@ -510,9 +508,8 @@ final class HostedConnection implements LinkedConnection, LinkHandler, RequestSe
         return outbound;
     }
 
-    @Deprecated
-    @Override
-    public Optional<RelayLimit> limit() {
+        @Override
+    public Optional<RelayLimit> relayLimit() {
         return quota != null && quota.isLimited() ? Optional.of(quota) : Optional.empty();
     }
 
@@ -556,9 +553,8 @@ final class HostedConnection implements LinkedConnection, LinkHandler, RequestSe
         return host.protocols().joined(PingService.class).orElseThrow().ping(open ? this : successor(), timeout);
     }
 
-    @Deprecated
-    @Override
-    public int streams() {
+        @Override
+    public int streamCount() {
         return streams.count();
     }
 

@@ -253,9 +253,8 @@ final class PeerSearches {
             }
         }
 
-        @Deprecated
-        @Override
-        public Runnable looking() {
+                @Override
+        public Runnable beginLookup() {
             activeLookups++;
             boolean[] finished = new boolean[1];
             return () -> {

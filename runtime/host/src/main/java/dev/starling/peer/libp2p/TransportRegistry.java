@@ -119,9 +119,8 @@ final class TransportRegistry implements LinkDriver, TxtResolver, ProxyDialer {
         return Optional.empty();
     }
 
-    @Deprecated
-    @Override
-    public LinkLoop home() {
+        @Override
+    public LinkLoop hostLoop() {
         return world.hostLoop();
     }
 
@@ -290,9 +289,8 @@ final class TransportRegistry implements LinkDriver, TxtResolver, ProxyDialer {
         return world.fetch(request);
     }
 
-    @Deprecated
-    @Override
-    public TextLink converse(URI server, TextLink.Handler handler) {
+        @Override
+    public TextLink openWebSocket(URI server, TextLink.Handler handler) {
         return world.openWebSocket(server, handler);
     }
 

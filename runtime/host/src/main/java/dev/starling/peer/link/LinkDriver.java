@@ -16,13 +16,7 @@ import java.util.function.Consumer;
  */
 public interface LinkDriver extends Transport, AutoCloseable {
     /** Returns the host's event loop, on which the peer manages its connections and runs its protocols. */
-    default LinkLoop hostLoop() {
-        return home();
-    }
-
-    /** @deprecated Use {@link #hostLoop}. */
-    @Deprecated
-    LinkLoop home();
+    LinkLoop hostLoop();
 
     /**
      * Returns whether this world can dial the address, such as {@code /ip4|ip6/…/tcp/…} with or without {@code /ws}.
@@ -82,12 +76,6 @@ public interface LinkDriver extends Transport, AutoCloseable {
      *     {@code BAD_ADDRESS}
      */
     default TextLink openWebSocket(URI server, TextLink.Handler handler) {
-        return converse(server, handler);
-    }
-
-    /** @deprecated Use {@link #openWebSocket}. */
-    @Deprecated
-    default TextLink converse(URI server, TextLink.Handler handler) {
         throw new PeerException(
                 PeerException.Code.UNSUPPORTED,
                 "this world has no WebSocket servers; use RealWorld for this operation");

@@ -54,10 +54,4 @@ public final class LoopEnv<O> implements Env<O> {
     public void out(O output) {
         sink.accept(output);
     }
-
-    /** @deprecated Use {@link #refreshTime}. */
-    @Deprecated
-    public LoopEnv<O> now() {
-        return refreshTime();
-    }
 }

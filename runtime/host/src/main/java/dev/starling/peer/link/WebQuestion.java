@@ -26,10 +26,4 @@ public record WebQuestion(
     public WebQuestion withRange(long offset, int bytes) {
         return new WebQuestion(address, mayBeAsked, bytes, from, OptionalLong.of(offset));
     }
-
-    /** @deprecated Use {@link #withRange}. */
-    @Deprecated
-    public WebQuestion part(long offset, int bytes) {
-        return withRange(offset, bytes);
-    }
 }

@@ -20,7 +20,7 @@ import java.util.OptionalLong;
  * the relays of rust-libp2p and js-libp2p add them up. Methods may be called from any thread unless they state
  * otherwise.
  */
-public class CircuitQuota implements RelayLimit {
+public final class CircuitQuota implements RelayLimit {
     /** A longer limit is effectively unlimited, and would overflow. */
     private static final long SECONDS_MAX = Integer.MAX_VALUE;
     /** A reserve that lets the last write and the end of its stream arrive before the limit. */

@@ -13,13 +13,7 @@ public interface HostConnection extends Connection {
     LinkLoop loop();
 
     /** Returns the activity monitor of this connection. May be called from any thread. */
-    default Traffic activityMonitor() {
-        return traffic();
-    }
-
-    /** @deprecated Use {@link #activityMonitor}. */
-    @Deprecated
-    Traffic traffic();
+    Traffic activityMonitor();
 
     /**
      * Closes the connection immediately. Its streams end with the given code and reason, unless it has already failed
@@ -31,13 +25,7 @@ public interface HostConnection extends Connection {
      * Returns whether the remote peer has announced support for this protocol id through identify. May be called from
      * any thread.
      */
-    default boolean supportsProtocol(String protocol) {
-        return speaks(protocol);
-    }
-
-    /** @deprecated Use {@link #supportsProtocol}. */
-    @Deprecated
-    boolean speaks(String protocol);
+    boolean supportsProtocol(String protocol);
 
     /**
      * Opens a stream for the first of the protocols that the remote peer supports, and runs a state machine on it. Call

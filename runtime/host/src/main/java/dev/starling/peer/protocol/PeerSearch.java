@@ -33,13 +33,7 @@ public interface PeerSearch {
      *
      * @return a task to run on the host's event loop when the lookup has finished
      */
-    default Runnable beginLookup() {
-        return looking();
-    }
-
-    /** @deprecated Use {@link #beginLookup}. */
-    @Deprecated
-    Runnable looking();
+    Runnable beginLookup();
 
     /** Adds a task that stops a lookup. It runs on the host's event loop when this search is over. */
     default void onCancel(Runnable task) {}

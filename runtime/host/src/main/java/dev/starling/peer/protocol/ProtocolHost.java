@@ -9,7 +9,6 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerStore;
 import dev.starling.peer.Pending;
 import dev.starling.peer.ProtocolStore;
-import dev.starling.peer.Shelf;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.Dialing;
@@ -61,37 +60,19 @@ public interface ProtocolHost {
     /**
      * Returns the added protocol of the given class, if there is one. Protocols use this to call each other locally.
      */
-    default <T extends HostProtocol> Optional<T> findProtocol(Class<T> kind) {
-        return joined(kind);
-    }
-
-    /** @deprecated Use {@link #findProtocol}. */
-    @Deprecated
-    <T extends HostProtocol> Optional<T> joined(Class<T> kind);
+    <T extends HostProtocol> Optional<T> findProtocol(Class<T> kind);
 
     /** Returns the local peer's key pair. */
     Identity identity();
 
     /** Returns the host's event loop, which runs the protocols and provides their clock, timers and randomness. */
-    default LinkLoop eventLoop() {
-        return home();
-    }
-
-    /** @deprecated Use {@link #eventLoop}. */
-    @Deprecated
-    LinkLoop home();
+    LinkLoop eventLoop();
 
     /** Returns the addresses at which others can reach this host, without its peer id. */
     List<Multiaddr> addresses();
 
     /** Returns those {@link #addresses} on which a local socket listens. */
-    default List<Multiaddr> boundAddresses() {
-        return bound();
-    }
-
-    /** @deprecated Use {@link #boundAddresses}. */
-    @Deprecated
-    List<Multiaddr> bound();
+    List<Multiaddr> boundAddresses();
 
     /**
      * Returns the addresses to advertise to a peer with the given remote address: those {@link #addresses} that it can
@@ -106,22 +87,10 @@ public interface ProtocolHost {
      * @param source a key chosen by the protocol; the call replaces the earlier addresses for this key
      * @param addresses the addresses without this host's peer id, or an empty list to remove them
      */
-    default void setExternalAddresses(String source, List<Multiaddr> addresses) {
-        reachedAt(source, addresses);
-    }
-
-    /** @deprecated Use {@link #setExternalAddresses}. */
-    @Deprecated
-    void reachedAt(String source, List<Multiaddr> addresses);
+    void setExternalAddresses(String source, List<Multiaddr> addresses);
 
     /** Returns the peer's UDP sockets outside libp2p that can have a port mapping. */
-    default List<DatagramDoor> mappableUdpSockets() {
-        return doors();
-    }
-
-    /** @deprecated Use {@link #mappableUdpSockets}. */
-    @Deprecated
-    List<DatagramDoor> doors();
+    List<DatagramDoor> mappableUdpSockets();
 
     /** Sets whether the connections to a peer are exempt from trimming. Each {@code reason} is tracked separately. */
     void protect(PeerId peer, String reason, boolean wanted);
@@ -130,25 +99,13 @@ public interface ProtocolHost {
      * Sets a weight that makes the connections to a peer less likely to be trimmed. The weights for different reasons
      * add up, and 0 removes the weight.
      */
-    default void tagPeer(PeerId peer, String reason, int weight) {
-        prefer(peer, reason, weight);
-    }
-
-    /** @deprecated Use {@link #tagPeer}. */
-    @Deprecated
-    void prefer(PeerId peer, String reason, int weight);
+    void tagPeer(PeerId peer, String reason, int weight);
 
     /**
      * Returns whether a peer is one of the bootstrap peers, which is where others look for this host by its id. Call
      * this on the host's event loop.
      */
-    default boolean isBootstrapPeer(PeerId peer) {
-        return beginsWith(peer);
-    }
-
-    /** @deprecated Use {@link #isBootstrapPeer}. */
-    @Deprecated
-    boolean beginsWith(PeerId peer);
+    boolean isBootstrapPeer(PeerId peer);
 
     /** Returns the configured bootstrap addresses. */
     List<Multiaddr> bootstrap();
@@ -157,34 +114,16 @@ public interface ProtocolHost {
      * Returns whether this host has recently dialed an IP address from a listening port. An address-restricted NAT
      * admits only such addresses.
      */
-    default boolean hasRecentlyDialed(IpAddress ip) {
-        return hasApproached(ip);
-    }
-
-    /** @deprecated Use {@link #hasRecentlyDialed}. */
-    @Deprecated
-    boolean hasApproached(IpAddress ip);
+    boolean hasRecentlyDialed(IpAddress ip);
 
     /** Returns whether this host has a transport for the address. */
-    default boolean canDial(Multiaddr address) {
-        return dials(address);
-    }
-
-    /** @deprecated Use {@link #canDial}. */
-    @Deprecated
-    boolean dials(Multiaddr address);
+    boolean canDial(Multiaddr address);
 
     /**
      * Preloads the transport for an address and returns whether there is one. May block, so do not call it on an event
      * loop.
      */
-    default boolean preloadTransport(Multiaddr address) {
-        return prepares(address);
-    }
-
-    /** @deprecated Use {@link #preloadTransport}. */
-    @Deprecated
-    boolean prepares(Multiaddr address);
+    boolean preloadTransport(Multiaddr address);
 
     /** Returns a snapshot of the established connections, oldest first. */
     List<HostConnection> connections();
@@ -241,13 +180,7 @@ public interface ProtocolHost {
      *
      * @param answer called once, on the host's event loop
      */
-    default void connectToAnyPeerAt(Multiaddr to, Duration timeout, Answer answer) {
-        connectAt(to, timeout, answer);
-    }
-
-    /** @deprecated Use {@link #connectToAnyPeerAt}. */
-    @Deprecated
-    void connectAt(Multiaddr to, Duration timeout, Answer answer);
+    void connectToAnyPeerAt(Multiaddr to, Duration timeout, Answer answer);
 
     /**
      * Dials like {@link #connectDirectly}, but from the given free local port, whose earlier traffic has opened a NAT
@@ -255,13 +188,7 @@ public interface ProtocolHost {
      *
      * @param answer called once, on the host's event loop
      */
-    default void connectFromPort(int port, PeerId peer, Multiaddr to, Duration timeout, Answer answer) {
-        connectFrom(port, peer, to, timeout, answer);
-    }
-
-    /** @deprecated Use {@link #connectFromPort}. */
-    @Deprecated
-    void connectFrom(int port, PeerId peer, Multiaddr to, Duration timeout, Answer answer);
+    void connectFromPort(int port, PeerId peer, Multiaddr to, Duration timeout, Answer answer);
 
     /**
      * Listens for libp2p connections on an additional address, which is not advertised. May block, so do not call it on
@@ -272,13 +199,7 @@ public interface ProtocolHost {
     Listening listen(Multiaddr address);
 
     /** Runs a task, which may block, on a new thread with the given name. */
-    default void spawn(String name, Runnable task) {
-        apart(name, task);
-    }
-
-    /** @deprecated Use {@link #spawn}. */
-    @Deprecated
-    void apart(String name, Runnable task);
+    void spawn(String name, Runnable task);
 
     /**
      * Performs a dial-back: tests whether a peer accepts unsolicited connections at one address by dialing it from a
@@ -286,13 +207,7 @@ public interface ProtocolHost {
      *
      * @param answer called once, on the host's event loop
      */
-    default void dialBack(PeerId peer, Multiaddr address, Duration timeout, Answer answer) {
-        tryOut(peer, address, timeout, answer);
-    }
-
-    /** @deprecated Use {@link #dialBack}. */
-    @Deprecated
-    void tryOut(PeerId peer, Multiaddr address, Duration timeout, Answer answer);
+    void dialBack(PeerId peer, Multiaddr address, Duration timeout, Answer answer);
 
     /**
      * Performs the passive side of a hole punch with a peer that is dialing this host at the same time. With TCP this
@@ -302,13 +217,7 @@ public interface ProtocolHost {
      * @param failure called on the host's event loop if the attempt fails
      * @return the handle for cancelling the attempt
      */
-    default Dialing acceptHolePunch(Multiaddr address, Dialing.Failure failure) {
-        return meet(address, failure);
-    }
-
-    /** @deprecated Use {@link #acceptHolePunch}. */
-    @Deprecated
-    Dialing meet(Multiaddr address, Dialing.Failure failure);
+    Dialing acceptHolePunch(Multiaddr address, Dialing.Failure failure);
 
     /**
      * Listens for raw byte streams on an additional address, which is not advertised. May block, so do not call it on
@@ -317,13 +226,7 @@ public interface ProtocolHost {
      * @param acceptor called on the event loop of each accepted link
      * @throws PeerException with the codes of {@link dev.starling.peer.link.Transport#listen}
      */
-    default Listening listenRaw(Multiaddr address, LinkAcceptor acceptor) {
-        return listenPlainly(address, acceptor);
-    }
-
-    /** @deprecated Use {@link #listenRaw}. */
-    @Deprecated
-    Listening listenPlainly(Multiaddr address, LinkAcceptor acceptor);
+    Listening listenRaw(Multiaddr address, LinkAcceptor acceptor);
 
     /**
      * Opens a text connection to a WebSocket server like {@link dev.starling.peer.link.LinkDriver#openWebSocket}, or to a
@@ -331,13 +234,7 @@ public interface ProtocolHost {
      *
      * @param handler called on any thread, one call at a time; must not block
      */
-    default TextLink openWebSocket(URI server, TextLink.Handler handler) {
-        return converse(server, handler);
-    }
-
-    /** @deprecated Use {@link #openWebSocket}. */
-    @Deprecated
-    TextLink converse(URI server, TextLink.Handler handler);
+    TextLink openWebSocket(URI server, TextLink.Handler handler);
 
     /**
      * Dials a raw byte stream to a host that is not a libp2p peer, such as a router. The address may start with a DNS
@@ -347,13 +244,7 @@ public interface ProtocolHost {
      * @param failure called on the host's event loop
      * @return the handle for cancelling the attempt
      */
-    default Dialing dialRaw(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return dialPlainly(address, connected, failure);
-    }
-
-    /** @deprecated Use {@link #dialRaw}. */
-    @Deprecated
-    Dialing dialPlainly(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure);
+    Dialing dialRaw(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure);
 
     /**
      * The callback for a connection request. Exactly one method is called, on the host's event loop, and it must not
@@ -384,25 +275,13 @@ public interface ProtocolHost {
      *
      * @param use called on the host's event loop; it must not block or retain the store
      */
-    default void withPeerBook(Consumer<? super PeerBook> use) {
-        book(use);
-    }
-
-    /** @deprecated Use {@link #withPeerBook}. */
-    @Deprecated
-    void book(Consumer<? super PeerBook> use);
+    void withPeerBook(Consumer<? super PeerBook> use);
 
     /**
      * Returns the storage area with the given name. It is persistent if the peer has a store, and otherwise in memory.
      * The first call for a name may block while it reads the disk.
      */
-    default ProtocolStore protocolStore(String name) {
-        return shelf(name);
-    }
-
-    /** @deprecated Use {@link #protocolStore}. */
-    @Deprecated
-    Shelf shelf(String name);
+    ProtocolStore protocolStore(String name);
 
     /**
      * Returns the peer's persistent store, which also reports when writes are durable, or empty if the peer has no
@@ -433,11 +312,5 @@ public interface ProtocolHost {
      * Increments the counter with the given name, in lower case with dashes. It appears in the peer's status with the
      * prefix {@code host.}.
      */
-    default void incrementCounter(String name) {
-        count(name);
-    }
-
-    /** @deprecated Use {@link #incrementCounter}. */
-    @Deprecated
-    void count(String name);
+    void incrementCounter(String name);
 }

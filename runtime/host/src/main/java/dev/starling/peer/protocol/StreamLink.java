@@ -197,16 +197,4 @@ public final class StreamLink<R> implements Link, StreamUse.Result<R> {
     public void reading(boolean wanted) {
         use(open -> open.reading(wanted));
     }
-
-    /** @deprecated Use {@link #withQuota}. */
-    @Deprecated
-    public StreamLink<R> rationed(Ration quota) {
-        return withQuota(quota);
-    }
-
-    /** @deprecated Use {@link #quota}. */
-    @Deprecated
-    public @Nullable Ration ration() {
-        return quota instanceof Ration released ? released : null;
-    }
 }

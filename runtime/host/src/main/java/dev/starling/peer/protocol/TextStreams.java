@@ -233,10 +233,4 @@ public final class TextStreams {
             loop.execute(this::finish);
         }
     }
-
-    /** @deprecated Use {@link #connect}. */
-    @Deprecated
-    public static TextLink converse(ProtocolHost host, URI server, TextLink.Handler handler) {
-        return connect(host, server, handler);
-    }
 }

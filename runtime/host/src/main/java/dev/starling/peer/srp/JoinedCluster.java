@@ -2,10 +2,9 @@ package dev.starling.peer.srp;
 
 import dev.starling.core.Bytes;
 import dev.starling.peer.Answer;
-import dev.starling.peer.Cluster;
+import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Message;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Publication;
 import dev.starling.peer.PublishOptions;
@@ -32,8 +31,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** The implementation of {@link PeerGroup} for one group that a peer has joined. */
-@SuppressWarnings("deprecation") // Peer.cluster returns the released interface.
-final class JoinedCluster implements Cluster {
+final class JoinedCluster implements PeerGroup {
     private static final int ID_BYTES = 32;
     private static final int FETCHES_MAX = 4096;
     private static final Duration ORDER_TIMEOUT_MIN = Duration.ofMillis(10);
@@ -206,9 +204,8 @@ final class JoinedCluster implements Cluster {
         return peer.label() + " " + what;
     }
 
-    @Deprecated
     @Override
-    public Pending<Boolean> stream(Bytes peerId, String event, byte[] message) {
+    public Pending<Boolean> sendUnicast(Bytes peerId, String event, byte[] message) {
         requireCurrent();
         long token = peer.nextToken();
         Pending<Boolean> sent = new Pending<>(peer.driver().waitPoint());
@@ -223,9 +220,8 @@ final class JoinedCluster implements Cluster {
         return sent;
     }
 
-    @Deprecated
     @Override
-    public Subscription onStream(Consumer<StreamMessage> handler) {
+    public Subscription onUnicast(Consumer<StreamMessage> handler) {
         Objects.requireNonNull(handler, "handler");
         Mailbox<StreamMessage> mailbox = new Mailbox<>(peer.driver(), name("streams"), handler, streams::remove);
         streams.add(mailbox);

@@ -130,7 +130,6 @@ public final class SrpHost {
         spans = options.tracing().on() ? new PacketTracer(options.tracing(), label, identity.srpId()) : null;
         ready = new Pending<>(driver.waitPoint());
         linksChanged = driver.waitPoint();
-        running = LegacyDriverAdapter.of(driver.world());
     }
 
     /**
@@ -248,7 +247,7 @@ public final class SrpHost {
     }
 
     /** Returns the machine to drive, including the tap and the delay if they are configured. */
-    public Machine<DatagramInput<SrpCommand>, DatagramOutput<SrpEvent>> machine() {
+    private Machine<DatagramInput<SrpCommand>, DatagramOutput<SrpEvent>> machine() {
         DatagramTap tap = options.tap();
         PathDelay delay = options.pathDelay();
         Machine<DatagramInput<SrpCommand>, DatagramOutput<SrpEvent>> durable =
@@ -270,7 +269,7 @@ public final class SrpHost {
     }
 
     /** Queues the initial commands, which restore the stored state and add the bootstrap peers. May read from disk. */
-    public void start() {
+    private void start() {
         if (store != null) {
             SrpState state = storedState();
             stored = SrpState.EMPTY;
@@ -536,7 +535,7 @@ public final class SrpHost {
     }
 
     /** Handles an event of the machine. Runs on the machine's event loop and must not block. */
-    public void onEvent(SrpEvent event) {
+    private void onEvent(SrpEvent event) {
         driver.observers().srpEvent(event);
         persister.onEvent(event);
         deliveryLog.onEvent(event, id -> srp().knows(id));

@@ -244,7 +244,7 @@ final class MemoryNet implements AutoCloseable {
         private final List<End> ends = new ArrayList<>();
 
         @Override
-        public LinkLoop home() {
+        public LinkLoop hostLoop() {
             return loop;
         }
 

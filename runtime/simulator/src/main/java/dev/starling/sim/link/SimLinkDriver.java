@@ -152,15 +152,13 @@ public final class SimLinkDriver implements LinkDriver, TxtResolver, ListenerEnv
         return counts;
     }
 
-    @Deprecated
-    @Override
-    public LinkLoop home() {
+        @Override
+    public LinkLoop hostLoop() {
         return loop;
     }
 
-    @Deprecated
-    @Override
-    public TextLink converse(URI server, TextLink.Handler handler) {
+        @Override
+    public TextLink openWebSocket(URI server, TextLink.Handler handler) {
         return environment.texts().converse(this, server, handler);
     }
 

@@ -3,7 +3,6 @@ package dev.starling.net.store;
 import dev.starling.core.Bytes;
 import dev.starling.identity.Hashes;
 import dev.starling.peer.ProtocolStore;
-import dev.starling.peer.Shelf;
 import dev.starling.peer.journal.Journal;
 import dev.starling.peer.journal.LateLoad;
 import dev.starling.peer.journal.PartialLoad;
@@ -22,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The persistent store of one protocol, in its own folder: a snapshot file {@code whole}, records in a
  * {@link SegmentLog}, and a {@link FileJournal}. Any thread may change it, and the store's thread writes it.
  */
-@SuppressWarnings("deprecation") // PeerStore.shelf returns the released interface.
-final class FolderProtocolStore implements Shelf, Journal.Source, PartialLoad.OfRecords, LateLoad.OfProtocol {
+final class FolderProtocolStore implements ProtocolStore, Journal.Source, PartialLoad.OfRecords, LateLoad.OfProtocol {
     private static final String WHOLE = "whole";
     private static final byte[] HEAD = "starling shelf 1\n".getBytes(StandardCharsets.US_ASCII);
     /** The limit on pending changes while the folder is not writable. Beyond it, the oldest are dropped. */
@@ -169,9 +167,8 @@ final class FolderProtocolStore implements Shelf, Journal.Source, PartialLoad.Of
         return List.copyOf(loadedRecords);
     }
 
-    @Deprecated
     @Override
-    public Bytes whole() {
+    public Bytes readBlob() {
         return snapshot;
     }
 
@@ -208,9 +205,8 @@ final class FolderProtocolStore implements Shelf, Journal.Source, PartialLoad.Of
         }
     }
 
-    @Deprecated
     @Override
-    public void whole(Bytes content) {
+    public void writeBlob(Bytes content) {
         lock.lock();
         try {
             pendingSnapshot = ProtocolStore.requireValidBlob(content);

@@ -3,7 +3,7 @@ package dev.starling.net.store;
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.peer.PeerStore;
-import dev.starling.peer.Shelf;
+import dev.starling.peer.ProtocolStore;
 import dev.starling.peer.journal.LateLoad;
 import dev.starling.peer.journal.PartialLoad;
 import dev.starling.srp.SrpPacket;
@@ -179,16 +179,14 @@ public final class FolderStore implements PeerStore, PartialLoad.OfPackets, Late
         }
     }
 
-    @Deprecated
-    @Override
-    public Bytes book() {
+        @Override
+    public Bytes loadPeerBook() {
         opened.join();
         return writer.book(); // It does not change after opening.
     }
 
-    @Deprecated
-    @Override
-    public void bookUnusable(String reason) {
+        @Override
+    public void reportCorruptPeerBook(String reason) {
         lock.lock();
         try {
             bookProblem = reason;
@@ -198,9 +196,8 @@ public final class FolderStore implements PeerStore, PartialLoad.OfPackets, Late
         }
     }
 
-    @Deprecated
-    @Override
-    public void book(Bytes snapshot) {
+        @Override
+    public void savePeerBook(Bytes snapshot) {
         lock.lock();
         try {
             book = snapshot;
@@ -210,9 +207,8 @@ public final class FolderStore implements PeerStore, PartialLoad.OfPackets, Late
         }
     }
 
-    @Deprecated
-    @Override
-    public Shelf shelf(String name) {
+        @Override
+    public ProtocolStore protocolStore(String name) {
         if (!SHELF.matcher(name).matches()) {
             throw new IllegalArgumentException(
                     "a store's name must be 1 to 32 lower-case letters, digits and dashes, such as kad, not \"" + name
@@ -230,9 +226,8 @@ public final class FolderStore implements PeerStore, PartialLoad.OfPackets, Late
         });
     }
 
-    @Deprecated
-    @Override
-    public void putAway(String name) {
+        @Override
+    public void releaseProtocolStore(String name) {
         shelves.computeIfPresent(name, (key, shelf) -> {
             unused.add(key);
             return shelf;

@@ -109,9 +109,8 @@ public final class SocketLinkDriver
         return view;
     }
 
-    @Deprecated
-    @Override
-    public DriverLoop home() {
+        @Override
+    public DriverLoop hostLoop() {
         return home;
     }
 

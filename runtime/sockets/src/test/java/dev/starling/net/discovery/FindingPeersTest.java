@@ -52,7 +52,7 @@ class FindingPeersTest {
                 assertThat(reached.await(20, TimeUnit.SECONDS)).isTrue();
             }
             Multiaddr nowhere = Multiaddr.parse("/dns4/nowhere.test/tcp/4001");
-            assertThatThrownBy(() -> booted.connectAnew(List.of(nowhere), SOON))
+            assertThatThrownBy(() -> booted.dialNewConnection(List.of(nowhere), SOON))
                     .isInstanceOf(PeerException.class)
                     .hasMessageContaining("nowhere.test");
         } catch (InterruptedException e) {
@@ -73,7 +73,7 @@ class FindingPeersTest {
                 }
             });
             Peer two =
-                    world.peer(o -> o.listen("/ip4/127.0.0.1/tcp/0").mdns(true).mdnsDials(true));
+                    world.peer(o -> o.listen("/ip4/127.0.0.1/tcp/0").mdns(true).dialMdnsPeers(true));
             assertThat(met.await(20, TimeUnit.SECONDS)).isTrue();
             try (Stream stream = two.open(one.peerId(), "/hi/1")) {
                 assertThat(stream.readExactly(1)).containsExactly(1);

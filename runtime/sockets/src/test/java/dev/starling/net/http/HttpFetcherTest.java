@@ -115,8 +115,8 @@ class HttpFetcherTest {
                 response("206 Partial", "Content-Range: bytes 7-11/100", "hello"),
                 response("206 Partial", "Content-Range: bytes 12-16/100", "world"));
 
-        assertThat(client.fetch(film.part(7, 5))).asString().isEqualTo("hello");
-        assertThat(client.fetch(film.part(12, 5))).asString().isEqualTo("world");
+        assertThat(client.fetch(film.withRange(7, 5))).asString().isEqualTo("hello");
+        assertThat(client.fetch(film.withRange(12, 5))).asString().isEqualTo("world");
         assertThat(requests.getLast()).startsWith("GET /my%20film ").contains("\nRange: bytes=12-16\n");
         assertThat(connections).hasValue(1);
     }
@@ -125,8 +125,8 @@ class HttpFetcherTest {
     void a_server_that_ignores_ranges_is_asked_once() {
         serve(response("200 OK", "Server: plain", "0123456789"));
 
-        assertThat(client.fetch(film.part(2, 3))).asString().isEqualTo("234");
-        assertThat(client.fetch(film.part(6, 4))).asString().isEqualTo("6789");
+        assertThat(client.fetch(film.withRange(2, 3))).asString().isEqualTo("234");
+        assertThat(client.fetch(film.withRange(6, 4))).asString().isEqualTo("6789");
         assertThat(requests).hasSize(1);
     }
 
@@ -139,7 +139,7 @@ class HttpFetcherTest {
             })
     void another_range_is_refused(String response) {
         serve(response);
-        assertFails(film.part(7, 5), PeerException.Code.PROTOCOL);
+        assertFails(film.withRange(7, 5), PeerException.Code.PROTOCOL);
     }
 
     @ParameterizedTest

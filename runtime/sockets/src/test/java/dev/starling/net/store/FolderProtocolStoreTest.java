@@ -25,7 +25,7 @@ class FolderProtocolStoreTest {
             FolderProtocolStore shelf = open(folder);
             shelf.add(CHANGE);
             shelf.write();
-            shelf.whole(WHOLE);
+            shelf.writeBlob(WHOLE);
             shelf.remove(CHANGE);
             folder.failAfter(operations);
             try {
@@ -36,7 +36,7 @@ class FolderProtocolStoreTest {
             }
             folder.powerFailure();
             FolderProtocolStore next = open(folder);
-            assertThat(next.whole().equals(WHOLE) || next.records().contains(CHANGE))
+            assertThat(next.readBlob().equals(WHOLE) || next.records().contains(CHANGE))
                     .as("after %d operations", operations)
                     .isTrue();
         }
@@ -45,7 +45,7 @@ class FolderProtocolStoreTest {
     @Test
     void who_asks_again_in_the_same_life_gets_the_whole_as_it_was_given_last() {
         FolderProtocolStore shelf = open(new FaultyFolder(new SplittableRandom(1)));
-        shelf.whole(WHOLE);
-        assertThat(shelf.whole()).isEqualTo(WHOLE);
+        shelf.writeBlob(WHOLE);
+        assertThat(shelf.readBlob()).isEqualTo(WHOLE);
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
-import dev.starling.peer.Shelf;
+import dev.starling.peer.ProtocolStore;
 import dev.starling.srp.SrpPacket;
 import dev.starling.srp.SrpState;
 import dev.starling.testing.Eventually;
@@ -71,22 +71,22 @@ class FolderStoreTest {
     void what_a_protocol_keeps_under_its_name_survives_a_power_failure() throws InterruptedException {
         List<Bytes> all = new ArrayList<>();
         try (FolderStore store = open()) {
-            Shelf kept = store.shelf("kad");
-            assertThat(store.shelf("kad")).isSameAs(kept);
+            ProtocolStore kept = store.protocolStore("kad");
+            assertThat(store.protocolStore("kad")).isSameAs(kept);
             assertThat(kept.records()).isEmpty();
             for (int i = 0; i < 100; i++) {
                 all.add(Bytes.utf8("provider " + i));
                 kept.add(all.getLast());
             }
             kept.remove(all.remove(7));
-            kept.whole(Bytes.utf8("the routing table"));
+            kept.writeBlob(Bytes.utf8("the routing table"));
             store.whenDurable(answers::add);
             assertThat(answer()).isTrue();
             shelf.powerFailure();
         }
         try (FolderStore next = open()) {
-            assertThat(next.shelf("kad").records()).containsExactlyElementsOf(all);
-            assertThat(next.shelf("kad").whole()).isEqualTo(Bytes.utf8("the routing table"));
+            assertThat(next.protocolStore("kad").records()).containsExactlyElementsOf(all);
+            assertThat(next.protocolStore("kad").readBlob()).isEqualTo(Bytes.utf8("the routing table"));
         }
         assertThat(warnings).isEmpty();
     }
@@ -94,8 +94,8 @@ class FolderStoreTest {
     @Test
     void a_shelf_refuses_what_it_cannot_keep() {
         try (FolderStore store = open()) {
-            assertThatThrownBy(() -> store.shelf("../packets")).hasMessageContaining("\"../packets\"");
-            Shelf kept = store.shelf("kad");
+            assertThatThrownBy(() -> store.protocolStore("../packets")).hasMessageContaining("\"../packets\"");
+            ProtocolStore kept = store.protocolStore("kad");
             assertThatThrownBy(() -> kept.add(Bytes.EMPTY)).hasMessageContaining("1 to 4096 bytes, not 0");
             assertThatThrownBy(() -> kept.add(Bytes.wrap(new byte[4097]))).hasMessageContaining("not 4097");
         }
@@ -319,17 +319,17 @@ class FolderStoreTest {
                 warnings::add,
                 System::nanoTime,
                 () -> {})) {
-            Shelf first = store.shelf("room");
+            ProtocolStore first = store.protocolStore("room");
             first.add(Bytes.utf8("change"));
-            store.putAway("room");
+            store.releaseProtocolStore("room");
             store.whenDurable(answers::add);
             assertThat(answer()).isTrue();
-            Shelf second = store.shelf("room");
+            ProtocolStore second = store.protocolStore("room");
             assertThat(second).isNotSameAs(first);
             assertThat(second.records()).containsExactly(Bytes.utf8("change"));
-            second.whole(Bytes.EMPTY);
+            second.writeBlob(Bytes.EMPTY);
             second.remove(Bytes.utf8("change"));
-            store.putAway("room");
+            store.releaseProtocolStore("room");
             store.whenDurable(answers::add);
             assertThat(answer()).isTrue();
             assertThat(files).doesNotExist();

@@ -23,7 +23,7 @@ final class Packets {
     static SrpPacket of(String text) {
         Bytes message = Bytes.utf8(text);
         return SrpPacket.of(SrpType.PUBLISH)
-                .packetId(Bytes.wrap(Hashes.sha256(message.shared())))
+                .packetId(Bytes.wrap(Hashes.sha256(message.backingArray())))
                 .message(message)
                 .build();
     }

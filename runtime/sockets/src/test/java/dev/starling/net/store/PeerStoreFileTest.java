@@ -94,15 +94,15 @@ class PeerStoreFileTest {
         FaultyFolder packets = new FaultyFolder(new SplittableRandom(2));
         CompletableFuture<Boolean> durable = new CompletableFuture<>();
         FolderStore store = open(root, packets);
-        assertThat(store.book()).isEqualTo(Bytes.EMPTY);
-        store.book(OLD);
-        store.book(NEW);
+        assertThat(store.loadPeerBook()).isEqualTo(Bytes.EMPTY);
+        store.savePeerBook(OLD);
+        store.savePeerBook(NEW);
         store.whenDurable(durable::complete);
         assertThat(durable.get(20, TimeUnit.SECONDS)).isTrue();
         root.powerFailure();
         store.close();
         try (FolderStore next = open(root, packets)) {
-            assertThat(next.book()).isEqualTo(NEW);
+            assertThat(next.loadPeerBook()).isEqualTo(NEW);
             assertThat(next.load().peers()).isEmpty();
         }
     }

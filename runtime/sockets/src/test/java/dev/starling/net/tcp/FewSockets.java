@@ -59,7 +59,7 @@ final class FewSockets {
 
     private static int turn(SocketLinkDriver links) throws InterruptedException {
         CountDownLatch turned = new CountDownLatch(1);
-        links.home().execute(turned::countDown);
+        links.hostLoop().execute(turned::countDown);
         turned.await();
         return 1;
     }

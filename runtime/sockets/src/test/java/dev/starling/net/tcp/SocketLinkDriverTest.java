@@ -248,11 +248,11 @@ class SocketLinkDriverTest {
 
     @Test
     void a_task_that_throws_is_told_and_the_loop_goes_on() {
-        from.home().execute(() -> {
+        from.hostLoop().execute(() -> {
             throw new IllegalStateException("thrown by a test");
         });
         AtomicBoolean done = new AtomicBoolean();
-        from.home().execute(() -> done.set(true));
+        from.hostLoop().execute(() -> done.set(true));
         await(done::get);
         assertThat(ground.failures.remove()).contains("thrown by a test");
     }
@@ -308,7 +308,7 @@ class SocketLinkDriverTest {
         Listening listening = listen("/ip4/0.0.0.0/tcp/0/ws");
         int port = listening.addresses().getFirst().endpoint().orElseThrow().port();
         assertThat(port).isPositive();
-        List<Multiaddr> expected = HostAddresses.own().stream()
+        List<Multiaddr> expected = HostAddresses.localAddresses().stream()
                 .filter(IpAddress::v4)
                 .map(ip -> Multiaddr.parse("/ip4/" + ip + "/tcp/" + port + "/ws"))
                 .toList();
@@ -332,14 +332,14 @@ class SocketLinkDriverTest {
     @Test
     void one_may_listen_and_dial_from_a_loop() {
         AtomicReference<Listening> listening = new AtomicReference<>();
-        to.home().execute(() -> listening.set(listen("/ip4/127.0.0.1/tcp/0")));
+        to.hostLoop().execute(() -> listening.set(listen("/ip4/127.0.0.1/tcp/0")));
         await(() -> listening.get() != null);
-        from.home()
+        from.hostLoop()
                 .execute(() ->
                         from.dial(listening.get().addresses().getFirst(), dialer.acceptor(), (code, reason) -> {}));
         await(listener::isLinked);
         AtomicReference<Throwable> refused = new AtomicReference<>();
-        to.home().execute(() -> {
+        to.hostLoop().execute(() -> {
             try {
                 to.close();
             } catch (IllegalStateException e) {

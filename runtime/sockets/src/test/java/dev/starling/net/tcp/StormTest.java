@@ -97,7 +97,7 @@ class StormTest {
                         (code, reason) -> settled.incrementAndGet());
                 hesitate(random.nextInt(8));
                 if (i % 3 > 0) {
-                    cancelAfter(random.nextInt(40), from.home(), dialing, cancelled);
+                    cancelAfter(random.nextInt(40), from.hostLoop(), dialing, cancelled);
                 }
                 if (i % 9 == 8) {
                     // So that attempts of all ages are about.

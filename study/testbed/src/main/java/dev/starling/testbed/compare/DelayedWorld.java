@@ -71,9 +71,8 @@ final class DelayedWorld implements World {
     }
 
     /** Returns the link driver without delays, because the compared job uses only peers. */
-    @Deprecated
-    @Override
-    public LinkDriver links() {
+        @Override
+    public LinkDriver newLinkDriver() {
         return world.newLinkDriver();
     }
 

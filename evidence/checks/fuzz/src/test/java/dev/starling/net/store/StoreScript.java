@@ -111,7 +111,7 @@ public final class StoreScript {
             } else {
                 lastKey = value.length == 0 ? lastKey : Bytes.wrap(Hashes.sha256(value));
                 ByteBuffer record = ByteBuffer.allocate(LogRecord.bytes(value.length));
-                LogRecord.write(record, what < 248 ? lastKey : Bytes.wrap(Hashes.sha256(Bytes.EMPTY.shared())), value);
+                LogRecord.write(record, what < 248 ? lastKey : Bytes.wrap(Hashes.sha256(Bytes.EMPTY.backingArray())), value);
                 file.writeBytes(record.array());
             }
             if (!reader.more()) {
@@ -126,7 +126,7 @@ public final class StoreScript {
         return SrpCodec.encode(SrpPacket.of(SrpType.PUBLISH)
                 .hops(reader.number() % 4)
                 .message(message)
-                .packetId(Bytes.wrap(Hashes.sha256(message.shared())))
+                .packetId(Bytes.wrap(Hashes.sha256(message.backingArray())))
                 .build());
     }
 

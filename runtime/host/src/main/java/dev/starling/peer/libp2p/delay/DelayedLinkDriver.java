@@ -29,9 +29,8 @@ import java.util.function.Predicate;
 
 /** A link driver decorator that delays the inbound bytes of its links. Connection setup is not delayed. */
 public record DelayedLinkDriver(LinkDriver links, PathDelay delay) implements LinkDriver, TxtResolver, ProxyDialer {
-    @Deprecated
-    @Override
-    public LinkLoop home() {
+        @Override
+    public LinkLoop hostLoop() {
         return links.hostLoop();
     }
 
@@ -113,9 +112,8 @@ public record DelayedLinkDriver(LinkDriver links, PathDelay delay) implements Li
         return links.fetch(request);
     }
 
-    @Deprecated
-    @Override
-    public TextLink converse(URI server, TextLink.Handler handler) {
+        @Override
+    public TextLink openWebSocket(URI server, TextLink.Handler handler) {
         return links.openWebSocket(server, handler);
     }
 
