@@ -464,7 +464,7 @@ public final class BrowserRooms implements AutoCloseable {
             requests = new SyncRequests(host, room.document, presence, visitor);
         }
 
-                @Override
+        @Override
         public void onMessage(Bytes message) {
             if (message.isEmpty() || message.at(0) != SYNC) {
                 presence.handle(new RoomInput.Said(visitor, message));
@@ -492,7 +492,7 @@ public final class BrowserRooms implements AutoCloseable {
         }
 
         /** Refuses a text message, because the room protocol is binary. */
-                @Override
+        @Override
         public void onMessage(String text) {
             refuse(
                     browser,
@@ -501,13 +501,13 @@ public final class BrowserRooms implements AutoCloseable {
                     RoomRefusal.MALFORMED);
         }
 
-                @Override
+        @Override
         public void onSlowReader() {
             host.incrementCounter("rooms-" + RoomRefusal.TOO_SLOW.code());
             ProblemReporter.reached(host, RoomLimits.SLOW_BROWSER);
         }
 
-                @Override
+        @Override
         public void onClose() {
             synchronized (lock) {
                 if (gone) {
@@ -526,16 +526,16 @@ public final class BrowserRooms implements AutoCloseable {
     private enum RefusedSession implements Visit {
         HERE;
 
-                @Override
+        @Override
         public void onMessage(Bytes message) {}
 
-                @Override
+        @Override
         public void onMessage(String text) {}
 
-                @Override
+        @Override
         public void onSlowReader() {}
 
-                @Override
+        @Override
         public void onClose() {}
     }
 }

@@ -79,7 +79,7 @@ final class SignallingServer implements AutoCloseable {
             browsers.put(visitor, browser);
         }
         return new Visit() {
-                        @Override
+            @Override
             public void onMessage(Bytes message) {
                 host.incrementCounter("rooms-" + RoomRefusal.MALFORMED.code());
                 browser.dismiss(
@@ -87,18 +87,18 @@ final class SignallingServer implements AutoCloseable {
                         "signalling accepts only text messages; for a document, add the room name to the URL");
             }
 
-                        @Override
+            @Override
             public void onMessage(String text) {
                 handle(new SignalInput.Said(visitor, text));
             }
 
-                        @Override
+            @Override
             public void onSlowReader() {
                 host.incrementCounter("rooms-" + RoomRefusal.TOO_SLOW.code());
                 ProblemReporter.reached(host, RoomLimits.SLOW_BROWSER);
             }
 
-                        @Override
+            @Override
             public void onClose() {
                 handle(new SignalInput.Left(visitor));
                 synchronized (lock) {

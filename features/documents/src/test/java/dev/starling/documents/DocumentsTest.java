@@ -163,7 +163,9 @@ class DocumentsTest {
     }
 
     private static List<Object> texts(History history) {
-        return history.readNew().stream().map(entry -> entry.fields().get("text")).toList();
+        return history.readNew().stream()
+                .map(entry -> entry.fields().get("text"))
+                .toList();
     }
 
     @Test
@@ -342,7 +344,8 @@ class DocumentsTest {
         assertThat(publishedAnswers(peers)).isZero();
         assertThat(world.runUntil(
                         () -> all.stream()
-                                .allMatch(one -> one.withLock(open -> open.text("t").length()) == 2_015),
+                                .allMatch(one ->
+                                        one.withLock(open -> open.text("t").length()) == 2_015),
                         Duration.ofMinutes(5)))
                 .isTrue();
     }

@@ -241,12 +241,13 @@ class RetrievalTest extends SimulatedPeers {
             List<Peer> ends = far.peers(2, options -> options.srp(false).listen("/ip4/0.0.0.0/tcp/4001"));
             IpfsPath path = IpfsPath.of(Ipfs.on(ends.getFirst(), DIRECT).add(Source.file(randomBytes(32 << 20))));
             List<Duration> arrivals = new ArrayList<>();
-            start(ends.getLast(), DIRECT, ends.getFirst()).copyRange(path, 0, Long.MAX_VALUE, new ByteArrayOutputStream(0) {
-                @Override
-                public synchronized void write(byte[] block, int offset, int length) {
-                    arrivals.add(far.elapsed());
-                }
-            });
+            start(ends.getLast(), DIRECT, ends.getFirst())
+                    .copyRange(path, 0, Long.MAX_VALUE, new ByteArrayOutputStream(0) {
+                        @Override
+                        public synchronized void write(byte[] block, int offset, int length) {
+                            arrivals.add(far.elapsed());
+                        }
+                    });
             double bitsPerSecond =
                     8.0 * (20 << 20) / arrivals.get(31).minus(arrivals.get(11)).toMillis() * 1000;
             assertThat(bitsPerSecond).isGreaterThan(85e6);

@@ -113,7 +113,8 @@ class TransferMeetingsTest {
     @Test
     void two_senders_do_not_take_each_other_for_receivers() {
         try (OutgoingTransfer one = Transfers.on(open()).sendText("one", TransferMeetingsTest::set);
-                OutgoingTransfer other = Transfers.on(open()).sendText("other", options -> set(options.code(one.code())))) {
+                OutgoingTransfer other =
+                        Transfers.on(open()).sendText("other", options -> set(options.code(one.code())))) {
             assertThatThrownBy(one::await).hasMessageContaining("is also sending");
             assertThatThrownBy(other::await).hasMessageContaining("is also sending");
         }
@@ -146,7 +147,8 @@ class TransferMeetingsTest {
             receiver.connections().forEach(Connection::close);
             world.sleep(Duration.ofSeconds(1));
         };
-        try (OutgoingTransfer sending = Transfers.on(open()).sendFiles(new Film(), options -> set(options.acceptDirectConnections(false)))) {
+        try (OutgoingTransfer sending =
+                Transfers.on(open()).sendFiles(new Film(), options -> set(options.acceptDirectConnections(false)))) {
             Transfers.on(receiver)
                     .receive(sending.code(), options -> set(options.acceptDirectConnections(false)))
                     .accept(disk);

@@ -221,7 +221,8 @@ class TransfersBehindRoutersTest {
         TextStreams.serve(ProtocolHost.of(home), "/mailbox/1", mailboxes);
         assertThat(home.awaitReachable(Duration.ofSeconds(10))).isTrue();
 
-        OutgoingTransfer sending = sender.sendText("hello", options -> options.server(local).relay(Optional.empty()));
+        OutgoingTransfer sending =
+                sender.sendText("hello", options -> options.server(local).relay(Optional.empty()));
         URI remote = TextStreams.url(home.peerId(), "/mailbox/1");
         try (IncomingTransfer getting = behind(router)
                 .receive(sending.code(), options -> options.server(remote).relay(Optional.empty()))) {

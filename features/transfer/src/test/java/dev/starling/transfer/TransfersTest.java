@@ -321,8 +321,10 @@ class TransfersTest {
         Film film = new Film();
         Disk disk = new Disk();
         Peer receiver = open();
-        try (OutgoingTransfer sending = Transfers.on(open()).sendFiles(film, options -> set(options.acceptDirectConnections(false)));
-                IncomingTransfer getting = Transfers.on(receiver).receive(sending.code(), options -> set(options.acceptDirectConnections(false)))) {
+        try (OutgoingTransfer sending =
+                        Transfers.on(open()).sendFiles(film, options -> set(options.acceptDirectConnections(false)));
+                IncomingTransfer getting = Transfers.on(receiver)
+                        .receive(sending.code(), options -> set(options.acceptDirectConnections(false)))) {
             getting.accept(disk);
             sending.await();
         }
@@ -347,7 +349,8 @@ class TransfersTest {
         world.bandwidth(5_000_000, 1 << 20);
         Disk disk = new Disk();
         Peer sender = open();
-        Code code = Transfers.on(sender).sendFiles(new Film(), TransfersTest::set).code();
+        Code code =
+                Transfers.on(sender).sendFiles(new Film(), TransfersTest::set).code();
         world.spawn("the power fails", () -> {
             while (disk.present().isEmpty()) {
                 world.sleep(Duration.ofMillis(10));
@@ -517,7 +520,8 @@ class TransfersTest {
                                 options -> options.server(SERVER)
                                         .acceptDirectConnections(false)
                                         .relay(Optional.of(new Hints.Place(host, 4001))));
-                IncomingTransfer getting = Transfers.on(receiver).receive(sending.code(), options -> set(options.acceptDirectConnections(false)))) {
+                IncomingTransfer getting = Transfers.on(receiver)
+                        .receive(sending.code(), options -> set(options.acceptDirectConnections(false)))) {
             assertThatThrownBy(() -> getting.accept(new Disk())).hasMessageContaining("is this machine");
         }
     }
@@ -532,9 +536,12 @@ class TransfersTest {
         world.nextNat(NatKind.SYM);
         Peer sender = world.peer(
                 options -> options.srp(false).listen("/ip4/0.0.0.0/tcp/4001").bootstrap(relay));
-        try (OutgoingTransfer sending = Transfers.on(sender).sendFiles(new Film(), options -> set(options.acceptDirectConnections(false)));
-                IncomingTransfer getting = Transfers.on(receiver).receive(sending.code(), options -> set(options.acceptDirectConnections(false)))) {
-            assertThatThrownBy(() -> getting.accept(new Disk())).hasMessageContaining("cannot connect to the other side");
+        try (OutgoingTransfer sending = Transfers.on(sender)
+                        .sendFiles(new Film(), options -> set(options.acceptDirectConnections(false)));
+                IncomingTransfer getting = Transfers.on(receiver)
+                        .receive(sending.code(), options -> set(options.acceptDirectConnections(false)))) {
+            assertThatThrownBy(() -> getting.accept(new Disk()))
+                    .hasMessageContaining("cannot connect to the other side");
             assertThat(receiver.status().counters()).containsEntry("host.untrusted-address-rejected", 1L);
         }
     }

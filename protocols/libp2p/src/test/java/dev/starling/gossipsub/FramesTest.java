@@ -18,7 +18,8 @@ final class FramesTest {
 
     private void comes(String hex) {
         frames.handle(
-                new LayerInput.FromBelow(ByteBuffer.wrap(Bytes.fromHex(hex).backingArray())), new TestEnv<>(0, out::add));
+                new LayerInput.FromBelow(ByteBuffer.wrap(Bytes.fromHex(hex).backingArray())),
+                new TestEnv<>(0, out::add));
     }
 
     @Test

@@ -237,8 +237,8 @@ class GapRepairTest {
     @Test
     void fragments_in_any_order_make_the_message_and_it_is_delivered_once() {
         Puppet puppet = puppets(1).getFirst();
-        byte[] sealed =
-                JoinedGroups.cipher(Lan.KEYS).seal(Bytes.utf8("x".repeat(5000)).backingArray(), new SplittableRandom(1));
+        byte[] sealed = JoinedGroups.cipher(Lan.KEYS)
+                .seal(Bytes.utf8("x".repeat(5000)).backingArray(), new SplittableRandom(1));
         List<SrpPacket> packets =
                 Fragments.split(Puppet.publish("template", SrpPacket.UNSET), Bytes.wrap(sealed), 1, Fragments.NO_META);
         for (SrpPacket packet : packets.reversed()) {

@@ -48,8 +48,8 @@ class StreamPacketHandlerTest {
 
     /** A stream of the test group in fragments or whole, as a peer would send it. */
     private static List<SrpPacket> packets(Puppet from, Bytes to, String text) {
-        byte[] sealed =
-                JoinedGroups.cipher(Lan.KEYS).seal(Bytes.utf8(text).backingArray(), new SplittableRandom(text.length()));
+        byte[] sealed = JoinedGroups.cipher(Lan.KEYS)
+                .seal(Bytes.utf8(text).backingArray(), new SplittableRandom(text.length()));
         SrpPacket template = SrpPacket.of(SrpType.STREAM)
                 .clusterId(Lan.KEYS.clusterId())
                 .subclusterId(Lan.KEYS.subclusterId())

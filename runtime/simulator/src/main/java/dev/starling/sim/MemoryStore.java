@@ -47,17 +47,17 @@ public final class MemoryStore implements PeerStore {
         clock = joins;
     }
 
-        @Override
+    @Override
     public Bytes loadPeerBook() {
         return book;
     }
 
-        @Override
+    @Override
     public void savePeerBook(Bytes snapshot) {
         book = snapshot;
     }
 
-        @Override
+    @Override
     public void reportCorruptPeerBook(String reason) {
         bookProblem = reason;
         book = Bytes.EMPTY;
@@ -70,12 +70,12 @@ public final class MemoryStore implements PeerStore {
         return bookProblem;
     }
 
-        @Override
+    @Override
     public ProtocolStore protocolStore(String name) {
         return protocolStores.computeIfAbsent(name, key -> ProtocolStore.inMemory());
     }
 
-        @Override
+    @Override
     public void releaseProtocolStore(String name) {
         protocolStores.computeIfPresent(
                 name,

@@ -310,13 +310,13 @@ public final class SimulatedWorld implements World {
     }
 
     /** Returns a driver for raw byte streams on the calling program's host, or else on a new public host. */
-        @Override
+    @Override
     public LinkDriver newLinkDriver() {
         return placement.newDriver().node().links();
     }
 
     /** Returns a driver for datagram machines on the calling program's host, or else on a new public host. */
-        @Override
+    @Override
     public DatagramDriver newDatagramDriver() {
         return placement.newDriver();
     }

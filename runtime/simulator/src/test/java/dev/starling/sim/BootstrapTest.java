@@ -47,7 +47,10 @@ class BootstrapTest {
     void addresses_names_and_lists_behind_names_are_dialed_at_the_start() {
         world.dns()
                 .address("one.example", ip(known.get(1)))
-                .txtRecords("_dnsaddr.list.example", "dnsaddr=" + address(known.get(2)), "dnsaddr=" + address(known.get(0)));
+                .txtRecords(
+                        "_dnsaddr.list.example",
+                        "dnsaddr=" + address(known.get(2)),
+                        "dnsaddr=" + address(known.get(0)));
         Peer peer = world.peer(o -> o.bootstrap(address(known.get(0)))
                 .bootstrap("/dns4/one.example/tcp/4001/p2p/" + known.get(1).peerId())
                 .bootstrap("/dnsaddr/list.example"));
@@ -101,8 +104,8 @@ class BootstrapTest {
 
     @Test
     void with_enough_connections_nobody_is_dialed_again() {
-        Peer peer = world.peer(
-                o -> o.bootstrapRedialThreshold(1).bootstrap(address(known.get(0))).bootstrap(address(known.get(1))));
+        Peer peer = world.peer(o ->
+                o.bootstrapRedialThreshold(1).bootstrap(address(known.get(0))).bootstrap(address(known.get(1))));
         assertThat(world.runUntil(() -> peer.connections().size() == 2, MINUTE)).isTrue();
         world.leave(known.get(0));
         world.run(Duration.ofMinutes(30));

@@ -75,7 +75,8 @@ final class DhtTest {
         Peer late = joining();
         world.run(Duration.ofSeconds(10));
 
-        assertThat(Dht.on(late, DhtOptions.publicIpfs().mode(Mode.CLIENT)).awaitRoutingTableSize(1, Duration.ofSeconds(2)))
+        assertThat(Dht.on(late, DhtOptions.publicIpfs().mode(Mode.CLIENT))
+                        .awaitRoutingTableSize(1, Duration.ofSeconds(2)))
                 .isTrue();
     }
 

@@ -88,7 +88,9 @@ final class FailedDialsTest {
 
     @Test
     void a_routers_address_that_lets_nobody_in_is_named() {
-        String router = Connectivity.describeNat(behind(NatKind.PRC, relay())).orElseThrow().split(" ", -1)[1];
+        String router = Connectivity.describeNat(behind(NatKind.PRC, relay()))
+                .orElseThrow()
+                .split(" ", -1)[1];
         assertThat(why(behind(NatKind.PRC), "/ip4/" + router + "/tcp/4001"))
                 .contains(
                         "starling netcheck",

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.starling.core.Bytes;
-import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Peer;
+import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Publication;
 import dev.starling.peer.PublishOptions;
 import java.time.Duration;

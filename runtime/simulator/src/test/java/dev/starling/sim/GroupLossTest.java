@@ -39,8 +39,8 @@ class GroupLossTest {
 
     private final SimulatedWorld world = SimulatedWorld.seeded(1).strict();
     private final MemoryStore seedsDisk = new MemoryStore();
-    private final Peer seed =
-            world.peer(options -> options.srpBootstrapNode(true).listen("0.0.0.0:9000").store(seedsDisk));
+    private final Peer seed = world.peer(
+            options -> options.srpBootstrapNode(true).listen("0.0.0.0:9000").store(seedsDisk));
     private final String address = seed.srpEndpoint().toString();
     private final List<String> read = new ArrayList<>();
 

@@ -26,7 +26,8 @@ class GroupPrivacyTest {
     private static final Duration MOMENT = Duration.ofSeconds(10);
 
     private final SimulatedWorld world = SimulatedWorld.seeded(1);
-    private final Peer seed = world.peer(options -> options.srpBootstrapNode(true).listen("0.0.0.0:9000"));
+    private final Peer seed =
+            world.peer(options -> options.srpBootstrapNode(true).listen("0.0.0.0:9000"));
     private final StringBuilder wire = new StringBuilder();
     private final List<String> read = new ArrayList<>();
 

@@ -3,8 +3,8 @@ package dev.starling.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
-import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Peer;
+import dev.starling.peer.PeerGroup;
 import dev.starling.peer.PeerOptions;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -99,7 +99,8 @@ class GroupsTest {
         assertThat(kitchen.peers()).isEmpty();
         assertThat(garage.peers()).isEmpty();
         kitchen.publish("dinner is ready");
-        kitchen.sendUnicast(mechanic.srpId(), "message", "for you alone".getBytes(java.nio.charset.StandardCharsets.UTF_8));
+        kitchen.sendUnicast(
+                mechanic.srpId(), "message", "for you alone".getBytes(java.nio.charset.StandardCharsets.UTF_8));
         kitchen.query("{\"hungry\":true}", answer -> {});
         world.run(MINUTE);
         assertThat(inGarage).isEmpty();

@@ -54,7 +54,8 @@ class HolePunchingMatrixTest {
             if (other == NatKind.BLOCKED) {
                 continue;
             }
-            boolean expected = !(one.isSymmetric() && portFiltering(other)) && !(other.isSymmetric() && portFiltering(one));
+            boolean expected =
+                    !(one.isSymmetric() && portFiltering(other)) && !(other.isSymmetric() && portFiltering(one));
             for (int seed = 0; seed < Tier.count(1, 3); seed++) {
                 assertThat(punch(seed, one, other))
                         .as(one + " to " + other + ", seed " + seed)

@@ -83,7 +83,8 @@ final class MappedPortsTest {
         Connection plain = caller.connect(outer(open), SOON);
         world.run(SOON);
         assertThat(Connectivity.pathKind(caller, mapped)).isEqualTo(PathKind.MAPPED);
-        assertThat(Connectivity.pathKind(called, called.connections().getFirst())).isEqualTo(PathKind.MAPPED);
+        assertThat(Connectivity.pathKind(called, called.connections().getFirst()))
+                .isEqualTo(PathKind.MAPPED);
         assertThat(Connectivity.pathKind(caller, plain)).isEqualTo(PathKind.DIALED);
     }
 

@@ -2,8 +2,8 @@ package dev.starling.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Peer;
+import dev.starling.peer.PeerGroup;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

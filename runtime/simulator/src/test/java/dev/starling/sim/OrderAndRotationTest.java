@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.core.Bytes;
-import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Message;
 import dev.starling.peer.Peer;
+import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Pending;
 import dev.starling.peer.PublishOptions;
 import dev.starling.peer.Subscription;
@@ -25,7 +25,8 @@ class OrderAndRotationTest {
     private static final ClusterKeys KEYS = ClusterKeys.derive("club", "secret").strict();
 
     private final SimulatedWorld world = SimulatedWorld.seeded(1);
-    private final Peer seed = world.peer(options -> options.srpBootstrapNode(true).listen("0.0.0.0:9000"));
+    private final Peer seed =
+            world.peer(options -> options.srpBootstrapNode(true).listen("0.0.0.0:9000"));
     private final Peer ann = peer(config -> config);
     private final Peer bob = peer(config -> config);
     private final List<String> read = new ArrayList<>();

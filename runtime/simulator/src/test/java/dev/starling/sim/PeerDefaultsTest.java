@@ -28,8 +28,8 @@ class PeerDefaultsTest {
     @Test
     void a_group_peer_finds_a_seed_whose_name_resolves_only_later() {
         try (SimulatedWorld world = SimulatedWorld.seeded(1)) {
-            Peer seed = world.peer(
-                    options -> options.srpBootstrapNode(true).listen("0.0.0.0:9001").listen("/ip4/0.0.0.0/tcp/9001"));
+            Peer seed = world.peer(options ->
+                    options.srpBootstrapNode(true).listen("0.0.0.0:9001").listen("/ip4/0.0.0.0/tcp/9001"));
             Peer member = world.peer(options -> options.bootstrap("seed.example:9001"));
             world.run(Duration.ofSeconds(20));
             world.dns()

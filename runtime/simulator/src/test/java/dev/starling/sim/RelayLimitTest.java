@@ -128,7 +128,8 @@ final class RelayLimitTest {
         // Some relays add up both directions.
         pair.back.open(SINK).write(new byte[40_000]);
         assertThat(limit.nearlyReached().await(Duration.ZERO).orElseThrow()).contains("100000 bytes");
-        assertThat(pair.there.relayLimit().orElseThrow().nearlyReached().await(SOON)).isPresent();
+        assertThat(pair.there.relayLimit().orElseThrow().nearlyReached().await(SOON))
+                .isPresent();
     }
 
     @Test

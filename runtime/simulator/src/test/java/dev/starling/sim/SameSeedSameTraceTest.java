@@ -75,7 +75,8 @@ class SameSeedSameTraceTest {
     static String runPeers(long seed) {
         try (SimulatedWorld world =
                 SimulatedWorld.seeded(seed).natProfile("srp-30").loss(0.02).jitter(Duration.ofMillis(5))) {
-            List<Peer> seeds = world.peers(2, options -> options.srpBootstrapNode(true).listen("0.0.0.0:9000"));
+            List<Peer> seeds =
+                    world.peers(2, options -> options.srpBootstrapNode(true).listen("0.0.0.0:9000"));
             List<Peer> peers = world.peers(
                     12,
                     options -> seeds.forEach(known -> options.listen("0.0.0.0:0")

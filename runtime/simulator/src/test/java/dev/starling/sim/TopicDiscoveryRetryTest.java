@@ -79,7 +79,10 @@ class TopicDiscoveryRetryTest {
 
         ProtocolHost host = ProtocolHost.of(peer);
         host.withPeerBook(book -> book.learned(
-                other.peerId(), other.addresses(), Optional.empty(), host.eventLoop().nowNs()));
+                other.peerId(),
+                other.addresses(),
+                Optional.empty(),
+                host.eventLoop().nowNs()));
 
         assertThat(topic.awaitPeers(1, Duration.ofSeconds(10))).isTrue();
     }

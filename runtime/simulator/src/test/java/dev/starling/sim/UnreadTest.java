@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
 import dev.starling.identity.Identity;
-import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Peer;
+import dev.starling.peer.PeerGroup;
 import dev.starling.peer.PublishOptions;
 import dev.starling.peer.Subscription;
 import dev.starling.srp.ClusterKeys;
@@ -27,7 +27,8 @@ class UnreadTest {
     private static final List<String> SAID = List.of("one", "two ".repeat(600), "three");
 
     private final SimulatedWorld world = SimulatedWorld.seeded(1);
-    private final Peer seed = world.peer(options -> options.srpBootstrapNode(true).listen("0.0.0.0:9000"));
+    private final Peer seed =
+            world.peer(options -> options.srpBootstrapNode(true).listen("0.0.0.0:9000"));
     private final Identity reader = world.newIdentity();
     private final MemoryStore store = new MemoryStore();
     private final List<String> read = new ArrayList<>();
@@ -38,8 +39,7 @@ class UnreadTest {
     }
 
     private void say(ClusterKeys keys) {
-        Peer writer =
-                world.peer(options -> options.bootstrap(seed.srpEndpoint().toString()));
+        Peer writer = world.peer(options -> options.bootstrap(seed.srpEndpoint().toString()));
         PeerGroup cluster = writer.joinGroup(keys);
         PublishOptions next = PublishOptions.DEFAULT;
         for (String text : SAID) {
@@ -124,8 +124,7 @@ class UnreadTest {
     @Tag("slow")
     void a_backlog_longer_than_a_subscription_s_queue_comes_whole() {
         ClusterKeys keys = KEYS.strict();
-        Peer writer =
-                world.peer(options -> options.bootstrap(seed.srpEndpoint().toString()));
+        Peer writer = world.peer(options -> options.bootstrap(seed.srpEndpoint().toString()));
         PeerGroup cluster = writer.joinGroup(keys);
         life(keys, unheard -> {
             for (int i = 0; i < 4200; i++) {

@@ -17,8 +17,10 @@ class WorldOfPeersTest {
     private static final Duration SOON = Duration.ofSeconds(20);
 
     private final SimulatedWorld world = SimulatedWorld.seeded(9);
-    private final Peer seed = world.peer(options -> options.srpBootstrapNode(true).listen("0.0.0.0:9000"));
-    private final Peer second = world.peer(options -> options.srpBootstrapNode(true).listen("0.0.0.0:9000"));
+    private final Peer seed =
+            world.peer(options -> options.srpBootstrapNode(true).listen("0.0.0.0:9000"));
+    private final Peer second =
+            world.peer(options -> options.srpBootstrapNode(true).listen("0.0.0.0:9000"));
 
     @AfterEach
     void close() {
@@ -171,8 +173,7 @@ class WorldOfPeersTest {
         Peer neighbour = member();
         Absent absent = world.leave(neighbour);
         Peer back = world.restart(absent);
-        assertThat(back.srpEndpoint().ip())
-                .isEqualTo(neighbour.srpEndpoint().ip());
+        assertThat(back.srpEndpoint().ip()).isEqualTo(neighbour.srpEndpoint().ip());
         assertThatThrownBy(() -> world.node(back).open(5, back.srpEndpoint().port()))
                 .hasMessageContaining("is taken");
     }

@@ -110,7 +110,7 @@ final class RealLinkDriver
         return HeapBudgets.PROCESS;
     }
 
-        @Override
+    @Override
     public LinkLoop hostLoop() {
         return sockets.hostLoop();
     }
@@ -232,7 +232,7 @@ final class RealLinkDriver
                 new ProxySettings(Variables.ofProcess()), host, port, allowed, connected, failure);
     }
 
-        @Override
+    @Override
     public TextLink openWebSocket(URI server, TextLink.Handler handler) {
         return WebSocketTextLink.open(server, handler);
     }

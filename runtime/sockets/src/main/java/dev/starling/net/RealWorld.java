@@ -268,13 +268,13 @@ public final class RealWorld implements World {
         }
     }
 
-        @Override
+    @Override
     public LinkDriver newLinkDriver() {
         // Its sockets are closed with the loops, even if the caller forgets to close it.
         return ioLoops().driver();
     }
 
-        @Override
+    @Override
     public DatagramDriver newDatagramDriver() {
         refuseIfClosed();
         UdpDatagramDriver made = new UdpDatagramDriver(clock, LocalNetworks.DEFAULT, datagrams::remove);

@@ -3,9 +3,9 @@ package dev.starling.net;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
 import dev.starling.testing.Eventually;
@@ -80,7 +80,10 @@ class RealWorldTest {
         int packets;
         try (StateFolder folder = StateFolder.open(path, warnings::add)) {
             Peer peer = world.peer(folder.identity(), options -> options.store(folder.store()));
-            assertThat(peer.joinGroup("birds", "secret").publish("chirp").stored().await(PATIENCE))
+            assertThat(peer.joinGroup("birds", "secret")
+                            .publish("chirp")
+                            .stored()
+                            .await(PATIENCE))
                     .isPresent();
             packets = peer.status().cachePackets();
             assertThat(packets).isPositive();

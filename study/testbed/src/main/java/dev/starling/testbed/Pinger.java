@@ -2,8 +2,8 @@ package dev.starling.testbed;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.SpanRecord.Kind;
-import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Peer;
+import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Pending;
 import dev.starling.peer.StreamMessage;
 import dev.starling.peer.Subscription;
@@ -135,5 +135,4 @@ public final class Pinger implements AutoCloseable {
         streams.close();
         questions.close();
     }
-
 }

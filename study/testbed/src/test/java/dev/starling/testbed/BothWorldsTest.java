@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
 import dev.starling.net.RealWorld;
-import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Peer;
+import dev.starling.peer.PeerGroup;
 import dev.starling.peer.World;
 import dev.starling.sim.SimulatedWorld;
 import java.nio.charset.StandardCharsets;
@@ -68,7 +68,9 @@ class BothWorldsTest {
         clusters.get(0).publish("hello from 0");
         clusters.get(5).publish(LARGE);
         Bytes third = peers.get(3).srpId();
-        assertThat(clusters.get(1).sendUnicast(third, "note", utf8("only for 3")).await(PATIENCE))
+        assertThat(clusters.get(1)
+                        .sendUnicast(third, "note", utf8("only for 3"))
+                        .await(PATIENCE))
                 .contains(true);
         clusters.get(2)
                 .query(

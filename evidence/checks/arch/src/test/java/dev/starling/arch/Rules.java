@@ -201,10 +201,7 @@ final class Rules {
 
     /** Packages, with those inside them, do not depend on each other in circles. */
     static ArchRule noCycles(String root) {
-        return slices().matching(root + ".(*)..")
-                .should()
-                .beFreeOfCycles()
-                .allowEmptyShould(true);
+        return slices().matching(root + ".(*)..").should().beFreeOfCycles().allowEmptyShould(true);
     }
 
     /**
@@ -221,9 +218,7 @@ final class Rules {
 
     /** No package depends on another one that depends on it, also inside a room. */
     static ArchRule noCirclesOfPackages(String root) {
-        SliceRule rule = slices().matching(root + ".(**)")
-                .should()
-                .beFreeOfCycles();
+        SliceRule rule = slices().matching(root + ".(**)").should().beFreeOfCycles();
         for (Map.Entry<String, Set<String>> excused : AGAINST_THE_DIRECTION.entrySet()) {
             for (String target : excused.getValue()) {
                 rule = rule.ignoreDependency(

@@ -200,11 +200,12 @@ final class Bridge implements HostProtocol, Transport {
                                                 address,
                                                 address,
                                                 connected,
-                                                (code, reason) -> host().eventLoop().execute(() -> {
-                                                    if (!cancelled[0]) {
-                                                        failure.failed(code, reason);
-                                                    }
-                                                })))));
+                                                (code, reason) -> host().eventLoop()
+                                                        .execute(() -> {
+                                                            if (!cancelled[0]) {
+                                                                failure.failed(code, reason);
+                                                            }
+                                                        })))));
             }
 
             @Override

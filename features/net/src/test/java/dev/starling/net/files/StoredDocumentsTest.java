@@ -70,8 +70,8 @@ class StoredDocumentsTest {
             }
             assertThat(plan.awaitStored(DISK)).isTrue();
         });
-        withDocument(plan -> assertThat(
-                        plan.<List<?>>withLock(document -> document.array("lines").toList()))
+        withDocument(plan -> assertThat(plan.<List<?>>withLock(
+                        document -> document.array("lines").toList()))
                 .hasSize(20)
                 .allMatch(line::equals));
         assertThat(problems).isEmpty();

@@ -196,8 +196,7 @@ class JobsTest {
         assertThat(numbers.caught).hasSize(1);
         assertThat(job.status().workers()).hasSize(5);
         assertThat(volunteers)
-                .allSatisfy(
-                        one -> assertThat(one.jobs().getFirst().done()).isPositive());
+                .allSatisfy(one -> assertThat(one.jobs().getFirst().done()).isPositive());
         assertThat(liar.jobs().getFirst().credit()).isZero();
         jobs.close();
         volunteers.forEach(Volunteer::close);
@@ -313,9 +312,11 @@ class JobsTest {
                 Job first =
                         jobs.submit(PROGRAM, numbers, JobOptions.of("squares").cores(0));
                 assertThat(first.await(Duration.ofSeconds(90))).isFalse();
-                assertThat(first.snapshot(1).orElseThrow().needsConfirmingWorkers()).isFalse();
+                assertThat(first.snapshot(1).orElseThrow().needsConfirmingWorkers())
+                        .isFalse();
                 assertThat(first.await(Duration.ofMinutes(5))).isFalse();
-                assertThat(first.snapshot(1).orElseThrow().needsConfirmingWorkers()).isTrue();
+                assertThat(first.snapshot(1).orElseThrow().needsConfirmingWorkers())
+                        .isTrue();
                 first.suspend();
                 runs.set(0);
                 try (Volunteer _ = newcomers == 0 ? null : volunteer(world, boss, runs)) {

@@ -177,7 +177,8 @@ class TorrentSwarmTest {
         Torrent fetched = client().add(torrent, known -> new MemoryFiles(BYTES));
         fetched.addPeers(List.of(client.listenAddress()), false);
 
-        assertThatThrownBy(() -> given.whenFailed().await(Duration.ofMinutes(1))).hasMessage("it has changed");
+        assertThatThrownBy(() -> given.whenFailed().await(Duration.ofMinutes(1)))
+                .hasMessage("it has changed");
         assertThat(fetched.progress().have()).isZero();
     }
 

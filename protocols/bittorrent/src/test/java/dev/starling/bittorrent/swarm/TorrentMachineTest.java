@@ -548,8 +548,8 @@ class TorrentMachineTest {
         Map<Long, Integer> kinds = new TreeMap<>();
         said(1, WireMessage.Extended.class).stream()
                 .filter(one -> one.kind() == 3)
-                .forEach(one ->
-                        kinds.merge(Bencoded.first(one.body().backingArray(), 9).number("msg_type", 9), 1, Integer::sum));
+                .forEach(one -> kinds.merge(
+                        Bencoded.first(one.body().backingArray(), 9).number("msg_type", 9), 1, Integer::sum));
 
         assertThat(kinds).isEqualTo(Map.of(1L, 3, 2L, 97));
     }

@@ -6,13 +6,13 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.peer.Addresses;
-import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Connection;
 import dev.starling.peer.ConnectionEvent;
 import dev.starling.peer.DrainReport;
 import dev.starling.peer.Message;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.PeerGroup;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.PeerStatus;
 import dev.starling.peer.PeerStore;
@@ -154,7 +154,7 @@ final class DefaultPeer
         return identity;
     }
 
-        @Override
+    @Override
     public Bytes srpId() {
         return id;
     }
@@ -164,12 +164,12 @@ final class DefaultPeer
         return options.label().isEmpty() ? id.hex().substring(0, LABEL_DIGITS) : options.label();
     }
 
-        @Override
+    @Override
     public Endpoint srpEndpoint() {
         return srp().localEndpoint();
     }
 
-        @Override
+    @Override
     public Pending<Reachability> natDetection() {
         SrpHost present = srp;
         if (present != null) {
@@ -180,17 +180,17 @@ final class DefaultPeer
         return never;
     }
 
-        @Override
+    @Override
     public void addSrpBootstrap(Endpoint endpoint) {
         srp().introduce(endpoint);
     }
 
-        @Override
+    @Override
     public PeerGroup joinGroup(ClusterKeys keys) {
         return srp().cluster(keys);
     }
 
-        @Override
+    @Override
     public Subscription onGroupMessage(Consumer<Message> handler) {
         Objects.requireNonNull(handler, "handler");
         return srp().onPacket(handler);
@@ -318,7 +318,7 @@ final class DefaultPeer
                 .connect(Addresses.commonPeerId(addresses), Addresses.filterDialable(addresses), false, timeout);
     }
 
-        @Override
+    @Override
     public Connection dialNewConnection(List<Multiaddr> addresses, Duration timeout) {
         return startedHost()
                 .connect(Addresses.commonPeerId(addresses), Addresses.filterDialable(addresses), true, timeout);
@@ -376,12 +376,12 @@ final class DefaultPeer
         return new PeerStatus("unknown", List.of(), counters, 0, 0);
     }
 
-        @Override
+    @Override
     public Optional<PeerStatus.Link> srpLink(Bytes peerId) {
         return withSrp().flatMap(present -> present.link(peerId));
     }
 
-        @Override
+    @Override
     public boolean awaitSrpLinks(int count, Duration timeout) {
         return srp().awaitLinks(count, timeout);
     }

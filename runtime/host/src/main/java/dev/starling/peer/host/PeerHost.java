@@ -1,15 +1,10 @@
 package dev.starling.peer.host;
 
-import dev.starling.core.DatagramInput;
-import dev.starling.core.DatagramOutput;
-import dev.starling.core.Machine;
 import dev.starling.identity.Identity;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.srp.SrpHost;
-import dev.starling.srp.SrpCommand;
-import dev.starling.srp.SrpEvent;
 import java.util.function.Consumer;
 
 /**

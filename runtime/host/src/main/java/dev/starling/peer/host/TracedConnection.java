@@ -125,7 +125,7 @@ final class TracedConnection implements Connection {
         return connection.outbound();
     }
 
-        @Override
+    @Override
     public Optional<RelayLimit> relayLimit() {
         return connection.relayLimit();
     }
@@ -155,7 +155,7 @@ final class TracedConnection implements Connection {
         return connection.identified();
     }
 
-        @Override
+    @Override
     public int streamCount() {
         return connection.streamCount();
     }

@@ -8,12 +8,12 @@ import dev.starling.core.Tracing;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
-import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Connection;
 import dev.starling.peer.ConnectionEvent;
 import dev.starling.peer.DrainReport;
 import dev.starling.peer.Message;
 import dev.starling.peer.Peer;
+import dev.starling.peer.PeerGroup;
 import dev.starling.peer.PeerStatus;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Publication;
@@ -190,7 +190,7 @@ final class TracedPeer
         return dial(() -> peer.connect(addresses, timeout), addresses);
     }
 
-        @Override
+    @Override
     public Connection dialNewConnection(List<Multiaddr> addresses, Duration timeout) {
         return dial(() -> peer.dialNewConnection(addresses, timeout), addresses);
     }
@@ -223,7 +223,7 @@ final class TracedPeer
         return peer.identity();
     }
 
-        @Override
+    @Override
     public Bytes srpId() {
         return peer.srpId();
     }
@@ -233,27 +233,27 @@ final class TracedPeer
         return peer.label();
     }
 
-        @Override
+    @Override
     public Endpoint srpEndpoint() {
         return peer.srpEndpoint();
     }
 
-        @Override
+    @Override
     public Pending<Reachability> natDetection() {
         return peer.natDetection();
     }
 
-        @Override
+    @Override
     public void addSrpBootstrap(Endpoint endpoint) {
         peer.addSrpBootstrap(endpoint);
     }
 
-        @Override
+    @Override
     public PeerGroup joinGroup(ClusterKeys keys) {
         return peer.joinGroup(keys);
     }
 
-        @Override
+    @Override
     public Subscription onGroupMessage(Consumer<Message> handler) {
         Objects.requireNonNull(handler, "handler");
         return peer.onGroupMessage(handler);
@@ -290,12 +290,12 @@ final class TracedPeer
         return peer.status();
     }
 
-        @Override
+    @Override
     public Optional<PeerStatus.Link> srpLink(Bytes peerId) {
         return peer.srpLink(peerId);
     }
 
-        @Override
+    @Override
     public boolean awaitSrpLinks(int count, Duration timeout) {
         return peer.awaitSrpLinks(count, timeout);
     }

@@ -184,7 +184,7 @@ record DefaultProtocolHost(
         host.withdraw(protocolId);
     }
 
-        @Override
+    @Override
     public <T extends HostProtocol> Optional<T> findProtocol(Class<T> kind) {
         return host.protocols().joined(kind);
     }
@@ -196,7 +196,7 @@ record DefaultProtocolHost(
                 .toList();
     }
 
-        @Override
+    @Override
     public List<Multiaddr> boundAddresses() {
         return host.hostAddresses().bound();
     }
@@ -206,12 +206,12 @@ record DefaultProtocolHost(
         return host.addressesFor(observed);
     }
 
-        @Override
+    @Override
     public void setExternalAddresses(String source, List<Multiaddr> addresses) {
         eventLoop.execute(() -> host.hostAddresses().setFromSource(source, addresses));
     }
 
-        @Override
+    @Override
     public List<DatagramDoor> mappableUdpSockets() {
         return host.mappableSockets();
     }
@@ -221,12 +221,12 @@ record DefaultProtocolHost(
         host.tag(peer, reason, 0, wanted);
     }
 
-        @Override
+    @Override
     public void tagPeer(PeerId peer, String reason, int weight) {
         host.tag(peer, reason, weight, false);
     }
 
-        @Override
+    @Override
     public boolean isBootstrapPeer(PeerId peer) {
         return swarm.bootstrap().includes(peer);
     }
@@ -303,17 +303,17 @@ record DefaultProtocolHost(
         return host.closed || host.inFlight().isDraining();
     }
 
-        @Override
+    @Override
     public boolean hasRecentlyDialed(IpAddress ip) {
         return links.hasContacted(ip);
     }
 
-        @Override
+    @Override
     public boolean canDial(Multiaddr address) {
         return links.dials(address);
     }
 
-        @Override
+    @Override
     public boolean preloadTransport(Multiaddr address) {
         if (!links.dials(address)) {
             return false;
@@ -351,7 +351,7 @@ record DefaultProtocolHost(
                 answer);
     }
 
-        @Override
+    @Override
     public void connectToAnyPeerAt(Multiaddr to, Duration timeout, Answer answer) {
         submit(Optional.empty(), List.of(to), true, timeout, answer);
     }
@@ -366,7 +366,7 @@ record DefaultProtocolHost(
                 answer);
     }
 
-        @Override
+    @Override
     public void connectFromPort(int port, PeerId peer, Multiaddr to, Duration timeout, Answer answer) {
         connectFrom(new TransportRegistry.SourcePort.Port(port), peer, List.of(to), timeout, answer);
     }
@@ -414,7 +414,7 @@ record DefaultProtocolHost(
         };
     }
 
-        @Override
+    @Override
     public void dialBack(PeerId peer, Multiaddr address, Duration timeout, Answer answer) {
         eventLoop.execute(() -> swarm.dialBack(peer, address, timeout, new Answer() {
             @Override
@@ -429,7 +429,7 @@ record DefaultProtocolHost(
         }));
     }
 
-        @Override
+    @Override
     public Dialing acceptHolePunch(Multiaddr address, Dialing.Failure failure) {
         return links.meet(address, swarm::incoming, failure);
     }
@@ -439,7 +439,7 @@ record DefaultProtocolHost(
         return links.listen(address, swarm::incoming);
     }
 
-        @Override
+    @Override
     public void spawn(String name, Runnable task) {
         driver.spawn(name, () -> guarded(task));
     }
@@ -450,14 +450,14 @@ record DefaultProtocolHost(
         host.failures().report(handler, cause);
     }
 
-        @Override
+    @Override
     public Dialing dialRaw(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         return NameResolver.hasDnsName(address)
                 ? ResolvingDial.begin(links, eventLoop, address, connected, failure)
                 : links.dialFromAnyPort(address, connected, failure);
     }
 
-        @Override
+    @Override
     public Listening listenRaw(Multiaddr address, LinkAcceptor acceptor) {
         return links.listen(address, acceptor);
     }
@@ -473,7 +473,7 @@ record DefaultProtocolHost(
         return ProxyDialer.of(links).dialThroughProxy(host, port, allowed, connected, failure);
     }
 
-        @Override
+    @Override
     public TextLink openWebSocket(URI server, TextLink.Handler handler) {
         return TextStreams.isUrl(server)
                 ? TextStreams.connect(this, server, handler)
@@ -496,7 +496,7 @@ record DefaultProtocolHost(
         return swarm::incoming;
     }
 
-        @Override
+    @Override
     public void withPeerBook(Consumer<? super PeerBook> use) {
         eventLoop.execute(() -> guarded(() -> swarm.useBook(use)));
     }
@@ -542,12 +542,12 @@ record DefaultProtocolHost(
         return new Mailbox<>(driver, name, handler, bytesOf, closed);
     }
 
-        @Override
+    @Override
     public void incrementCounter(String name) {
         host.count(name);
     }
 
-        @Override
+    @Override
     public LinkLoop eventLoop() {
         return eventLoop;
     }

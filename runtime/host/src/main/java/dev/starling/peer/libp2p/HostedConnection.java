@@ -393,7 +393,7 @@ final class HostedConnection implements LinkedConnection, LinkHandler, RequestSe
         loop().execute(() -> streams.listeners.applications().forEach(HostedStream::interruptReaders));
     }
 
-        @Override
+    @Override
     public Traffic activityMonitor() {
         return writer.traffic;
     }
@@ -466,7 +466,7 @@ final class HostedConnection implements LinkedConnection, LinkHandler, RequestSe
         return gracefulClose;
     }
 
-        @Override
+    @Override
     public boolean supportsProtocol(String protocol) {
         return remoteIdentify.speaks(protocol);
     }
@@ -508,7 +508,7 @@ final class HostedConnection implements LinkedConnection, LinkHandler, RequestSe
         return outbound;
     }
 
-        @Override
+    @Override
     public Optional<RelayLimit> relayLimit() {
         return quota != null && quota.isLimited() ? Optional.of(quota) : Optional.empty();
     }
@@ -553,7 +553,7 @@ final class HostedConnection implements LinkedConnection, LinkHandler, RequestSe
         return host.protocols().joined(PingService.class).orElseThrow().ping(open ? this : successor(), timeout);
     }
 
-        @Override
+    @Override
     public int streamCount() {
         return streams.count();
     }

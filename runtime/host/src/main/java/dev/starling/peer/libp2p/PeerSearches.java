@@ -253,7 +253,7 @@ final class PeerSearches {
             }
         }
 
-                @Override
+        @Override
         public Runnable beginLookup() {
             activeLookups++;
             boolean[] finished = new boolean[1];

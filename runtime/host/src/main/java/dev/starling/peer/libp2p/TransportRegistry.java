@@ -119,7 +119,7 @@ final class TransportRegistry implements LinkDriver, TxtResolver, ProxyDialer {
         return Optional.empty();
     }
 
-        @Override
+    @Override
     public LinkLoop hostLoop() {
         return world.hostLoop();
     }
@@ -289,7 +289,7 @@ final class TransportRegistry implements LinkDriver, TxtResolver, ProxyDialer {
         return world.fetch(request);
     }
 
-        @Override
+    @Override
     public TextLink openWebSocket(URI server, TextLink.Handler handler) {
         return world.openWebSocket(server, handler);
     }

@@ -2,9 +2,9 @@ package dev.starling.peer.srp;
 
 import dev.starling.core.Bytes;
 import dev.starling.peer.Answer;
-import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Message;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Publication;
 import dev.starling.peer.PublishOptions;

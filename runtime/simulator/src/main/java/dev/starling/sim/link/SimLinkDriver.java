@@ -152,12 +152,12 @@ public final class SimLinkDriver implements LinkDriver, TxtResolver, ListenerEnv
         return counts;
     }
 
-        @Override
+    @Override
     public LinkLoop hostLoop() {
         return loop;
     }
 
-        @Override
+    @Override
     public TextLink openWebSocket(URI server, TextLink.Handler handler) {
         return environment.texts().converse(this, server, handler);
     }

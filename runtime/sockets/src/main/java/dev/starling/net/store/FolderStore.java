@@ -179,13 +179,13 @@ public final class FolderStore implements PeerStore, PartialLoad.OfPackets, Late
         }
     }
 
-        @Override
+    @Override
     public Bytes loadPeerBook() {
         opened.join();
         return writer.book(); // It does not change after opening.
     }
 
-        @Override
+    @Override
     public void reportCorruptPeerBook(String reason) {
         lock.lock();
         try {
@@ -196,7 +196,7 @@ public final class FolderStore implements PeerStore, PartialLoad.OfPackets, Late
         }
     }
 
-        @Override
+    @Override
     public void savePeerBook(Bytes snapshot) {
         lock.lock();
         try {
@@ -207,7 +207,7 @@ public final class FolderStore implements PeerStore, PartialLoad.OfPackets, Late
         }
     }
 
-        @Override
+    @Override
     public ProtocolStore protocolStore(String name) {
         if (!SHELF.matcher(name).matches()) {
             throw new IllegalArgumentException(
@@ -226,7 +226,7 @@ public final class FolderStore implements PeerStore, PartialLoad.OfPackets, Late
         });
     }
 
-        @Override
+    @Override
     public void releaseProtocolStore(String name) {
         shelves.computeIfPresent(name, (key, shelf) -> {
             unused.add(key);

@@ -109,7 +109,7 @@ public final class SocketLinkDriver
         return view;
     }
 
-        @Override
+    @Override
     public DriverLoop hostLoop() {
         return home;
     }

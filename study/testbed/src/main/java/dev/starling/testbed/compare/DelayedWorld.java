@@ -71,7 +71,7 @@ final class DelayedWorld implements World {
     }
 
     /** Returns the link driver without delays, because the compared job uses only peers. */
-        @Override
+    @Override
     public LinkDriver newLinkDriver() {
         return world.newLinkDriver();
     }

@@ -29,7 +29,8 @@ class NatMatrixTest {
     void streams_reach_everybody_and_directly_wherever_a_port_can_be_known(NatKind caller) {
         for (NatKind called : List.of(NatKind.OPEN, NatKind.PRC, NatKind.SYM, NatKind.FW, NatKind.BLOCKED)) {
             NatPairExperiment.Outcome outcome = NatPairExperiment.run(Transport.TCP, caller, called, ONE_WAY, 3);
-            boolean unknowable = (caller.isSymmetric() && isStrict(called)) || (called.isSymmetric() && isStrict(caller));
+            boolean unknowable =
+                    (caller.isSymmetric() && isStrict(called)) || (called.isSymmetric() && isStrict(caller));
             assertThat(outcome.connected()).as("%s to %s", caller, called).isPresent();
             assertThat(outcome.direct().isPresent())
                     .as("%s to %s", caller, called)

@@ -111,7 +111,8 @@ public final class StoreScript {
             } else {
                 lastKey = value.length == 0 ? lastKey : Bytes.wrap(Hashes.sha256(value));
                 ByteBuffer record = ByteBuffer.allocate(LogRecord.bytes(value.length));
-                LogRecord.write(record, what < 248 ? lastKey : Bytes.wrap(Hashes.sha256(Bytes.EMPTY.backingArray())), value);
+                LogRecord.write(
+                        record, what < 248 ? lastKey : Bytes.wrap(Hashes.sha256(Bytes.EMPTY.backingArray())), value);
                 file.writeBytes(record.array());
             }
             if (!reader.more()) {

@@ -29,7 +29,7 @@ import java.util.function.Predicate;
 
 /** A link driver decorator that delays the inbound bytes of its links. Connection setup is not delayed. */
 public record DelayedLinkDriver(LinkDriver links, PathDelay delay) implements LinkDriver, TxtResolver, ProxyDialer {
-        @Override
+    @Override
     public LinkLoop hostLoop() {
         return links.hostLoop();
     }
@@ -112,7 +112,7 @@ public record DelayedLinkDriver(LinkDriver links, PathDelay delay) implements Li
         return links.fetch(request);
     }
 
-        @Override
+    @Override
     public TextLink openWebSocket(URI server, TextLink.Handler handler) {
         return links.openWebSocket(server, handler);
     }
