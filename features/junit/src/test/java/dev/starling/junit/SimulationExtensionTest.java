@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.Nested;
@@ -198,6 +199,11 @@ class SimulationExtensionTest {
     }
 
     @Test
+    void an_assumption_does_not_hide_a_violated_invariant() {
+        assertThat(run("violates_and_aborts")).contains("the invariant \"nothing is lost\" was violated");
+    }
+
+    @Test
     void invalid_settings_name_the_value_and_the_remedy() {
         assertThat(run("records_its_seed", "shard", "0/2")).contains("starling.shard", "0/2", "such as 2/4");
         assertThat(run("records_its_seed", "seeds", "many")).contains("starling.seeds", "many", "whole number");
@@ -343,6 +349,14 @@ class SimulationExtensionTest {
             } catch (RuntimeException e) {
                 simulation.log("ignored");
             }
+        }
+
+        @SimulationTest(simulateThreads = false, seeds = 1)
+        void violates_and_aborts(Simulation simulation) {
+            simulation.invariant("nothing is lost", () -> !lost);
+            simulation.world().run(SECOND);
+            lost = true;
+            Assumptions.abort("this seed is of no interest");
         }
 
         @SimulationTest(simulateThreads = false, seeds = 1)

@@ -420,6 +420,27 @@ class GroupLossTest {
     }
 
     @Test
+    void a_member_that_has_slept_through_a_rotation_does_not_write_to_the_excluded_one() {
+        Peer owner = peer();
+        Peer sleeper = peer();
+        readAll(peer());
+        PeerGroup club = sleeper.joinGroup(KEYS);
+        club.onRotation(owner.identity().publicKey(), next -> {});
+        world.run(MOMENT);
+        assertThat(club.publish("hello").awaitHolders(1, MOMENT)).isTrue();
+
+        // Only the wall clock shows this outage.
+        world.host(sleeper).suspend(ofMinutes(2));
+        world.run(MOMENT);
+        owner.joinGroup(KEYS).rotate(NEXT, List.of(sleeper.identity().publicKey()));
+        Publication queued = club.publish("the plan");
+        world.run(ofMinutes(4));
+
+        assertThat(read).containsExactly("hello");
+        assertThatThrownBy(() -> queued.awaitHolders(1, MOMENT)).hasMessageContaining("rotated");
+    }
+
+    @Test
     void a_member_that_knows_of_a_rotation_no_longer_responds_to_the_excluded_one() {
         Peer owner = peer();
         Peer member = peer();

@@ -263,6 +263,15 @@ class StateFolderTest {
     }
 
     @Test
+    void a_needless_request_for_a_new_key_does_not_hide_a_later_loss() throws IOException {
+        Identity first = identity();
+        Files.createFile(path().resolve("new-identity"));
+        assertThat(identity()).isEqualTo(first);
+        Files.delete(path().resolve("identity"));
+        assertThat(refused()).hasMessageContaining("is missing");
+    }
+
+    @Test
     void the_state_of_a_released_folder_shows_that_its_key_is_lost() throws IOException {
         Files.createDirectories(path().resolve("shelves"));
         assertThat(refused()).hasMessageContainingAll("is missing", "new-identity");
