@@ -17,8 +17,11 @@ import org.jspecify.annotations.Nullable;
  * start and after an outage, until a {@link RotationInquiry} has settled.
  */
 final class RotationHold {
-    /** The time that the application has to join a group again, without whose key no rotation can be read. */
-    private static final long REJOIN_NS = 60 * SECOND;
+    /**
+     * The silence after which a new message waits for an inquiry. An outage that is too short for the keep-alives to show it can
+     * still hide a rotation.
+     */
+    private static final long NEW_MESSAGE_SILENCE_NS = 2 * SECOND;
 
     private final SrpContext context;
     // These two collections are never iterated.
@@ -39,7 +42,7 @@ final class RotationHold {
 
     void watch(GroupId group) {
         if (!rotated.containsKey(group)) {
-            watched.add(group);
+            settled &= !watched.add(group);
         }
     }
 
@@ -63,14 +66,17 @@ final class RotationHold {
 
     /** Notes a datagram, which may end an outage. */
     void heard() {
-        settled &= !isSilent();
+        settled &= !isSilentFor(outageNs());
         heardNs = context.now();
         heardEpochMs = context.epochMs();
     }
 
+    private long outageNs() {
+        return context.config.timers().keepalive() * 3 / 2;
+    }
+
     /** The wall clock counts too, because the monotonic one stops while a machine is suspended. */
-    private boolean isSilent() {
-        long longestNs = context.config.timers().keepalive() * 3 / 2;
+    private boolean isSilentFor(long longestNs) {
         return context.now() - heardNs > longestNs || context.epochMs() - heardEpochMs > longestNs / MS;
     }
 
@@ -78,8 +84,12 @@ final class RotationHold {
         return heardNs >= ns;
     }
 
-    /** Returns whether a packet must wait for an inquiry, which is then due. */
+    /** Returns whether a packet that this peer publishes must wait for an inquiry, which is then due. */
     boolean holds(SrpPacket packet) {
+        return holds(packet, NEW_MESSAGE_SILENCE_NS);
+    }
+
+    private boolean holds(SrpPacket packet, long silenceNs) {
         if (watched.isEmpty() && toWithdraw.isEmpty()) {
             return false;
         }
@@ -87,18 +97,21 @@ final class RotationHold {
         if (toWithdraw.contains(group)) {
             return true;
         }
-        settled &= !isSilent();
-        boolean held = !settled && watched.contains(group);
-        hasHeld |= held;
-        return held;
+        if (!watched.contains(group)) {
+            return false;
+        }
+        settled &= !isSilentFor(silenceNs);
+        hasHeld |= !settled;
+        return !settled;
     }
 
-    /** Like {@link #holds} for a packet that may come from an earlier run, and for which other peers will ask again. */
+    /**
+     * Like {@link #holds(SrpPacket)} for a packet that may come from an earlier run, and for which other peers will ask again. Until the
+     * application joins the group again, this peer lacks the key to read a rotation.
+     */
     boolean holdsCached(SrpPacket packet) {
-        return holds(packet)
-                || (context.now() - context.startedNs < REJOIN_NS
-                        && watched.contains(JoinedGroups.idOf(packet))
-                        && !context.groups.joined(packet));
+        return holds(packet, outageNs())
+                || (watched.contains(JoinedGroups.idOf(packet)) && !context.groups.joined(packet));
     }
 
     boolean needsInquiry() {

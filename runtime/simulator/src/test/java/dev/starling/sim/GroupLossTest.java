@@ -440,6 +440,76 @@ class GroupLossTest {
         assertThatThrownBy(() -> queued.awaitHolders(1, MOMENT)).hasMessageContaining("rotated");
     }
 
+    private static PeerGroup follow(Peer member, ClusterKeys keys, Peer owner) {
+        PeerGroup group = member.joinGroup(keys);
+        group.onRotation(owner.identity().publicKey(), next -> {});
+        return group;
+    }
+
+    private void rotate(Peer owner, Peer remaining) {
+        Publication rotation =
+                owner.joinGroup(KEYS).rotate(NEXT, List.of(remaining.identity().publicKey()));
+        assertThat(rotation.awaitHolders(1, MOMENT)).isTrue();
+    }
+
+    @Test
+    void a_short_outage_does_not_hide_a_rotation() {
+        Peer owner = peer();
+        Peer member = peer();
+        readAll(peer());
+        PeerGroup club = follow(member, KEYS, owner);
+        world.run(MOMENT);
+        assertThat(club.publish("hello").awaitHolders(1, MOMENT)).isTrue();
+
+        world.host(member).disconnect(ofSeconds(25));
+        rotate(owner, member);
+        world.run(ofSeconds(5));
+        club.publish("the plan");
+        world.run(ofMinutes(3));
+
+        assertThat(read).containsExactly("hello");
+    }
+
+    @Test
+    void each_group_that_a_member_follows_waits_for_its_own_rotation() {
+        Peer owner = peer();
+        Peer member = peer();
+        readAll(peer());
+        world.run(MOMENT);
+        rotate(owner, member);
+        world.run(ofSeconds(30));
+
+        PeerGroup other = follow(member, ClusterKeys.derive("other", "secret"), owner);
+        assertThat(other.publish("hello").awaitHolders(1, MOMENT)).isTrue();
+        follow(member, KEYS, owner).publish("the plan");
+        world.run(ofMinutes(2));
+
+        assertThat(read).isEmpty();
+    }
+
+    @Test
+    void a_stored_message_waits_however_late_the_restarted_member_joins_again() {
+        Peer owner = peer();
+        Peer member = peerWithStore();
+        readAll(peer());
+        PeerGroup club = follow(member, KEYS, owner);
+        world.run(MOMENT);
+        assertThat(club.publish("hello").awaitHolders(1, MOMENT)).isTrue();
+        world.host(member).disconnect(ofSeconds(80));
+        rotate(owner, member);
+        club.publish("the plan");
+        world.run(MOMENT);
+
+        var away = world.crash(member);
+        world.run(ofSeconds(80));
+        Peer back = world.restart(away);
+        world.run(ofMinutes(3));
+        follow(back, KEYS, owner);
+        world.run(ofMinutes(1));
+
+        assertThat(read).containsExactly("hello");
+    }
+
     @Test
     void a_member_that_knows_of_a_rotation_no_longer_responds_to_the_excluded_one() {
         Peer owner = peer();
