@@ -91,6 +91,7 @@ final class PendingCommands {
         }
 
         void onStored(Bytes packetId, boolean durable) {
+            peer.requests().lastWriteFailed = !durable;
             if (durable) {
                 stored.complete(packetId);
             } else {
@@ -118,6 +119,13 @@ final class PendingCommands {
     private final Map<Long, TrackedPublication> publications = new LinkedHashMap<>();
     private final Map<Long, Consumer<Answer>> queries = new LinkedHashMap<>();
     private final Map<Long, Pending<Boolean>> streams = new LinkedHashMap<>();
+
+    private volatile boolean lastWriteFailed;
+
+    /** Returns whether the peer's store has failed to write the latest publication. */
+    boolean lastWriteFailed() {
+        return lastWriteFailed;
+    }
 
     synchronized void track(TrackedPublication publishing) {
         if (publications.put(publishing.token, publishing) == null && publications.size() > PUBLICATIONS_MAX) {

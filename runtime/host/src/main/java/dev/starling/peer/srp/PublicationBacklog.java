@@ -27,7 +27,7 @@ final class PublicationBacklog implements Linger.Backlog {
     /** A copy of the machine's count. */
     private volatile int unsentPackets;
 
-    /** Whether the messages outlive a close. */
+    /** Whether the peer has a store. */
     private final boolean stored;
 
     private final PendingCommands commands;
@@ -93,7 +93,7 @@ final class PublicationBacklog implements Linger.Backlog {
     /** An application that has asked for the holders of a message knows that it has none. */
     @Override
     public long promisedSize() {
-        return stored ? 0 : size() - commands.knownWithoutHolders();
+        return stored && !commands.lastWriteFailed() ? 0 : size() - commands.knownWithoutHolders();
     }
 
     /** Signing and encrypting a burst takes seconds in a new JVM, during which no message is confirmed. */
