@@ -324,7 +324,7 @@ public final class Document {
     private <T> T runUnguarded(@Nullable Object origin, boolean local, boolean atomic, Edit<T> edit) {
         Transaction joined = current;
         if (joined != null) {
-            return atomic ? runNested(joined, edit) : edit.in(joined);
+            return atomic ? runNested(joined, local, edit) : edit.in(joined);
         }
         Transaction transaction = new Transaction(this, transactions++, origin, local);
         current = transaction;
@@ -336,13 +336,13 @@ public final class Document {
             return result;
         } finally {
             if (!succeeded) {
-                rollBack();
+                rollBack(local);
             }
             finish();
         }
     }
 
-    private <T> T runNested(Transaction joined, Edit<T> edit) {
+    private <T> T runNested(Transaction joined, boolean local, Edit<T> edit) {
         Rollback outer = joined.beginNested();
         boolean appliedBefore = joined.hasAppliedUpdate;
         joined.hasAppliedUpdate = false;
@@ -354,18 +354,31 @@ public final class Document {
         } finally {
             joined.endNested(outer, succeeded);
             if (!succeeded && joined.hasAppliedUpdate) {
-                dropPending();
+                dropSuspects(local);
             }
             joined.hasAppliedUpdate |= appliedBefore;
         }
     }
 
-    private void rollBack() {
+    private void rollBack(boolean local) {
         Transaction failed = Objects.requireNonNull(current);
         failed.rollBack();
         if (failed.hasAppliedUpdate) {
-            // They may stem from the reverted updates. Other replicas send them again.
+            dropSuspects(local);
+        }
+    }
+
+    /**
+     * Discards what a failed edit may have left. Its partial updates cannot be told from earlier ones. If a remote update has failed,
+     * a held one that it released may be the cause, and would make it fail again. Other replicas send them again.
+     */
+    private void dropSuspects(boolean local) {
+        if (!local) {
             dropPending();
+        } else if (!pending.isEmpty()) {
+            pending.take();
+            pending.takeDeletions();
+            dropped++;
         }
     }
 
@@ -635,13 +648,13 @@ public final class Document {
                 });
     }
 
-    /** Returns the update in format 1 if it is now held back and was not before. */
+    /** Returns the update in format 1 if it is held back. A repetition counts too, because its origin may differ. */
     private @Nullable Bytes integrateOrHold(DecodedUpdate update, Transaction transaction) {
         StructId missing = update.missingDependency();
         makeRoom(StructCodec.weightOfNewStructs(update.structs()));
         transaction.hasAppliedUpdate = true;
         if (missing != null) {
-            return held.add(update, missing);
+            return held.add(update, missing, transaction);
         }
         integrate(update, transaction);
         return null;
@@ -663,7 +676,7 @@ public final class Document {
                 pending.add(StructIntegrator.integrate(transaction, pending.take()));
                 delete(transaction, pending.takeDeletions());
             }
-            ready = held.takeReady();
+            ready = held.takeReady(transaction);
             for (Bytes update : ready) {
                 integrateOrHold(DecodedUpdate.read(update.backingArray(), store), transaction);
             }

@@ -81,46 +81,57 @@ final class HeldUpdates {
     private final Index byRangeStart = new Index();
     private long weight;
 
-    /** Holds an update back, and returns it in format 1 unless it was held already. */
-    @Nullable
-    Bytes add(DecodedUpdate decoded, StructId missing) {
+    /** Holds an update back, and returns it in format 1. */
+    Bytes add(DecodedUpdate decoded, StructId missing, Transaction transaction) {
         Held held = new Held(Bytes.wrap(decoded.write(StructWriter.format1())), missing, decoded);
-        if (all.putIfAbsent(held.update, held) != null) {
-            return null;
-        }
-        byDependency.add(missing.client(), missing.clock(), held);
-        held.forEachRange((client, from) -> byRangeStart.add(client, from, held));
-        weight += held.weight();
+        insert(held);
+        transaction.onRollback(() -> remove(held));
         return held.update;
     }
 
-    private Bytes remove(Held held) {
-        all.remove(held.update);
+    private Bytes take(Held held, Transaction transaction) {
+        remove(held);
+        transaction.onRollback(() -> insert(held));
+        return held.update;
+    }
+
+    private void insert(Held held) {
+        if (all.putIfAbsent(held.update, held) != null) {
+            return;
+        }
+        byDependency.add(held.awaited.client(), held.awaited.clock(), held);
+        held.forEachRange((client, from) -> byRangeStart.add(client, from, held));
+        weight += held.weight();
+    }
+
+    private void remove(Held held) {
+        if (!all.remove(held.update, held)) {
+            return;
+        }
         byDependency.remove(held.awaited.client(), held.awaited.clock(), held);
         held.forEachRange((client, from) -> byRangeStart.remove(client, from, held));
         weight -= held.weight();
-        return held.update;
     }
 
     /** Removes and returns the updates whose awaited id has arrived, or else one that is merged from several which complete each other. */
-    List<Bytes> takeReady() {
+    List<Bytes> takeReady(Transaction transaction) {
         if (isEmpty()) {
             return List.of();
         }
         List<Held> ready = new ArrayList<>();
         byDependency.byClient.forEach((client, byClock) ->
                 byClock.headMap(client.nextClock()).values().forEach(ready::addAll));
-        return ready.isEmpty() ? takeCycle() : ready.stream().map(this::remove).toList();
+        return ready.isEmpty() ? takeCycle(transaction) : ready.stream().map(held -> take(held, transaction)).toList();
     }
 
-    private List<Bytes> takeCycle() {
+    private List<Bytes> takeCycle(Transaction transaction) {
         Set<Held> blocked = new HashSet<>();
         for (ClientStructs client : byRangeStart.byClient.keySet()) {
             Source first = source(client, client.nextClock());
             Set<Held> cycle = first == null ? Set.of() : complete(first.held, blocked);
             if (cycle.size() > 1) {
                 return List.of(Bytes.wrap(Updates.merge(
-                        cycle.stream().map(held -> remove(held).backingArray()).toList())));
+                        cycle.stream().map(held -> take(held, transaction).backingArray()).toList())));
             }
         }
         return List.of();

@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class DocumentStore {
     private static final long FIRST_CHECK_BYTES = 64 << 10;
-    private static final Duration REREAD_INTERVAL = Duration.ofSeconds(2);
+    static final Duration REREAD_INTERVAL = Duration.ofSeconds(2);
 
     /** A journal is compacted when a snapshot is this many times smaller. */
     private static final int COMPACTION_GAIN = 2;

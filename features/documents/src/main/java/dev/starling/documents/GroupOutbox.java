@@ -104,6 +104,32 @@ final class GroupOutbox {
             journal.read(new Loader());
         }
         journalBytes = bytes;
+        Journal opened = journal;
+        if (opened != null && opened.hasUnread()) {
+            problems.report(ProblemReporter.Kind.UNREADABLE);
+            host.spawn("outbox recovery", () -> rereadUntilLoaded(opened));
+        }
+    }
+
+    /** Readers hold back every later edit until they have the ones that this peer could not read at its start. */
+    private void rereadUntilLoaded(Journal unread) {
+        while (unread.hasUnread() && !isClosed()) {
+            host.pending().await(DocumentStore.REREAD_INTERVAL);
+            unread.reread().ifPresent(entries -> takeOver(unread, entries));
+        }
+    }
+
+    private synchronized boolean isClosed() {
+        return closed;
+    }
+
+    private synchronized void takeOver(Journal unread, List<Bytes> entries) {
+        if (!closed) {
+            entries.forEach(new Loader()::onEntry);
+            unread.markRead();
+            markObsolete();
+            problems.reportLoaded();
+        }
     }
 
     private final class Loader implements Journal.Reader {

@@ -306,4 +306,25 @@ class RollbackTest {
             assertThat(Updates.digest(copy)).isEqualTo(Updates.digest(author));
         }
     }
+
+    @Test
+    void a_failed_edit_keeps_the_held_updates_of_other_replicas() {
+        Document author = new Document(1);
+        author.map("m").set("a", 1);
+        byte[] first = author.encodeState();
+        byte[] vector = author.stateVector();
+        author.map("m").set("b", 2);
+        Document reader = new Document(2);
+        reader.apply(author.encodeDiff(vector));
+
+        assertThatThrownBy(() -> reader.transact("import", () -> {
+                    reader.apply(first);
+                    throw new IllegalStateException("refused");
+                }))
+                .hasMessage("refused");
+        assertThat(reader.map("m").toMap()).isEmpty();
+
+        reader.apply(first);
+        assertThat(reader.map("m").toMap()).containsOnlyKeys("a", "b");
+    }
 }
