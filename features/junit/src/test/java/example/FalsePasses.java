@@ -121,4 +121,14 @@ class FalsePasses {
         simulation.invariant("the books balance", this::balancesUnderLock);
         run(simulation, node -> bookUnderLock(0, 20_000));
     }
+
+    @SimulationTest
+    void lock_that_is_never_released(Simulation simulation) {
+        simulation.seedNode();
+        simulation.invariant("the books balance", this::balancesUnderLock);
+        run(simulation, node -> {
+            Thread.sleep(1_000);
+            bookUnderLock(0, 3_600_000);
+        });
+    }
 }

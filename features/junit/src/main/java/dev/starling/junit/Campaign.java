@@ -79,9 +79,8 @@ final class Campaign {
                 + steps.warnings(!failures.isEmpty())
                 + coverage.details(!settings.everyStep)
                 + (settings.simulateThreads ? UNSEEN : ""));
-        if (coverage.runs == coverage.skipped) {
-            throw new TestAbortedException(
-                    coverage.runs == 0 ? "this shard has no seeds" : "an assumption has skipped every seed");
+        if (coverage.runs == 0) {
+            throw new TestAbortedException("this shard has no seeds");
         }
         return failures.values().stream()
                 .sorted(Comparator.comparingLong(Found::index))
@@ -94,6 +93,10 @@ final class Campaign {
     Optional<AssertionError> missedCoverage() {
         if (!failures.isEmpty()) {
             return Optional.empty();
+        }
+        if (coverage.runs == coverage.skipped) {
+            return Optional.of(new AssertionError("An assumption has skipped all " + coverage.runs
+                    + " runs. Run more seeds, or disable the test with a condition such as @EnabledIf."));
         }
         List<FaultKind> unmet = coverage.withoutEffect(settings.requiredKinds);
         if (settings.requireSometimes && !coverage.unreachedConditions().isEmpty()) {

@@ -117,12 +117,18 @@ final class Settings {
             }
         }
         kinds.removeIf(kind -> everyStep ? !StepList.KINDS.contains(kind) : kind.needsEveryStep());
+        boolean hadKinds = !kinds.isEmpty();
         get("faults")
                 .ifPresent(codes -> kinds.retainAll(Arrays.stream(codes.split(",", -1))
                         .map(code -> FaultKind.parse(
                                 code.strip().toLowerCase(Locale.ROOT).replace('_', '-'), "starling.faults=" + codes))
                         .toList()));
         if (flag("require-faults", true) && annotation.faults().length > 0) {
+            if (hadKinds && kinds.isEmpty()) {
+                throw new IllegalArgumentException("starling.faults leaves none of the faults "
+                        + List.of(annotation.faults())
+                        + " that the test names; add one of them, or set starling.require-faults to false");
+            }
             requiredKinds.addAll(kinds);
         }
     }

@@ -199,6 +199,11 @@ class SimulationExtensionTest {
     }
 
     @Test
+    void a_test_fails_if_an_assumption_skips_all_its_runs() {
+        assertThat(run("always_aborts")).contains("An assumption has skipped all 2 runs");
+    }
+
+    @Test
     void an_assumption_does_not_hide_a_violated_invariant() {
         assertThat(run("violates_and_aborts")).contains("the invariant \"nothing is lost\" was violated");
     }
@@ -349,6 +354,11 @@ class SimulationExtensionTest {
             } catch (RuntimeException e) {
                 simulation.log("ignored");
             }
+        }
+
+        @SimulationTest(simulateThreads = false, seeds = 2)
+        void always_aborts(Simulation simulation) {
+            Assumptions.abort("no seed is of interest");
         }
 
         @SimulationTest(simulateThreads = false, seeds = 1)
