@@ -212,8 +212,8 @@ public final class SubscribeCommand extends CliCommand {
 
     private static CommandFailed lost(Subscription subscription) {
         return new CommandFailed(subscription.dropped()
-                + " messages were not printed, because they had expired by this machine's clock, or the output fell further"
-                + " behind than the cache reaches; check the clocks of the members, and read the output faster");
+                + " messages were not printed, because they had expired by this machine's clock, or had left the full"
+                + " cache before they were read; check the clocks of the members, and read the output faster");
     }
 
     private int notEnough(long wanted) {

@@ -13,6 +13,7 @@ import dev.starling.node.profile.RunningCommands;
 import dev.starling.node.profile.SeedFolder;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;
@@ -157,8 +158,18 @@ public final class PeerSession implements AutoCloseable {
     /** Returns the identity in a seed's folder. An earlier run without one may have had the identity that derives from the profile's. */
     private static Identity seedIdentity(Shell shell, Console console, SeedFolder folder) {
         boolean isNew = !folder.hasIdentity();
-        Identity identity = folder.identity();
-        if (isNew && UserFolders.required(shell.environment()).hasIdentity()) {
+        boolean derivable = UserFolders.required(shell.environment()).hasIdentity();
+        Identity identity;
+        try {
+            identity = folder.identity();
+        } catch (PeerException unavailable) {
+            if (!isNew || !derivable) {
+                throw unavailable;
+            }
+            throw new CommandFailed("another running seed has the identity that derives from your profile's. If that belongs to this"
+                    + " seed, stop the other one and give it --state DIR. Otherwise, " + unavailable.getMessage());
+        }
+        if (isNew && derivable) {
             console.note("another seed has the identity that derives from your profile's, so this one is "
                     + identity.peerId() + " from now on; its key is in " + folder.path());
         }
