@@ -5,6 +5,7 @@ import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.LinkDriver;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.locks.Lock;
@@ -132,6 +133,11 @@ public interface World extends AutoCloseable {
     /** Returns whether this world is a simulation with virtual time. A world that wraps another need only pass on its {@link #name}. */
     default boolean isSimulated() {
         return name().equals("simulated");
+    }
+
+    /** Returns the environment variables of this world's machine, such as those that name a proxy. A simulation has none. */
+    default Map<String, String> environment() {
+        return Map.of();
     }
 
     /**

@@ -29,12 +29,14 @@ import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.serving.Drain;
 import dev.starling.peer.serving.Linger;
 import dev.starling.reach.Connectivity;
+import dev.starling.platform.Variables;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -361,6 +363,11 @@ public final class RealWorld implements World {
     @Override
     public DrainReport drain(Duration timeout) {
         return Drain.peers(peers, timeout, this::close);
+    }
+
+    @Override
+    public Map<String, String> environment() {
+        return Variables.ofProcess();
     }
 
     /** Closes all peers in parallel as described in {@link World#close}, and blocks until their state is durable. Further calls have no effect. */

@@ -3,7 +3,6 @@ package dev.starling.peer.runner;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
 import dev.starling.peer.problems.Subcode;
-import dev.starling.platform.Variables;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -22,9 +21,7 @@ public final class ProxyBypass {
      * @param protocol the name of the protocol, such as "Gnutella"
      */
     public static void refuse(World world, String protocol) {
-        if (!world.isSimulated()) {
-            refuse(Variables.ofProcess(), protocol);
-        }
+        refuse(world.environment(), protocol);
     }
 
     static void refuse(Map<String, String> environment, String protocol) {
