@@ -166,8 +166,10 @@ public final class PeerSession implements AutoCloseable {
             if (!isNew || !derivable) {
                 throw unavailable;
             }
-            throw new CommandFailed("another running seed has the identity that derives from your profile's. If that belongs to this"
-                    + " seed, stop the other one and give it --state DIR. Otherwise, " + unavailable.getMessage());
+            throw new CommandFailed(
+                    "another running seed has the identity that derives from your profile's. If that belongs to this"
+                            + " seed, stop the other one and give it --state DIR. Otherwise, "
+                            + unavailable.getMessage());
         }
         if (isNew && derivable) {
             console.note("another seed has the identity that derives from your profile's, so this one is "

@@ -121,7 +121,9 @@ final class HeldUpdates {
         List<Held> ready = new ArrayList<>();
         byDependency.byClient.forEach((client, byClock) ->
                 byClock.headMap(client.nextClock()).values().forEach(ready::addAll));
-        return ready.isEmpty() ? takeCycle(transaction) : ready.stream().map(held -> take(held, transaction)).toList();
+        return ready.isEmpty()
+                ? takeCycle(transaction)
+                : ready.stream().map(held -> take(held, transaction)).toList();
     }
 
     private List<Bytes> takeCycle(Transaction transaction) {
@@ -130,8 +132,9 @@ final class HeldUpdates {
             Source first = source(client, client.nextClock());
             Set<Held> cycle = first == null ? Set.of() : complete(first.held, blocked);
             if (cycle.size() > 1) {
-                return List.of(Bytes.wrap(Updates.merge(
-                        cycle.stream().map(held -> take(held, transaction).backingArray()).toList())));
+                return List.of(Bytes.wrap(Updates.merge(cycle.stream()
+                        .map(held -> take(held, transaction).backingArray())
+                        .toList())));
             }
         }
         return List.of();

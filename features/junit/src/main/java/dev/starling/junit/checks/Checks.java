@@ -137,7 +137,8 @@ public final class Checks {
         for (Check check : periodic) {
             if (check.overdue) {
                 throw new Violation(
-                        check.description + " was not checked at the end of the run, because a task keeps a lock that it"
+                        check.description
+                                + " was not checked at the end of the run, because a task keeps a lock that it"
                                 + " needs; release the lock, or read the state without it",
                         null);
             }

@@ -132,7 +132,8 @@ public final class OverlayChecks {
             return new Verdict(false, scenario.events().isEmpty() ? "there is no event" : "no event has happened yet");
         }
         int healed = from;
-        while (healed < rounds.size() && (rounds.get(healed).possible() == 0 || !rounds.get(healed).isWhole())) {
+        while (healed < rounds.size()
+                && (rounds.get(healed).possible() == 0 || !rounds.get(healed).isWhole())) {
             healed++;
         }
         return healed == rounds.size()
