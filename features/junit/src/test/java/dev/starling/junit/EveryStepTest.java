@@ -104,7 +104,9 @@ final class EveryStepTest {
 
     @Test
     void a_test_fails_if_it_meets_no_fault_or_not_the_one_that_it_names() {
-        assertThat(run("works_in_stages", "faults", "crash")).contains("No step during runWithFaults");
+        assertThat(run("works_in_stages", "faults", "crash")).contains("leaves none of the faults [CANCELLATION]");
+        assertThat(run("works_in_stages", "faults", "crash", "require-faults", "false"))
+                .contains("No step during runWithFaults");
         assertThat(run("names_a_full_disk", "require-faults", "false")).isEmpty();
         assertThat(run("names_a_full_disk")).contains("None of 1 runs had an effect of the faults [DISK_FULL]");
     }
