@@ -39,6 +39,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 
 /**
  * Fills the options that a command line does not give from the environment and the configuration file. The values are
@@ -253,7 +254,17 @@ final class ConfigurationLoader {
     }
 
     private boolean isFlag(String option) {
-        return line.getParseResult() != null && line.getParseResult().hasMatchedOption(option);
+        ParseResult parsed = line.getParseResult();
+        if (parsed == null) {
+            return false;
+        }
+        // picocli does not record the match of an option that consumes its own values.
+        OptionSpec spec = line.getCommandSpec().findOption(option);
+        return spec != null && spec.parameterConsumer() != null
+                ? parsed.originalArgs().stream()
+                        .takeWhile(argument -> !argument.equals("--"))
+                        .anyMatch(argument -> argument.equals(option) || argument.startsWith(option + "="))
+                : parsed.hasMatchedOption(option);
     }
 
     private Optional<Setting> strongest(OptionSpec option, List<Setting> inFile) {

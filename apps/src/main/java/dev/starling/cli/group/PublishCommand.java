@@ -230,7 +230,8 @@ public final class PublishCommand extends CliCommand {
 
     private String notHeld(int held, Bytes packetId) {
         String advice = network.state == null
-                ? "The message was discarded; try a longer --timeout, or store it with --state DIR."
+                ? "This machine keeps no copy, but a peer with a full disk may still deliver it. Try a longer --timeout,"
+                        + " or store it with --state DIR."
                 : "The message is stored in " + network.state
                         + " and will be sent when a peer runs with that state folder.";
         return String.format(

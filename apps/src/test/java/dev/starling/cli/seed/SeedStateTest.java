@@ -67,6 +67,13 @@ class SeedStateTest {
     }
 
     @Test
+    void the_bootstrap_flag_of_a_group_replaces_the_configured_seed() {
+        cli().call("init", "127.0.0.1:1", "--timeout", "100ms");
+        Cli.Result result = cli().call("subscribe", "--group", "a", "--bootstrap", "127.0.0.1:2", "--timeout", "100ms");
+        assertThat(result.err()).contains("127.0.0.1:2: no answer").doesNotContain("127.0.0.1:1");
+    }
+
+    @Test
     void seeds_on_free_ports_have_a_folder_each() throws InterruptedException {
         Cli.Running first = seed("127.0.0.1:0");
         String id = field(first, "peerId");
