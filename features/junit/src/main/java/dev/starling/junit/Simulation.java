@@ -362,7 +362,7 @@ public final class Simulation {
     /** Throws any failure that the test method has caught, and ends the checks before the test's teardown. */
     void endChecks() {
         world.runUntil(() -> true, Duration.ZERO);
-        checks.finish(checked -> world.runUntil(checked, Duration.ofMinutes(1)));
+        checks.finish();
     }
 
     /** Fails a test that would otherwise pass without any fault. */

@@ -143,7 +143,7 @@ class ThreadsTest {
         assertThat(failures.get("violation_behind_a_busy_monitor")).contains("\"the books balance\" was violated");
         assertThat(failures.get("violation_behind_a_busy_lock")).contains("\"the books balance\" was violated");
         assertThat(failures.get("lock_that_is_held_throughout")).contains("was never checked");
-        assertThat(failures.get("lock_that_is_never_released")).contains("was not checked at the end");
+        assertThat(failures.get("lock_that_is_never_released")).contains("has waited for 10 minutes");
         assertThat(failures).doesNotContainKey("correct_behind_a_busy_lock");
     }
 

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.function.ThrowingSupplier;
 
@@ -116,12 +115,8 @@ public final class Checks {
         }
     }
 
-    /**
-     * Evaluates all checks for the last time, and fails if one could never run while the test did, or cannot see the final state.
-     *
-     * @param runUntil lets the simulation continue for a while, until its argument is true
-     */
-    public void finish(Consumer<BooleanSupplier> runUntil) {
+    /** Evaluates all checks for the last time, and fails if one could never run while the test did. */
+    public void finish() {
         List<String> starved = periodic.stream()
                 .filter(check -> check.overdue && !check.evaluated)
                 .map(check -> check.description)
@@ -132,16 +127,6 @@ public final class Checks {
                     starved.getFirst() + " was never checked during the run, because a task always held a lock that it"
                             + " needs; read the state without that lock, or assert inside the task",
                     null);
-        }
-        runUntil.accept(() -> periodic.stream().noneMatch(check -> check.overdue));
-        for (Check check : periodic) {
-            if (check.overdue) {
-                throw new Violation(
-                        check.description
-                                + " was not checked at the end of the run, because a task keeps a lock that it"
-                                + " needs; release the lock, or read the state without it",
-                        null);
-            }
         }
         stop();
     }
