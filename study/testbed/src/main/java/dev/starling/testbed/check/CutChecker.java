@@ -15,11 +15,13 @@ final class CutChecker implements Checker {
     private String broken = "";
     private long stopped;
     private boolean wasCut;
+    private boolean sentDuringCut;
 
     CutChecker() {}
 
     @Override
     public void saw(Observation observation) {
+        sentDuringCut |= observation instanceof Observation.Sent && !cuts.none();
         // A cut takes effect when its command completes, and a heal when its command starts.
         if (observation instanceof Observation.Obeyed done && done.ok()) {
             cut(ControlText.parse(done.command()));
@@ -64,6 +66,11 @@ final class CutChecker implements Checker {
         if (!broken.isEmpty()) {
             return Verdict.broken(broken);
         }
-        return !wasCut ? Verdict.broken("nothing was cut") : Verdict.held(stopped + " messages stopped");
+        if (!wasCut) {
+            return Verdict.broken("nothing was cut");
+        }
+        return sentDuringCut
+                ? Verdict.held(stopped + " messages stopped")
+                : Verdict.broken("nothing was sent while a cut lasted");
     }
 }

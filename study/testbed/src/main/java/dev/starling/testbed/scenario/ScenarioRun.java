@@ -12,6 +12,7 @@ import dev.starling.testbed.live.LiveTestbed;
 import dev.starling.testbed.observe.ObservationLog;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -116,7 +117,10 @@ public final class ScenarioRun {
 
     private static Result result(
             Scenario scenario, World world, MainJob job, boolean started, List<Step> steps, ScenarioWatch watch) {
-        Map<String, Verdict> verdicts = watch.verdicts(world.elapsed(), job);
+        Map<String, Verdict> verdicts = new LinkedHashMap<>(watch.verdicts(world.elapsed(), job));
+        if (verdicts.isEmpty() && steps.isEmpty()) {
+            verdicts.put("checks", new Verdict(false, "the scenario has neither a check nor an event; add one"));
+        }
         String hash = world instanceof SimulatedWorld simulated ? simulated.traceHash() : "";
         return new Result(scenario, started, steps, verdicts, job.summary(), world.elapsed(), hash);
     }

@@ -113,10 +113,11 @@ class CheckersTest {
         Observation sent = new Sent(2, 7, 0, 1, "A", 10);
         Observation received = new Received(3, 7, 0, 1, "A", 10);
         assertThat(verdict("cuts-hold", "true", cut, sent, received).held()).isFalse();
-        assertThat(verdict("cuts-hold", "true", cut, new Asked(2, "heal"), sent, received)
+        Observation stopped = new Sent(2, 8, 0, 1, "A", 10);
+        assertThat(verdict("cuts-hold", "true", cut, stopped, new Asked(2, "heal"), sent, received)
                         .held())
                 .isTrue();
-        assertThat(verdict("cuts-hold", "true", sent, cut, received).held())
+        assertThat(verdict("cuts-hold", "true", sent, cut, stopped, received).held())
                 .as("it had left before")
                 .isTrue();
     }
@@ -129,7 +130,14 @@ class CheckersTest {
         assertThat(verdict("cuts-hold", "true", new Obeyed(1, "partition 0 | 1,2", true, ""), shape, sent, received)
                         .held())
                 .isFalse();
-        assertThat(verdict("cuts-hold", "true", new Obeyed(1, "cut 0 1", true, ""), shape, sent, received)
+        assertThat(verdict(
+                                "cuts-hold",
+                                "true",
+                                new Obeyed(1, "cut 0 1", true, ""),
+                                new Sent(1, 8, 0, 1, "A", 10),
+                                shape,
+                                sent,
+                                received)
                         .held())
                 .isTrue();
     }

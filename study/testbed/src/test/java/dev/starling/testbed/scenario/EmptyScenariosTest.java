@@ -7,6 +7,7 @@ import dev.starling.testbed.MainJob;
 import dev.starling.testbed.Progress;
 import dev.starling.testbed.check.Verdict;
 import dev.starling.testbed.overlay.OverlayRound;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A scenario does what its file says, and fails if a check had nothing to check. */
@@ -53,6 +54,24 @@ class EmptyScenariosTest {
             ScenarioRun.Result result =
                     ScenarioRun.run(scenario, world, Progress.NONE, () -> {}, (_, _) -> {}, _ -> {});
             assertThat(result.verdicts().values()).hasSize(4).noneMatch(Verdict::held);
+        }
+    }
+
+    @Test
+    void a_scenario_fails_if_it_checks_nothing_or_its_cut_lasts_no_time() {
+        String instant = """
+                event:
+                  - {at: 1s, do: partition 0-1 | 2-3}
+                  - {at: 1s, do: heal}
+                checks: {cuts-hold: true}
+                """;
+        for (String rest : List.of("", instant)) {
+            Scenario scenario = ScenarioFile.parse("name: a\nworld: simulated\npeers: 4\n" + rest);
+            try (World world = ScenarioRun.world(scenario)) {
+                ScenarioRun.Result result =
+                        ScenarioRun.run(scenario, world, Progress.NONE, () -> {}, (_, _) -> {}, _ -> {});
+                assertThat(result.verdicts().values()).singleElement().returns(false, Verdict::held);
+            }
         }
     }
 
