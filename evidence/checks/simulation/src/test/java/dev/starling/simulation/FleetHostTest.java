@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.starling.core.Bytes;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.PeerId;
 import dev.starling.identity.Hashes;
 import dev.starling.identity.Identity;
 import dev.starling.net.tunnel.Exposure;
@@ -520,6 +521,31 @@ final class FleetHostTest {
         desktop.diskFull = false;
         world.run(ofSeconds(3));
         assertThat(laptop.fleet().unconfirmed(nas.peer.peerId())).isEmpty();
+    }
+
+    @Test
+    void a_seed_keeps_its_notices_if_one_copy_is_lost() {
+        MemoryStore disk = new MemoryStore();
+        Seed durable = Seed.start(world, options -> options.peer(peer -> peer.store(disk)));
+        Peer author = world.peer(options -> options.bootstrap(durable.address()));
+        Peer reader = world.peer(options -> options.bootstrap(durable.address()));
+        PeerId seedId = durable.peer().peerId();
+        Bytes notice = Bytes.of((byte) 7);
+        NoticeBoard.post(
+                author.connect(seedId, ofSeconds(10)),
+                author.peerId(),
+                author.identity(),
+                List.of(reader.peerId()),
+                notice);
+
+        var away = world.crash(durable.peer());
+        disk.protocolStore("notices").writeBlob(Bytes.EMPTY);
+        world.restart(away);
+        world.run(ofSeconds(60));
+
+        Connection toSeed = reader.connect(seedId, ofSeconds(10));
+        assertThat(NoticeBoard.fetch(toSeed, reader.peerId(), reader.identity(), List.of(author.peerId())))
+                .containsExactly(notice);
     }
 
     @Test

@@ -63,7 +63,8 @@ public final class NoticeBoard {
     }
 
     private final ProtocolHost host;
-    private final ProtocolStore store;
+    /** Two copies, because a damaged one would let a removed machine in until the fleet's key holder posts its notice again. */
+    private final List<ProtocolStore> copies;
     /** By the tag of the author, the oldest first. */
     private final SequencedMap<Bytes, Notice> notices = new LinkedHashMap<>();
 
@@ -71,9 +72,15 @@ public final class NoticeBoard {
 
     private NoticeBoard(ProtocolHost host) {
         this.host = host;
-        store = host.protocolStore("notices");
+        copies = List.of(host.protocolStore("notices"), host.protocolStore("notices-copy"));
+        Bytes stored = copies.stream()
+                .map(ProtocolStore::readBlob)
+                .filter(blob -> !blob.isEmpty())
+                .findFirst()
+                .orElse(Bytes.EMPTY);
+        copies.stream().filter(copy -> !copy.readBlob().equals(stored)).forEach(copy -> copy.writeBlob(stored));
         try {
-            for (ProtoReader in = ProtoReader.of(store.readBlob()); in.next(); ) {
+            for (ProtoReader in = ProtoReader.of(stored); in.next(); ) {
                 Notice notice = decode(in.message());
                 notices.put(notice.author(), notice);
             }
@@ -223,7 +230,8 @@ public final class NoticeBoard {
         notices.putAll(next);
         ProtoWriter all = new ProtoWriter();
         notices.values().forEach(one -> all.message(1, encode(one)));
-        store.writeBlob(all.toBytes());
+        Bytes board = all.toBytes();
+        copies.forEach(copy -> copy.writeBlob(board));
         return true;
     }
 
