@@ -1,8 +1,10 @@
 package dev.starling.documents;
 
+import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.serving.Linger;
 import dev.starling.topics.Topic;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -18,6 +20,7 @@ final class EditBacklog implements Linger.Backlog {
     private final Topic topic;
     private final Supplier<Pending<Boolean>> exchange;
     private final Supplier<Pending<Boolean>> store;
+    private final boolean hasStore;
     private final BooleanSupplier hasGroup;
     private long edits;
     private long stored;
@@ -41,7 +44,9 @@ final class EditBacklog implements Linger.Backlog {
             Topic topic,
             Supplier<Pending<Boolean>> exchange,
             Supplier<Pending<Boolean>> store,
+            boolean hasStore,
             BooleanSupplier hasGroup) {
+        this.hasStore = hasStore;
         this.hasGroup = hasGroup;
         this.store = store;
         this.topic = topic;
@@ -90,6 +95,18 @@ final class EditBacklog implements Linger.Backlog {
     @Override
     public synchronized long unstoredSize() {
         return Math.min(size(), edits - stored);
+    }
+
+    /** A document without a store is meant to end with its peer. */
+    @Override
+    public synchronized Optional<PeerException> loss() {
+        long lost = hasStore && refused > stored ? unstoredSize() : 0;
+        return lost <= 0
+                ? Optional.empty()
+                : Optional.of(new PeerException(
+                        PeerException.Code.STORAGE,
+                        "closed with " + lost + (lost == 1 ? " document edit" : " document edits")
+                                + " that neither the store nor another peer holds; check the disk and its free space"));
     }
 
     @Override

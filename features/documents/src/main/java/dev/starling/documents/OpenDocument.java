@@ -163,7 +163,11 @@ public final class OpenDocument implements AutoCloseable {
         sync = new NeighbourSync(this, shared, keys, problems, this::neighbours);
         topic = joinTopic.get();
         backlog = new EditBacklog(
-                topic, () -> sync.syncWithAny(/* retries= */ false), this::storeForLater, () -> !groups.isEmpty());
+                topic,
+                () -> sync.syncWithAny(/* retries= */ false),
+                this::storeForLater,
+                host.store().isPresent(),
+                () -> !groups.isEmpty());
         Linger.of(host).remove(topic);
         Linger.of(host).add(this, "document edit", " in \"" + keys.name() + "\"", backlog);
         messages = topic.subscribe(this::received);
@@ -701,7 +705,7 @@ public final class OpenDocument implements AutoCloseable {
     /**
      * Releases the document. Call it once for each time that it was opened. The last call waits like {@link Peer#close} until
      * another peer has the local edits. Without a neighbour, it waits only until they are stored. Edits that remain are logged, and
-     * are lost unless this peer has a store.
+     * are lost unless this peer has a store. If that store has failed to write them, closing the peer throws.
      */
     @Override
     public void close() {

@@ -363,7 +363,8 @@ public interface Peer extends AutoCloseable {
      * failure handler.
      *
      * @throws PeerException with {@code UNREACHABLE} after the peer has closed, if a group message is lost because neither a store nor
-     *     another peer holds it, and the application has not asked for its {@linkplain Publication#holders holders}
+     *     another peer holds it, and the application has not asked for its {@linkplain Publication#holders holders}; with {@code STORAGE} if
+     *     the store has failed to write a document's edits that no other peer has
      */
     @Override
     void close();

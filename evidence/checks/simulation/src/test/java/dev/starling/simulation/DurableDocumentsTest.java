@@ -6,6 +6,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.core.Bytes;
 import dev.starling.document.Document;
@@ -18,6 +19,7 @@ import dev.starling.documents.OpenDocument;
 import dev.starling.documents.Visit;
 import dev.starling.net.StateFolder;
 import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.serving.Succession;
 import dev.starling.sim.SimulatedHost;
@@ -176,6 +178,20 @@ class DurableDocumentsTest {
         addNotes(notes, 0);
 
         assertThat(count(open(start()))).isEqualTo(3);
+    }
+
+    @Test
+    void closing_a_peer_fails_if_a_full_disk_has_lost_edits_of_a_closed_document() {
+        Peer peer = start();
+        OpenDocument notes = open(peer);
+        host.fillDisk(ofMinutes(2));
+        notes.edit(document -> document.array("notes").push("x".repeat(10_000)));
+        notes.close();
+
+        assertThatThrownBy(peer::close)
+                .isInstanceOfSatisfying(
+                        PeerException.class, lost -> assertThat(lost.code()).isEqualTo(PeerException.Code.STORAGE))
+                .hasMessageContaining("1 document edit");
     }
 
     @Test

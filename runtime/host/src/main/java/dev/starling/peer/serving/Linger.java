@@ -5,7 +5,6 @@ import dev.starling.peer.DrainReport.CutOff;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.problems.ProblemLog;
-import dev.starling.peer.problems.Subcode;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,9 +15,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Delays a close while one peer has data that no other peer holds, like {@code SO_LINGER}, and logs the data that it abandons.
@@ -53,18 +55,13 @@ public final class Linger {
             return size();
         }
 
-        /** Returns the number of items that a close would lose although the application relies on their delivery. */
-        default long promisedSize() {
-            return 0;
+        /** Returns the failure of a close that would lose items on whose delivery or storage the application relies. */
+        default Optional<PeerException> loss() {
+            return Optional.empty();
         }
     }
 
-    private record Entry(String item, String place, Backlog backlog) {
-        String describe(long size) {
-            return "closed with " + size + " " + item + (size == 1 ? "" : "s") + place
-                    + " that no other peer has confirmed; check that another peer is reachable before closing";
-        }
-    }
+    private record Entry(String item, String place, Backlog backlog) {}
 
     /** The longest wait without progress. It includes joining the network from behind a NAT. */
     private static final Duration STALL = Duration.ofSeconds(5);
@@ -84,6 +81,8 @@ public final class Linger {
     private final Map<Object, Entry> entries = new LinkedHashMap<>();
 
     private volatile boolean disabled;
+    /** The first loss of a backlog, which the close of the peer throws. */
+    private final AtomicReference<@Nullable PeerException> loss = new AtomicReference<>();
 
     /** @param futile tests whether the deadline of a drain has passed, or the peer has neither a neighbour nor a means to find one */
     public Linger(BooleanSupplier mayBlock, Consumer<Duration> sleep, ProblemLog log, BooleanSupplier futile) {
@@ -147,11 +146,13 @@ public final class Linger {
         }
         List<CutOff> items = new ArrayList<>();
         for (Entry entry : removed) {
+            entry.backlog.loss().ifPresent(lost -> loss.compareAndSet(null, lost));
             long size = entry.backlog.unstoredSize();
             if (size > 0) {
                 items.addAll(Collections.nCopies(
                         (int) Math.min(size, REPORTED_MAX), new CutOff(entry.item, Optional.empty(), true)));
-                log.warn(entry.describe(size));
+                log.warn("closed with " + size + " " + entry.item + (size == 1 ? "" : "s") + entry.place
+                        + " that no other peer has confirmed; check that another peer is reachable before closing");
             }
         }
         return items;
@@ -169,35 +170,26 @@ public final class Linger {
     /**
      * Like {@link #thenClose}, for an application's call of {@code close}.
      *
-     * @throws PeerException after the close, if a {@linkplain Backlog#promisedSize promised} item is lost
+     * @throws PeerException after the close, if a backlog has reported a {@linkplain Backlog#loss loss}
      */
     public static void thenCloseOrFail(Collection<? extends Peer> peers, Runnable close) {
+        List<Linger> all = ofAll(peers);
         Optional<PeerException> loss;
         try {
-            List<Linger> all = ofAll(peers);
             poll(all, Linger::owners, STALL, LONGEST);
-            loss = all.stream().flatMap(linger -> linger.loss().stream()).findFirst();
+            // An exception on an event loop would not reach the application, so only the log reports such a loss.
+            List<Linger> reporting =
+                    all.stream().filter(one -> !one.disabled && one.mayWait()).toList();
             abandonAll(all);
+            loss = reporting.stream()
+                    .flatMap(one -> Stream.ofNullable(one.loss.get()))
+                    .findFirst();
         } finally {
             close.run();
         }
         if (loss.isPresent()) {
             throw loss.get();
         }
-    }
-
-    /** An exception on an event loop would not reach the application, so only the log reports such a loss. */
-    private Optional<PeerException> loss() {
-        if (disabled || !mayWait()) {
-            return Optional.empty();
-        }
-        for (Entry entry : entriesOf(owners())) {
-            long size = entry.backlog.promisedSize();
-            if (size > 0) {
-                return Optional.of(Subcode.INCOMPLETE.exception(PeerException.Code.UNREACHABLE, entry.describe(size)));
-            }
-        }
-        return Optional.empty();
     }
 
     /** Waits for the backlogs of all peers until the timeout, and abandons the rest. */

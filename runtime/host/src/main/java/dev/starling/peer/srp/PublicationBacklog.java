@@ -3,9 +3,11 @@ package dev.starling.peer.srp;
 import dev.starling.core.DatagramInput;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.DatagramRun;
+import dev.starling.peer.problems.Subcode;
 import dev.starling.peer.serving.Linger;
 import dev.starling.srp.SrpCommand;
 import dev.starling.srp.SrpMachine;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
@@ -92,8 +94,14 @@ final class PublicationBacklog implements Linger.Backlog {
 
     /** An application that has asked for the holders of a message knows that it has none. */
     @Override
-    public long promisedSize() {
-        return stored && !commands.lastWriteFailed() ? 0 : size() - commands.knownWithoutHolders();
+    public Optional<PeerException> loss() {
+        long lost = stored && !commands.lastWriteFailed() ? 0 : size() - commands.knownWithoutHolders();
+        return lost <= 0
+                ? Optional.empty()
+                : Optional.of(Subcode.INCOMPLETE.exception(
+                        PeerException.Code.UNREACHABLE,
+                        "closed with " + lost + (lost == 1 ? " group message" : " group messages")
+                                + " that neither a store nor another peer holds; check that a peer is reachable"));
     }
 
     /** Signing and encrypting a burst takes seconds in a new JVM, during which no message is confirmed. */
