@@ -31,7 +31,7 @@ final class GroupOutbox {
     /** Half of a group's cache, from which a holder fetches the batches. Further updates wait for a confirmation. */
     private static final long WINDOW_BYTES = 8 << 20;
     /** An estimate of what a queued update needs beside its content. */
-    private static final int ENTRY_BYTES = 64;
+    private static final long ENTRY_BYTES = 64;
 
     /** Half of a message's default lifetime, of which each copy may lose a quarter. */
     private static final long RENEWAL_MS = 6 * 3_600_000;
