@@ -362,8 +362,8 @@ public interface Peer extends AutoCloseable {
      * 10 minutes in total. Undelivered data is counted in {@code host.undelivered-bytes} and reported to the world's
      * failure handler.
      *
-     * @throws PeerException with {@code UNREACHABLE} after the peer has closed, if a group message is lost because neither a store nor
-     *     another peer holds it, and the application has not asked for its {@linkplain Publication#holders holders}; with {@code STORAGE} if
+     * @throws PeerException with {@code UNREACHABLE} after the peer has closed, if a group message is lost because it was neither stored
+     *     nor sent, and the application has not asked for its {@linkplain Publication#holders holders}; with {@code STORAGE} if
      *     the store has failed to write a document's edits that no other peer has
      */
     @Override

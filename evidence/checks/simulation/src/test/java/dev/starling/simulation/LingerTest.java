@@ -137,6 +137,16 @@ class LingerTest {
     }
 
     @Test
+    void a_close_succeeds_if_the_receivers_of_a_group_message_have_left_before_confirming_it() {
+        Peer writer = peer(NatKind.PRC);
+        world.sleep(ofSeconds(15));
+        writer.joinGroup("birds", "nest").publish("hello");
+        world.sleep(ofSeconds(1));
+        world.crash(seed.peer());
+        assertThatNoException().isThrownBy(writer::close);
+    }
+
+    @Test
     void a_close_succeeds_if_a_store_holds_the_group_message_or_the_application_knows_its_fate() {
         Peer informed = peer(NatKind.PRC);
         Peer storing = world.peer(options -> options.bootstrap(seed.address()).store(new MemoryStore()));

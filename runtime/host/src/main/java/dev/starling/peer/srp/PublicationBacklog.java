@@ -92,10 +92,15 @@ final class PublicationBacklog implements Linger.Backlog {
         return (long) queued.get() + unconfirmed;
     }
 
-    /** An application that has asked for the holders of a message knows that it has none. */
+    /**
+     * A message that was sent may have arrived although its receivers have left before they could confirm it, so it is only logged. An
+     * application that has asked for the holders of a message knows that it has none.
+     */
     @Override
     public Optional<PeerException> loss() {
-        long lost = stored && !commands.lastWriteFailed() ? 0 : size() - commands.knownWithoutHolders();
+        long unsent = (long) queued.get() + unsentPackets;
+        long lost =
+                stored && !commands.lastWriteFailed() ? 0 : Math.min(unsent, size() - commands.knownWithoutHolders());
         return lost <= 0
                 ? Optional.empty()
                 : Optional.of(Subcode.INCOMPLETE.exception(
