@@ -260,11 +260,12 @@ final class ConfigurationLoader {
         }
         // picocli does not record the match of an option that consumes its own values.
         OptionSpec spec = line.getCommandSpec().findOption(option);
-        return spec != null && spec.parameterConsumer() != null
-                ? parsed.originalArgs().stream()
-                        .takeWhile(argument -> !argument.equals("--"))
-                        .anyMatch(argument -> argument.equals(option) || argument.startsWith(option + "="))
-                : parsed.hasMatchedOption(option);
+        if (spec == null || spec.parameterConsumer() == null) {
+            return parsed.hasMatchedOption(option);
+        }
+        return parsed.originalArgs().stream()
+                .takeWhile(argument -> !argument.equals("--"))
+                .anyMatch(argument -> argument.equals(option) || argument.startsWith(option + "="));
     }
 
     private Optional<Setting> strongest(OptionSpec option, List<Setting> inFile) {
