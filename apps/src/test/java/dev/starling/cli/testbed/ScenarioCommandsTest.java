@@ -93,7 +93,7 @@ class ScenarioCommandsTest {
 
     @Test
     void a_recording_and_a_scenario_are_told_apart() throws IOException {
-        Path scenario = file("s.yaml", "name: s", "world: simulated", "peers: 2");
+        Path scenario = file("s.yaml", "name: s", "world: simulated", "peers: 2", "checks: {peers: 2}");
         Path recording = folder.resolve("r.jsonl");
         assertThat(new Cli()
                         .call("testbed", "run", scenario.toString(), "--record", recording.toString())
