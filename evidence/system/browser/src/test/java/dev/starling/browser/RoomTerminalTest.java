@@ -32,7 +32,7 @@ final class RoomTerminalTest extends RoomFixture {
         Child ben = inRoom(Host.LOCAL, "chat", "desk", "--bootstrap", peer.address());
         ProcessBuilder command = Host.LOCAL.command("script", "-qc", """
                 trap : INT; stty cols 80 rows 24; before=$(stty -g)
-                "$STARLING" chat desk --bootstrap "$PEER"; code=$?
+                "$STARLING" chat desk --open --bootstrap "$PEER"; code=$?
                 [ "$before" = "$(stty -g)" ] && echo "restored, $code."
                 """, "/dev/null");
         command.environment().putAll(Map.of("TERM", "xterm", "SHELL", "/bin/sh", "PEER", peer.address()));
