@@ -72,7 +72,7 @@ final class SrpBenchCommand extends CliCommand {
                 () -> shell().worlds().open(console::note),
                 ManagementFactory.getThreadMXBean()::getCurrentThreadCpuTime,
                 SrpBenchCommand::liveHeapBytes);
-        SrpBenchmark bench = new SrpBenchmark(meters, progress, table);
+        SrpBenchmark bench = new SrpBenchmark(meters, progress::at, table);
         if (beside != null) {
             bench.beside(new Endpoint(IpAddress.LOOPBACK, beside));
         }

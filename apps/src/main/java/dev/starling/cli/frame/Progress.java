@@ -1,7 +1,7 @@
 package dev.starling.cli.frame;
 
 /** Shows progress on stderr: one updating line on a terminal, and one line per step otherwise. */
-public final class Progress implements dev.starling.testbed.Progress {
+public final class Progress {
     private static final long REDRAW_NS = 100_000_000L;
 
     private final Shell shell;
@@ -19,7 +19,7 @@ public final class Progress implements dev.starling.testbed.Progress {
         this.quiet = quiet;
     }
 
-    @Override
+    /** Shows that {@code done} of {@code of} parts of the step {@code next} are complete. */
     public synchronized void at(String next, int done, int of) {
         if (shell.errIsTerminal()) {
             long now = System.nanoTime();

@@ -67,7 +67,7 @@ final class DocumentsSimulation extends Simulation {
         DocumentsExperiment.Settings settings = settings();
         boolean right = true;
         for (int i = 0; i < runs; i++) {
-            DocumentsExperiment.Run run = DocumentsExperiment.run(settings, firstSeed + i, progress);
+            DocumentsExperiment.Run run = DocumentsExperiment.run(settings, firstSeed + i, progress::at);
             printRun(console, run);
             right &= run.isRight();
         }

@@ -72,7 +72,7 @@ final class HostsSimulation extends Simulation {
         HostsExperiment.Settings settings = settings();
         List<HostsExperiment.Run> done = new ArrayList<>();
         for (int i = 0; i < runs; i++) {
-            HostsExperiment.Run run = HostsExperiment.run(settings, firstSeed + i, progress);
+            HostsExperiment.Run run = HostsExperiment.run(settings, firstSeed + i, progress::at);
             done.add(run);
             printRun(console, run);
         }

@@ -63,7 +63,7 @@ record LabRun(@Nullable Claim claim, Path out, boolean fresh) implements Distrib
     @Override
     public boolean runAndReport(Console console, Progress progress, Crew crew) {
         if (claim != null) {
-            Finding finding = Laboratory.begin(claim, crew).finding(progress);
+            Finding finding = Laboratory.begin(claim, crew).finding(progress::at);
             report(console, finding, false);
             return true;
         }

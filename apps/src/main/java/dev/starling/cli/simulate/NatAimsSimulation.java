@@ -31,7 +31,7 @@ final class NatAimsSimulation extends Simulation {
     boolean run(Console console, Progress progress, long firstSeed, int runs) {
         noteFixedPeers(console);
         List<TraversalTargets.Figure> all = new ArrayList<>();
-        TraversalTargets.run(firstSeed, runs, progress, figure -> {
+        TraversalTargets.run(firstSeed, runs, progress::at, figure -> {
             all.add(figure);
             console.result(() -> json(figure), () -> text(figure));
         });

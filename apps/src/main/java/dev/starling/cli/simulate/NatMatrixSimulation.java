@@ -90,7 +90,8 @@ final class NatMatrixSimulation extends Simulation {
     boolean run(Console console, Progress progress, long firstSeed, int runs) {
         noteFixedPeers(console);
         checkSettings();
-        NatMatrix matrix = NatMatrix.run(transport(), kinds(), Duration.ofMillis(latencyMs), firstSeed, runs, progress);
+        NatMatrix matrix =
+                NatMatrix.run(transport(), kinds(), Duration.ofMillis(latencyMs), firstSeed, runs, progress::at);
         if (svg != null) {
             draw(svg, matrix);
         }

@@ -48,7 +48,7 @@ final class NatMixSimulation extends Simulation {
         boolean allConnected = true;
         for (int i = 0; i < runs; i++) {
             long seed = firstSeed + i;
-            NatMeshExperiment mix = NatMeshExperiment.run(peers(), hard, seed, progress);
+            NatMeshExperiment mix = NatMeshExperiment.run(peers(), hard, seed, progress::at);
             console.result(() -> json(seed, mix), () -> text(seed, mix));
             allConnected &= mix.connected() == mix.pairs();
         }

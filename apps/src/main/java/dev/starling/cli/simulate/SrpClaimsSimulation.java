@@ -104,7 +104,7 @@ final class SrpClaimsSimulation extends Simulation {
             throw new IllegalArgumentException("--report must name a file in a writable folder, not " + report);
         }
         FigureTable table = FigureTable.ofClaims(console);
-        ClaimsReport findings = SrpClaims.run(plan, progress, table);
+        ClaimsReport findings = SrpClaims.run(plan, progress::at, table);
         try {
             OutputFile.replace(report, findings.html(plan).getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
@@ -121,7 +121,7 @@ final class SrpClaimsSimulation extends Simulation {
                             + " --sizes; leave out --flock or these options");
         }
         FigureTable table = FigureTable.ofClaims(console);
-        SrpClaims.flock(count, seed, progress, table);
+        SrpClaims.flock(count, seed, progress::at, table);
         return table.end();
     }
 }

@@ -58,7 +58,7 @@ final class TestbedOverlay {
         try (World world = run.simulated()
                         ? MainJob.simulatedWorld(run.settings().seed())
                         : shell.worlds().open(console::note);
-                OverlayJob job = new OverlayJob(world, run.settings(), progress, () -> {
+                OverlayJob job = new OverlayJob(world, run.settings(), progress::at, () -> {
                     stop.check();
                     keepPace(world);
                 });

@@ -6,7 +6,6 @@ import dev.starling.net.socket.Uninterruptibly;
 import dev.starling.net.udp.BufferedSecureRandom;
 import dev.starling.peer.PeerException;
 import dev.starling.platform.Platform;
-import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.EventLoop;
 import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.util.concurrent.FastThreadLocalThread;
@@ -23,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** The event loops of a world: daemon threads named {@code starling-io-N}, each started when it is first needed. Thread-safe. */
 public final class EventLoops implements AutoCloseable {
     /** The default number of loops in a world. */
-    public static final int DEFAULT_COUNT = Math.min(Runtime.getRuntime().availableProcessors(), 8);
+    public static final int DEFAULT_COUNT = SocketBuffers.ARENAS;
 
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(10);
 
@@ -87,26 +86,6 @@ public final class EventLoops implements AutoCloseable {
             threads.add(thread);
             return thread;
         };
-    }
-
-    /** Returns the allocator for socket buffers, which is pooled whatever Netty's default is. */
-    public static PooledByteBufAllocator buffers() {
-        return Pool.BUFFERS;
-    }
-
-    /** The buffer pool of the process. Its chunks outlive worlds. */
-    private static final class Pool {
-        private static final int PAGE_BYTES = 8192;
-        /** No heap arenas: sockets need direct buffers, and nothing else is allocated here. */
-        private static final PooledByteBufAllocator BUFFERS = new PooledByteBufAllocator(
-                true,
-                0,
-                DEFAULT_COUNT,
-                PAGE_BYTES,
-                PooledByteBufAllocator.defaultMaxOrder(),
-                PooledByteBufAllocator.defaultSmallCacheSize(),
-                PooledByteBufAllocator.defaultNormalCacheSize(),
-                false);
     }
 
     /** Stops the threads and waits for them. Idempotent. Must not be called on a loop. */

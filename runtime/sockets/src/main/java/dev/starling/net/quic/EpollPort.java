@@ -2,8 +2,8 @@ package dev.starling.net.quic;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
-import dev.starling.net.loop.EventLoops;
 import dev.starling.net.loop.NettyTransport;
+import dev.starling.net.loop.SocketBuffers;
 import dev.starling.peer.quic.QuicEnvironment;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelException;
@@ -47,7 +47,7 @@ final class EpollPort extends ChannelPort {
         super(channel.localAddress(), receiver, environment);
         this.channel = channel;
         channel.config()
-                .setAllocator(EventLoops.buffers())
+                .setAllocator(SocketBuffers.pool())
                 .setRecvByteBufAllocator(reads)
                 .setWriteBufferWaterMark(new WriteBufferWaterMark(SOCKET_BUFFER_BYTES, SOCKET_BUFFER_BYTES));
         boolean receiveBuffer = enlarge(ChannelOption.SO_RCVBUF, SO_RCVBUFFORCE);

@@ -1,6 +1,6 @@
 package dev.starling.net.tcp;
 
-import dev.starling.net.loop.EventLoops;
+import dev.starling.net.loop.SocketBuffers;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -90,7 +90,7 @@ final class SendQueue implements ChannelFutureListener, Runnable {
         ByteBuf present = tail;
         if (present == null) {
             int bytes = Math.min(Math.max(wanted + headroom, nextBytes), CHUNK_BYTES_MAX);
-            present = EventLoops.buffers().directBuffer(bytes, CHUNK_BYTES_MAX);
+            present = SocketBuffers.pool().directBuffer(bytes, CHUNK_BYTES_MAX);
             present.setIndex(headroom, headroom);
             tail = present;
         }

@@ -4,8 +4,8 @@ import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.net.loop.ClosedPorts;
 import dev.starling.net.loop.DriverLoop;
-import dev.starling.net.loop.EventLoops;
 import dev.starling.net.loop.NettyTransport;
+import dev.starling.net.loop.SocketBuffers;
 import dev.starling.net.socket.BindErrors;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.LinkAcceptor;
@@ -91,7 +91,7 @@ final class ServerSockets {
     private void bind(Multiaddr address, TcpAddress wanted, AcceptingSocket socket, ServerSocketChannel channel) {
         driver.track(channel);
         channel.config().setOption(ChannelOption.SO_BACKLOG, driver.options().backlog());
-        channel.config().setAllocator(EventLoops.buffers());
+        channel.config().setAllocator(SocketBuffers.pool());
         channel.pipeline().addLast(socket);
         ChannelFuture registered = socket.loop.io().register(channel).awaitUninterruptibly();
         driver.registered(channel);

@@ -13,6 +13,7 @@ import dev.starling.net.loop.CallerThread;
 import dev.starling.net.loop.DriverLoop;
 import dev.starling.net.loop.EventLoops;
 import dev.starling.net.loop.NettyTransport;
+import dev.starling.net.loop.SocketBuffers;
 import dev.starling.net.tls.WebSocketTls;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.flow.HeapBudgets;
@@ -218,7 +219,7 @@ public final class SocketLinkDriver
                 .setKeepAlive(true)
                 // The kernel or the caller enforces the timeout.
                 .setConnectTimeoutMillis(0)
-                .setAllocator(EventLoops.buffers())
+                .setAllocator(SocketBuffers.pool())
                 .setRecvByteBufAllocator(readBuffers);
         if (socket instanceof EpollSocketChannel linux) {
             linux.config().setTcpNotSentLowAt(UNSENT_KERNEL_BYTES);

@@ -3,7 +3,7 @@ package dev.starling.net.tcp;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.net.loop.DriverLoop;
-import dev.starling.net.loop.EventLoops;
+import dev.starling.net.loop.SocketBuffers;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkAcceptor;
 import io.netty.channel.ChannelFuture;
@@ -94,7 +94,7 @@ final class TcpDialAttempt implements Dialing, ChannelFutureListener {
             if (to.ws()) {
                 upgrade = new ClientUpgrade(driver, loop, made, this, to);
                 if (to.kind() == TcpAddress.Kind.WSS) {
-                    made.pipeline().addLast(driver.tls().dialed(EventLoops.buffers(), to.certificateName(), to.port()));
+                    made.pipeline().addLast(driver.tls().dialed(SocketBuffers.pool(), to.certificateName(), to.port()));
                 }
                 made.pipeline().addLast(upgrade);
             } else {

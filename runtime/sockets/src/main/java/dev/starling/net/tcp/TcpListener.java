@@ -2,7 +2,7 @@ package dev.starling.net.tcp;
 
 import dev.starling.encoding.Multiaddr;
 import dev.starling.net.loop.DriverLoop;
-import dev.starling.net.loop.EventLoops;
+import dev.starling.net.loop.SocketBuffers;
 import dev.starling.net.socket.InterfaceAddresses;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.Listening;
@@ -52,7 +52,7 @@ final class TcpListener implements Listening {
             DriverLoop to = driver.next();
             driver.configure(child);
             if (wanted.kind() == TcpAddress.Kind.WSS) {
-                child.pipeline().addLast(driver.tls().accepted(EventLoops.buffers(), socket.loop.nowNs()));
+                child.pipeline().addLast(driver.tls().accepted(SocketBuffers.pool(), socket.loop.nowNs()));
             }
             child.pipeline()
                     .addLast(

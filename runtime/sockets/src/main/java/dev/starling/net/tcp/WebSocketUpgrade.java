@@ -3,7 +3,7 @@ package dev.starling.net.tcp;
 import dev.starling.net.http.HttpException;
 import dev.starling.net.http.HttpHead;
 import dev.starling.net.loop.DriverLoop;
-import dev.starling.net.loop.EventLoops;
+import dev.starling.net.loop.SocketBuffers;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelFuture;
@@ -97,7 +97,7 @@ abstract class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
     }
 
     final ChannelFuture send(String head) {
-        ByteBuf bytes = ByteBufUtil.writeAscii(EventLoops.buffers(), head);
+        ByteBuf bytes = ByteBufUtil.writeAscii(SocketBuffers.pool(), head);
         driver.counts().bytesOut.add(bytes.readableBytes());
         return channel.writeAndFlush(bytes);
     }

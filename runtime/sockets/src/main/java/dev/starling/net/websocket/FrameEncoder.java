@@ -1,6 +1,6 @@
 package dev.starling.net.websocket;
 
-import dev.starling.net.loop.EventLoops;
+import dev.starling.net.loop.SocketBuffers;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -91,7 +91,7 @@ public final class FrameEncoder {
     @SuppressWarnings("exports") // Only this module calls it.
     public static ByteBuf control(int opcode, byte[] payload, boolean masked, int mask) {
         int headroom = headroom(masked);
-        ByteBuf frame = EventLoops.buffers().directBuffer(headroom + payload.length);
+        ByteBuf frame = SocketBuffers.pool().directBuffer(headroom + payload.length);
         frame.setIndex(headroom, headroom).writeBytes(payload);
         frame(frame, opcode, masked, mask);
         return frame;

@@ -2,7 +2,7 @@ package dev.starling.net.tcp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.net.loop.EventLoops;
+import dev.starling.net.loop.SocketBuffers;
 import dev.starling.net.udp.WorldClock;
 import io.netty.buffer.PoolArenaMetric;
 import java.util.Queue;
@@ -40,12 +40,12 @@ final class Ground implements AutoCloseable {
 
     /** Bytes of the pool that are in use, by the sizes of its classes; what its caches keep for the next is not. */
     static long bufferBytes() {
-        return EventLoops.buffers().pinnedDirectMemory();
+        return SocketBuffers.pool().pinnedDirectMemory();
     }
 
     /** As the pool counts it, with its caches. */
     private static long buffersHeld() {
-        return EventLoops.buffers().metric().directArenas().stream()
+        return SocketBuffers.pool().metric().directArenas().stream()
                 .mapToLong(PoolArenaMetric::numActiveAllocations)
                 .sum();
     }

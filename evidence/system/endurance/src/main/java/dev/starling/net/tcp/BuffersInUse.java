@@ -1,6 +1,6 @@
 package dev.starling.net.tcp;
 
-import dev.starling.net.loop.EventLoops;
+import dev.starling.net.loop.SocketBuffers;
 import io.netty.buffer.PoolArenaMetric;
 import io.netty.buffer.PooledByteBufAllocator;
 
@@ -10,18 +10,18 @@ public final class BuffersInUse {
 
     /** Returns the direct memory that is allocated and not released, excluding thread caches. */
     public static long bytes() {
-        return EventLoops.buffers().pinnedDirectMemory();
+        return SocketBuffers.pool().pinnedDirectMemory();
     }
 
     /** Bytes that the pool has from the system. */
     public static long poolBytes() {
-        PooledByteBufAllocator pool = EventLoops.buffers();
+        PooledByteBufAllocator pool = SocketBuffers.pool();
         return pool.metric().usedDirectMemory() + pool.metric().usedHeapMemory();
     }
 
     /** Buffers ever handed out by the pool's arenas. */
     public static long allocations() {
-        return EventLoops.buffers().metric().directArenas().stream()
+        return SocketBuffers.pool().metric().directArenas().stream()
                 .mapToLong(PoolArenaMetric::numAllocations)
                 .sum();
     }
