@@ -18,16 +18,9 @@ module dev.starling.host {
             dev.starling.chat,
             dev.starling.node,
             dev.starling.seed;
-    exports dev.starling.peer.concurrent to
-            dev.starling.programs,
-            dev.starling.transfer;
     exports dev.starling.peer.counters to
             dev.starling.apps,
             dev.starling.micrometer;
-    exports dev.starling.peer.disk to
-            dev.starling.net,
-            dev.starling.simulator,
-            dev.starling.sockets;
     exports dev.starling.peer.flow to
             dev.starling.apps,
             dev.starling.chat,
@@ -47,11 +40,13 @@ module dev.starling.host {
             dev.starling.ipfs,
             dev.starling.net,
             dev.starling.services,
+            dev.starling.simulator,
             dev.starling.sockets,
             dev.starling.torrent,
             dev.starling.transfer;
     exports dev.starling.peer.journal to
             dev.starling.documents,
+            dev.starling.simulator,
             dev.starling.sockets,
             dev.starling.transfer;
     exports dev.starling.peer.link;
@@ -75,6 +70,7 @@ module dev.starling.host {
     exports dev.starling.peer.loop to
             dev.starling.webrtc;
     exports dev.starling.peer.faults to
+            dev.starling.documents,
             dev.starling.junit,
             dev.starling.simulator;
     exports dev.starling.peer.mdns to
@@ -102,9 +98,6 @@ module dev.starling.host {
             dev.starling.transfer,
             dev.starling.webrtc;
     exports dev.starling.peer.protocol;
-    exports dev.starling.peer.proxy to
-            dev.starling.sockets,
-            dev.starling.transfer;
     exports dev.starling.peer.quic to
             dev.starling.simulator,
             dev.starling.sockets;
@@ -127,8 +120,24 @@ module dev.starling.host {
             dev.starling.simulator,
             dev.starling.sockets,
             dev.starling.transfer;
-    exports dev.starling.peer.spans to
-            dev.starling.testbed;
+    exports dev.starling.peer.spi to
+            dev.starling.apps,
+            dev.starling.chat,
+            dev.starling.documents,
+            dev.starling.inspector,
+            dev.starling.ipfs,
+            dev.starling.junit,
+            dev.starling.net,
+            dev.starling.node,
+            dev.starling.programs,
+            dev.starling.seed,
+            dev.starling.services,
+            dev.starling.simulator,
+            dev.starling.sockets,
+            dev.starling.testbed,
+            dev.starling.torrent,
+            dev.starling.transfer,
+            dev.starling.webrtc;
     exports dev.starling.platform to
             dev.starling.apps,
             dev.starling.junit,

@@ -2,7 +2,7 @@ package dev.starling.cli.address;
 
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.PeerOptions;
+import dev.starling.peer.spi.PeerSettings;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -13,7 +13,7 @@ public final class AnnouncedAddressConverter implements ITypeConverter<Multiaddr
     @Override
     public Multiaddr convert(String text) {
         try {
-            return new PeerOptions().announce(text).announced().getFirst();
+            return new PeerSettings().announce(text).announced().getFirst();
         } catch (PeerException e) {
             throw new TypeConversionException(String.valueOf(e.getMessage()));
         }

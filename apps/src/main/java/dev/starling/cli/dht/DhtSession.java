@@ -14,9 +14,9 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.kad.wire.KadPeer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
-import dev.starling.peer.bootstrap.BootstrapStatus;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.spi.InternalPeer;
 import dev.starling.peerstore.PeerBook;
 import java.time.Duration;
 import java.util.Optional;
@@ -69,7 +69,10 @@ final class DhtSession implements AutoCloseable {
 
     private void join(DhtJoinOptions network) {
         if (!session.await("join", () -> dht.awaitRoutingTableSize(1, settings.joinTimeout()))) {
-            throw new CommandFailed(BootstrapStatus.problemOf(session.peer()).orElseGet(() -> whyNotJoined(network)));
+            throw new CommandFailed(InternalPeer.of(session.peer())
+                    .protocolHost()
+                    .bootstrapProblem()
+                    .orElseGet(() -> whyNotJoined(network)));
         }
     }
 

@@ -4,6 +4,7 @@ import dev.starling.identity.ChaCha20Poly1305;
 import dev.starling.identity.Identity;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
+import dev.starling.peer.spi.InternalWorld;
 import java.security.SecureRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -22,7 +23,7 @@ final class NetworkPreloader {
 
     private void run(Supplier<World> worlds) {
         try (World world = worlds.get()) {
-            world.newLinkDriver();
+            InternalWorld.of(world).newLinkDriver();
         } catch (PeerException sameForTheCommand) {
             // The command's own world will fail in the same way and report it.
         } finally {

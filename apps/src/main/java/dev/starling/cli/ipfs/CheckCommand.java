@@ -17,9 +17,9 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.netcheck.PublicNetworkCheck;
 import dev.starling.netcheck.StepResult;
 import dev.starling.peer.World;
-import dev.starling.peer.http.TimedFetcher;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.listen.DualStack;
+import dev.starling.peer.spi.InternalWorld;
 import dev.starling.platform.Platform;
 import java.net.URI;
 import java.time.Duration;
@@ -111,13 +111,13 @@ final class CheckCommand extends CliCommand {
                 timeout,
                 options -> DualStack.listenOnTcpAndQuic(options, network.listening(), console::note));
         try (World world = shell().worlds().open(problem -> stop.because(new CommandFailed(problem)));
-                LinkDriver http = world.newLinkDriver()) {
+                LinkDriver http = InternalWorld.of(world).newLinkDriver()) {
             return new PublicNetworkCheck(
                             world,
                             target,
                             result -> console.result(() -> json(result), () -> text(result, console.paint())),
                             stop::check)
-                    .run(TimedFetcher.of(http));
+                    .run(http);
         }
     }
 

@@ -26,6 +26,7 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.problems.Subcode;
+import dev.starling.peer.spi.InternalWorld;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -97,7 +98,8 @@ final class IpfsSession implements AutoCloseable {
                     .timeout(searches ? SEARCH_TIMEOUT : network.settings.timeout());
             return fetch.routers.isEmpty() && fetch.gateways.isEmpty()
                     ? chosen
-                    : chosen.http(session.host.world().newLinkDriver(), fetch.routers, fetch.gateways);
+                    : chosen.http(
+                            InternalWorld.of(session.host.world()).newLinkDriver(), fetch.routers, fetch.gateways);
         };
         return session.start(options, !lasting && !fetch.findsProviders() && network.settings.state() == null);
     }

@@ -13,8 +13,8 @@ import dev.starling.node.host.BridgedTopic;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
-import dev.starling.peer.bootstrap.BootstrapStatus;
 import dev.starling.peer.listen.DualStack;
+import dev.starling.peer.spi.InternalPeer;
 import dev.starling.topics.Gossip;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +64,9 @@ public final class DiscoveryOptions {
 
     /** Warns if bootstrap peers were given but there is no connection yet. */
     public void warnIfUnconnected(HostSession session, Console console) {
-        BootstrapStatus.problemOf(session.peer())
+        InternalPeer.of(session.peer())
+                .protocolHost()
+                .bootstrapProblem()
                 .ifPresent(problem -> console.note(problem + "; retrying periodically"));
     }
 

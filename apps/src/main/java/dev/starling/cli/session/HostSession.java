@@ -25,6 +25,7 @@ import dev.starling.peer.problems.ProblemLog;
 import dev.starling.peer.problems.Subcode;
 import dev.starling.peer.serving.Linger;
 import dev.starling.peer.serving.Succession;
+import dev.starling.peer.spi.PeerSettings;
 import dev.starling.reach.Ticket;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -141,7 +142,7 @@ public final class HostSession implements AutoCloseable {
 
     /** Keeps a fallback for the DNS names of the bootstrap peers in the profile, if there is one. */
     private static void rememberPeers(Shell shell, Console console, PeerOptions options) {
-        List<Multiaddr> bootstrap = options.libp2pBootstrap();
+        List<Multiaddr> bootstrap = PeerSettings.of(options).libp2pBootstrap();
         if (bootstrap.stream().noneMatch(DnsaddrMachine::isNamed)) {
             return;
         }

@@ -9,6 +9,7 @@ import dev.starling.node.host.Withdrawal;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.World;
+import dev.starling.peer.spi.PeerSettings;
 import dev.starling.reach.Ticket;
 import dev.starling.swarm.SwarmConfig;
 import java.util.List;
@@ -58,8 +59,8 @@ public final class ListeningHost implements AutoCloseable {
     private void configure(PeerOptions options, Console console) {
         // Each 'forward --stdio' without 'up' is a connection of its own, and tools such as Ansible start dozens at
         // once.
-        SwarmConfig many =
-                SwarmConfig.ofMany(Math.max(PEERS, options.swarm().connections().inMax()));
+        SwarmConfig many = SwarmConfig.ofMany(
+                Math.max(PEERS, PeerSettings.of(options).swarm().connections().inMax()));
         options.swarm(before -> many.connections(many.connections().perPeerMax(CONNECTIONS_OF_PEER)));
         options.reservesRelays(reachable);
         withdrawal.install(options);

@@ -5,8 +5,8 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.bootstrap.BootstrapStatus;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.spi.InternalPeer;
 import dev.starling.relay.RelayStatus;
 import java.time.Duration;
 import java.util.List;
@@ -96,7 +96,7 @@ public final class ReachabilityReport {
             return "the relay at " + nodes + " refuses it (ask its operator to allow " + peer.peerId()
                     + ", or join its fleet)";
         }
-        return BootstrapStatus.problemOf(peer).orElse("no relay was found through " + nodes);
+        return InternalPeer.of(peer).protocolHost().bootstrapProblem().orElse("no relay was found through " + nodes);
     }
 
     private static List<String> texts(List<Multiaddr> addresses) {

@@ -11,6 +11,7 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.bootstrap.SeedTurnUser;
 import dev.starling.peer.listen.DualStack;
+import dev.starling.peer.spi.PeerSettings;
 import dev.starling.turn.TurnCredentials;
 import dev.starling.webrtc.WebRtc;
 import dev.starling.webrtc.WebRtcOptions;
@@ -119,7 +120,10 @@ public final class WebRtcSupport {
 
     /** Adds the transports if the peer listens on, or is about to dial, a WebRTC address and does not have them yet. */
     static void enableIfAddressed(CommandEnvironment worlds, PeerOptions options, List<Multiaddr> dialed) {
-        for (List<Multiaddr> addresses : List.of(options.libp2pListenAddresses(), options.libp2pBootstrap(), dialed)) {
+        for (List<Multiaddr> addresses : List.of(
+                PeerSettings.of(options).libp2pListenAddresses(),
+                PeerSettings.of(options).libp2pBootstrap(),
+                dialed)) {
             for (Multiaddr address : addresses) {
                 if ((address.has(MultiaddrProtocol.WEBRTC_DIRECT) || address.has(MultiaddrProtocol.WEBRTC))
                         && !isEnabled(options)) {
@@ -130,7 +134,7 @@ public final class WebRtcSupport {
     }
 
     private static boolean isEnabled(PeerOptions options) {
-        return options.protocols().stream()
+        return PeerSettings.of(options).protocols().stream()
                 .anyMatch(protocol -> protocol.serves().containsKey(SIGNALLING));
     }
 }

@@ -15,8 +15,7 @@ import dev.starling.node.network.LocalContacts;
 import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.RememberedPeersFile;
 import dev.starling.node.profile.UserFolders;
-import dev.starling.peer.bootstrap.BootstrapStatus;
-import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.spi.InternalPeer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -82,9 +81,7 @@ final class UpNetwork {
     /** Returns why other machines may not reach this one. Any thread may call this. */
     List<String> problems() {
         List<String> all = new ArrayList<>();
-        if (ProtocolHost.of(host.peer()) instanceof BootstrapStatus bootstrap) {
-            all.addAll(bootstrap.unreachableBootstrapPeers());
-        }
+        all.addAll(InternalPeer.of(host.peer()).protocolHost().unreachableBootstrapPeers());
         return all;
     }
 

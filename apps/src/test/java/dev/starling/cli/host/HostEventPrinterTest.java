@@ -184,6 +184,11 @@ class HostEventPrinterTest {
     /** A connection of which only the facts are asked. */
     private static final class Somebody implements Connection {
         @Override
+        public Stream open(Duration timeout, String... protocols) {
+            return open(protocols);
+        }
+
+        @Override
         public long number() {
             return 1;
         }

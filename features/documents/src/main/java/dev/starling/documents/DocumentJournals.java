@@ -6,8 +6,8 @@ import dev.starling.core.Bytes;
 import dev.starling.peer.PeerStore;
 import dev.starling.peer.ProtocolStore;
 import dev.starling.peer.journal.Journal;
-import dev.starling.peer.journal.LateLoad;
-import dev.starling.peer.journal.PartialLoad;
+import dev.starling.peer.spi.InternalProtocolStore;
+import dev.starling.peer.spi.InternalStore;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Comparator;
@@ -49,9 +49,6 @@ final class DocumentJournals {
 
         /** The quota that applies if the document turns out to be a guest when the list is read late. */
         OptionalLong requestedBytesMax = OptionalLong.empty();
-
-        @Nullable
-        Journal journal;
     }
 
     private final PeerStore store;
@@ -59,7 +56,7 @@ final class DocumentJournals {
     private final Runnable onEvicted;
     private final Map<String, Use> used = new HashMap<>();
     private final Map<String, Guest> guests = new TreeMap<>();
-    private final ProtocolStore list;
+    private final InternalProtocolStore list;
     private long guestBytes;
     /** The documents that the local application has opened while the stored list was unread; otherwise null. */
     private @Nullable Set<String> adopted;
@@ -75,17 +72,15 @@ final class DocumentJournals {
         this.epochMs = epochMs;
         this.onEvicted = onEvicted;
         // This shelf is opened before any guest's, so the store also writes it first.
-        list = store.protocolStore(LIST);
+        list = InternalStore.of(store).protocolStore(LIST);
         load(list.readBlob());
-        if (list instanceof PartialLoad.OfRecords load && load.isIncomplete()) {
+        if (list.isIncomplete()) {
             adopted = new HashSet<>();
         }
-        if (list instanceof LateLoad.OfProtocol late) {
-            late.onLateBlob((stored, merged) -> executor.execute(() -> {
-                merge(stored);
-                merged.run();
-            }));
-        }
+        list.onLateBlob((stored, merged) -> executor.execute(() -> {
+            merge(stored);
+            merged.run();
+        }));
     }
 
     private synchronized void merge(Bytes stored) {
@@ -129,7 +124,6 @@ final class DocumentJournals {
         Journal journal = journal(store, name);
         boolean empty = journal.isEmpty();
         synchronized (this) {
-            use.journal = journal;
             use.requestedBytesMax = bytesMax;
             if (bytesMax.isEmpty()) {
                 adopt(name);
@@ -143,16 +137,7 @@ final class DocumentJournals {
 
     /** Opens the journal of a shelf. It may block on the disk. */
     static Journal journal(PeerStore store, String name) {
-        ProtocolStore shelf = store.protocolStore(name);
-        return shelf instanceof Journal.Source ? new ShelfJournal(shelf) : new OverflowJournal(store, name);
-    }
-
-    /** Releases the shelves of a {@link #journal}. */
-    static void release(PeerStore store, String name, @Nullable Journal journal) {
-        if (journal instanceof OverflowJournal overflow) {
-            overflow.close();
-        }
-        store.releaseProtocolStore(name);
+        return new ShelfJournal(InternalStore.of(store).protocolStore(name));
     }
 
     /** Removes a document from the guests, because the local application has opened it. */
@@ -233,9 +218,9 @@ final class DocumentJournals {
     }
 
     synchronized void close(String name) {
-        Use use = used.remove(name);
+        used.remove(name);
         visited(name);
-        release(store, name, use == null ? null : use.journal);
+        store.releaseProtocolStore(name);
     }
 
     /** Deletes a document that is not open, and returns whether anything was stored. It may block on the disk. */

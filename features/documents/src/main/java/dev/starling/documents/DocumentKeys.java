@@ -5,9 +5,9 @@ import dev.starling.document.wire.MalformedUpdate;
 import dev.starling.identity.Hashes;
 import dev.starling.identity.PasswordSeal;
 import dev.starling.identity.simulation.ResultCache;
-import dev.starling.identity.simulation.SimulationScope;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
+import dev.starling.peer.faults.SimulatedLoop;
 import dev.starling.peer.link.LinkLoop;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -26,7 +26,7 @@ record DocumentKeys(String name, Bytes id, PasswordSeal seal) {
 
     /** Derives the keys for the peer with the given event loop. The keys of a real peer are never cached. */
     static DocumentKeys of(LinkLoop loop, String name, String secret) {
-        if (!(loop instanceof SimulationScope.Simulated)) {
+        if (!(loop instanceof SimulatedLoop)) {
             return derive(name, secret);
         }
         byte[] arguments = Bytes.utf8(name.length() + ":" + name + secret).backingArray();

@@ -60,7 +60,6 @@ final class DocumentStore {
 
     private final AtomicLong durableVersion = new AtomicLong();
 
-    private ProblemReporter.Kind refusal = ProblemReporter.Kind.TOO_LONG_TO_KEEP;
     private volatile boolean closed;
 
     /**
@@ -193,7 +192,7 @@ final class DocumentStore {
             if (document.memoryBytes() < refusedWeight) {
                 write(snapshot());
             } else {
-                problems.report(refusal);
+                problems.report(ProblemReporter.Kind.NO_ROOM_TO_KEEP);
             }
         }
     }
@@ -256,15 +255,14 @@ final class DocumentStore {
     /** Removes the quota for browsers' rooms from this document, because the local application has opened it too. */
     void adopt() {
         journals.adopt(name);
-        if (incomplete && refusal == ProblemReporter.Kind.NO_ROOM_TO_KEEP) {
+        if (incomplete) {
             write(snapshot());
         }
     }
 
     private List<Bytes> snapshot() {
         List<Bytes> entries = new ArrayList<>();
-        (journal.takesGroups() ? Updates.stateInParts(document) : List.of(document.encodeState()))
-                .forEach(part -> entries.add(Bytes.wrap(part)));
+        Updates.stateInParts(document).forEach(part -> entries.add(Bytes.wrap(part)));
         Updates.heldUpdates(document).forEach(update -> entries.add(Bytes.concat(HELD, update)));
         // Without any entry, the journal would be deleted with its damaged copies.
         return entries.isEmpty() ? List.of(Bytes.wrap(document.encodeState())) : entries;
@@ -284,9 +282,9 @@ final class DocumentStore {
 
     private void write(List<Bytes> snapshot) {
         long size = storedSize(snapshot);
-        boolean withinQuota = journals.reserve(name, size);
         behind = false;
-        if (withinQuota && replace(snapshot)) {
+        if (journals.reserve(name, size)) {
+            journal.replaceByGroup(snapshot);
             storedBytes = size;
             largestQueuedBytes = size;
             scheduleCheck();
@@ -296,20 +294,8 @@ final class DocumentStore {
             problems.reportRecovery();
         } else if (incomplete) {
             refusedWeight = document.memoryBytes();
-            refusal = withinQuota ? ProblemReporter.Kind.TOO_LONG_TO_KEEP : ProblemReporter.Kind.NO_ROOM_TO_KEEP;
-            problems.report(refusal);
+            problems.report(ProblemReporter.Kind.NO_ROOM_TO_KEEP);
         }
-    }
-
-    private boolean replace(List<Bytes> snapshot) {
-        if (journal.takesGroups()) {
-            journal.replaceByGroup(snapshot);
-        } else if (!journal.replace(snapshot.getFirst())) {
-            return false;
-        } else if (journal instanceof OverflowJournal limited) {
-            limited.appendAnyway(snapshot.subList(1, snapshot.size()));
-        }
-        return true;
     }
 
     void close() {

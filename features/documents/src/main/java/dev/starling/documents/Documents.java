@@ -9,8 +9,8 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.peer.serving.HandlerFailures;
 import dev.starling.peer.serving.InFlight;
+import dev.starling.peer.spi.InternalHost;
 import dev.starling.topics.Gossip;
 import dev.starling.topics.RendezvousPoint;
 import dev.starling.topics.TopicOptions;
@@ -65,9 +65,7 @@ public final class Documents {
                     listener.accept(problem);
                 } catch (RuntimeException thrown) {
                     // The caller is in the middle of storing or applying an update, which must not be abandoned.
-                    if (shared.host() instanceof HandlerFailures failures) {
-                        failures.handlerFailed("a listener of Documents.onProblem", thrown);
-                    }
+                    InternalHost.of(shared.host()).handlerFailed("a listener of Documents.onProblem", thrown);
                 }
             }
         }

@@ -163,7 +163,7 @@ final class GroupOutbox {
             if (found) {
                 stored.replace(Bytes.EMPTY);
             }
-            DocumentJournals.release(store, name, stored);
+            store.releaseProtocolStore(name);
         }
     }
 
@@ -329,10 +329,8 @@ final class GroupOutbox {
             return;
         }
         if (obsolete || journal.isLost() || (!unsaved.isEmpty() && !journal.append(entry(unsaved)))) {
-            Bytes all = entry(updates());
-            // A store with size limits refuses a long replacement, but continues a long append on further shelves.
-            if ((bytes > 0 || !journalIsEmpty) && !journal.replace(all)) {
-                journal.append(all);
+            if (bytes > 0 || !journalIsEmpty) {
+                journal.replace(entry(updates()));
             }
             journalBytes = bytes;
         } else if (!journalIsEmpty) {
@@ -357,7 +355,7 @@ final class GroupOutbox {
             clear();
             closed = true;
             if (journal != null) {
-                DocumentJournals.release(host.store().orElseThrow(), shelfName, journal);
+                host.store().orElseThrow().releaseProtocolStore(shelfName);
             }
         }
     }

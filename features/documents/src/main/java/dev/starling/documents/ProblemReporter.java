@@ -15,12 +15,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProblemReporter {
     enum Kind {
-        TOO_LONG_TO_KEEP(
-                "is larger than the 16 MiB that this peer's store holds, so its latest changes are not stored. What is not"
-                        + " stored is lost when the last peer that has it ends. Delete content, or continue in another"
-                        + " document",
-                new Limit(
-                        "document-store", "did not store a change of", "16 MiB for a snapshot", "use a state folder")),
         NO_ROOM_TO_KEEP(
                 "is no longer stored on disk, because the rooms that browsers have opened have used up their quota."
                         + " Its latest changes are lost when the last peer that has it closes it",
@@ -165,6 +159,6 @@ final class ProblemReporter {
     }
 
     private synchronized boolean wasNotKept() {
-        return reported.removeAll(Set.of(Kind.TOO_LONG_TO_KEEP, Kind.NO_ROOM_TO_KEEP));
+        return reported.remove(Kind.NO_ROOM_TO_KEEP);
     }
 }

@@ -1,8 +1,6 @@
 package dev.starling.documents;
 
 import dev.starling.core.Bytes;
-import dev.starling.identity.Hashes;
-import dev.starling.peer.ProtocolStore;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -25,29 +23,8 @@ final class UpdateRecords {
     private static final int ID_BYTES = 16;
     private static final int ID_END = MARKER.length() + ID_BYTES;
     private static final int HEADER_BYTES = ID_END + 2 * Integer.BYTES;
-    private static final int PART_BYTES = ProtocolStore.RECORD_BYTES_MAX - HEADER_BYTES;
 
     private UpdateRecords() {}
-
-    static List<Bytes> split(Bytes update) {
-        if (update.length() <= ProtocolStore.RECORD_BYTES_MAX) {
-            return List.of(update);
-        }
-        byte[] hash = Hashes.sha256(update.backingArray());
-        int count = Math.ceilDiv(update.length(), PART_BYTES);
-        List<Bytes> fragments = new ArrayList<>(count);
-        for (int index = 0; index < count; index++) {
-            int length = Math.min(PART_BYTES, update.length() - index * PART_BYTES);
-            fragments.add(Bytes.wrap(ByteBuffer.allocate(HEADER_BYTES + length)
-                    .put(MARKER.backingArray())
-                    .put(hash, 0, ID_BYTES)
-                    .putInt(index)
-                    .putInt(count)
-                    .put(update.backingArray(), index * PART_BYTES, length)
-                    .array()));
-        }
-        return fragments;
-    }
 
     /** Returns the updates in the records. An update of which a crash left only some fragments was never durable and is omitted. */
     static List<Bytes> join(List<Bytes> records) {

@@ -69,7 +69,7 @@ public final class IpfsOptions {
     /**
      * Adds HTTP services, which learn the CIDs that this peer asks for. They need not be trusted, because every block is verified.
      *
-     * @param client the HTTP client, from {@link dev.starling.peer.World#newLinkDriver()}; the simulated world has none
+     * @param client the HTTP client, from {@code InternalWorld.newLinkDriver}; the simulated world has none
      * @param delegatedRouters the base URLs of servers that name providers, such as {@code https://delegated-ipfs.dev}
      * @param trustlessGateways the base URLs of servers that send blocks, such as {@code https://trustless-gateway.link}
      * @throws IllegalArgumentException if a URL is not an HTTP or HTTPS URL with a host and without a query

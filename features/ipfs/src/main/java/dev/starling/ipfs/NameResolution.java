@@ -9,9 +9,9 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.link.Resolving;
 import dev.starling.peer.names.TxtRecords;
-import dev.starling.peer.names.TxtResolver;
 import dev.starling.peer.problems.Subcode;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.spi.InternalHost;
 import dev.starling.util.BoundedMap;
 import dev.starling.util.Nanos;
 import java.time.Duration;
@@ -160,7 +160,7 @@ final class NameResolution {
     private TxtRecords query(String name) {
         Pending<TxtRecords> records = host.pending();
         for (Duration left = timeout; left.isPositive(); left = left.minusNanos(QUERY_INTERVAL_NS)) {
-            Resolving query = TxtResolver.of(host).resolveTxt(name, records::complete);
+            Resolving query = InternalHost.of(host).resolveTxt(name, records::complete);
             try {
                 Duration interval = Duration.ofNanos(QUERY_INTERVAL_NS);
                 Optional<TxtRecords> response = records.await(left.compareTo(interval) < 0 ? left : interval);

@@ -12,8 +12,8 @@ import dev.starling.ipld.Blocks;
 import dev.starling.peer.Peer;
 import dev.starling.peer.Stream;
 import dev.starling.peer.flow.HeapBudgets;
-import dev.starling.peer.problems.ProblemLog;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.spi.InternalHost;
 import dev.starling.sim.LinkModel;
 import dev.starling.testing.accounts.StillUses;
 import java.io.IOException;
@@ -50,7 +50,7 @@ class BitswapFairnessTest extends SimulatedPeers {
         HeapBudgets budgets = new HeapBudgets(64 << 20);
         ProtocolHost host = (ProtocolHost) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
-                new Class<?>[] {ProtocolHost.class, HeapBudgets.Source.class, ProblemLog.Source.class},
+                new Class<?>[] {InternalHost.class},
                 (proxy, method, arguments) ->
                         method.getName().equals("budgets") ? budgets : method.invoke(real, arguments));
         OwnBlocks own = new OwnBlocks(host, dag.store(), warning -> {});

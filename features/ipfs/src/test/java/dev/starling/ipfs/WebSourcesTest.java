@@ -35,9 +35,7 @@ class WebSourcesTest extends SimulatedPeers {
 
     private LinkDriver http(Function<String, InputStream> server) {
         return (LinkDriver) Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {LinkDriver.class, TimedFetcher.class},
-                (proxy, method, arguments) -> {
+                getClass().getClassLoader(), new Class<?>[] {LinkDriver.class}, (proxy, method, arguments) -> {
                     requests.add(world.elapsed());
                     InputStream body =
                             server.apply(((WebQuestion) arguments[0]).address().getPath());

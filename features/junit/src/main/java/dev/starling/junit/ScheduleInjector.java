@@ -1,7 +1,7 @@
 package dev.starling.junit;
 
 import dev.starling.junit.threads.ThreadScope;
-import dev.starling.peer.faults.StreamFaults.Outcome;
+import dev.starling.peer.faults.SimulatedLoop.Outcome;
 import dev.starling.sim.Rule;
 import dev.starling.sim.SimulatedHost;
 import dev.starling.sim.SimulatedWorld;

@@ -7,7 +7,7 @@
  *
  *   gnutella  one Servent per peer:  MachineRunner ─ GnutellaMachine ─ GnutellaCodec ─┐
  *   napster   server and clients:    MachineRunner ─ NapsterClient   ─ NapsterCodec  ─┤
- *   transfer  file transfer of both: DownloadMachine, UploadMachine  ─ HTTP heads  ───┴─ ByteLink ─ World.newLinkDriver()
+ *   transfer  file transfer of both: DownloadMachine, UploadMachine  ─ HTTP heads  ───┴─ ByteLink ─ InternalWorld.newLinkDriver()
  * </pre>
  *
  * <p>Gnutella and Napster use their original wire formats on plain TCP. HyParView, gossip and Plumtree have no

@@ -2,7 +2,7 @@ package dev.starling.http;
 
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
-import dev.starling.peer.flow.OutgoingMessage;
+import dev.starling.peer.spi.InternalStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -33,7 +33,7 @@ final class BodyOutput extends OutputStream {
         this.stream = stream;
         this.framing = framing;
         this.discard = discard;
-        OutgoingMessage.of(stream).setUnfinished(!discard && framing.kind() != Framing.Kind.LENGTH);
+        InternalStream.of(stream).outgoing().setUnfinished(!discard && framing.kind() != Framing.Kind.LENGTH);
     }
 
     /** Returns the failure of the stream, as opposed to a mistake of the application. */
@@ -116,7 +116,7 @@ final class BodyOutput extends OutputStream {
         if (isComplete()) {
             return;
         }
-        OutgoingMessage.of(stream).setUnfinished(false);
+        InternalStream.of(stream).outgoing().setUnfinished(false);
         switch (framing.kind()) {
             case LENGTH ->
                 throw new IOException(

@@ -5,9 +5,9 @@ import dev.starling.peer.DrainReport;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
+import dev.starling.peer.StreamHandler;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.peer.serving.DrainableHandler;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -51,7 +51,7 @@ public final class PeerHttpServer implements AutoCloseable {
     }
 
     private record Handler(ProtocolHost host, Predicate<? super PeerId> allowed, HttpLimits limits, Routes routes)
-            implements DrainableHandler.Refusing {
+            implements StreamHandler {
         @Override
         public void serve(Stream stream) {
             ServerExchange exchange = new ServerExchange(host, stream, limits);

@@ -3,7 +3,7 @@ package dev.starling.rpc;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.Connection;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.peer.serving.HandlerInterrupts;
+import dev.starling.peer.spi.InternalHost;
 import dev.starling.services.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -91,7 +91,7 @@ public final class RpcCall {
             throw new IllegalStateException("call interruptOnCancel on the handler's own thread, or use onCancel");
         }
         synchronized (listeners) {
-            interrupt = ((HandlerInterrupts) host).interrupter();
+            interrupt = InternalHost.of(host).interrupter();
             if (cancelled) {
                 handlerThread.interrupt();
             }

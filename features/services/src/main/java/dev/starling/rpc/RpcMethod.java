@@ -8,7 +8,7 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.peer.serving.RequestSender;
+import dev.starling.peer.spi.InternalConnection;
 import dev.starling.services.Deadline;
 import java.time.Duration;
 import java.util.Objects;
@@ -177,7 +177,7 @@ public final class RpcMethod<Q, R> {
         Stream stream = deadline.open(peer, server, protocol, (connection, left) -> {
             // Over QUIC, an older server's refusal of the protocol is lost if the request arrives with the proposal.
             if (RpcFrames.isShort(payload)
-                    && connection instanceof RequestSender sender
+                    && connection instanceof InternalConnection sender
                     && sender.supportsProtocol(protocol)) {
                 sent.set(true);
                 return sender.sendRequest(protocol, RpcFrames.shortRequest(left, payload));

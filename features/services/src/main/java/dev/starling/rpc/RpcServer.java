@@ -3,15 +3,15 @@ package dev.starling.rpc;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
+import dev.starling.peer.StreamHandler;
 import dev.starling.peer.flow.ByteBudget;
 import dev.starling.peer.flow.DefaultSwarmConfig;
 import dev.starling.peer.flow.HeapBudgets;
-import dev.starling.peer.flow.OutgoingMessage;
 import dev.starling.peer.problems.Limit;
 import dev.starling.peer.problems.LimitLog;
 import dev.starling.peer.problems.MemoryLimits;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.peer.serving.DrainableHandler;
+import dev.starling.peer.spi.InternalStream;
 import dev.starling.services.Deadline;
 import dev.starling.services.Failures;
 import java.time.Duration;
@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 /** Serves the calls of one method, each on the thread of its stream. */
-final class RpcServer<Q, R> implements DrainableHandler.Refusing {
+final class RpcServer<Q, R> implements StreamHandler {
     /** The time that a caller may stall while it sends the request or receives the response. */
     static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
@@ -96,7 +96,7 @@ final class RpcServer<Q, R> implements DrainableHandler.Refusing {
     private void serveUntilDeadline(Stream stream, Deadline deadline) {
         Runnable cancelReset = deadline.resetOnExpiry(stream);
         RpcCall call = new RpcCall(host, stream.connection(), deadline);
-        OutgoingMessage.of(stream).onStreamEnd(call::cancel);
+        InternalStream.of(stream).outgoing().onStreamEnd(call::cancel);
         try {
             byte[] response;
             try (ByteBudget.Lease memory = requests.lease()) {
@@ -129,7 +129,7 @@ final class RpcServer<Q, R> implements DrainableHandler.Refusing {
                 responses.backlog(() -> host.eventLoop().execute(() -> evict(stream)))) {
             // A single message of the size that the application allows always fits.
             backlog.update(Math.min(response.length, responses.limitBytes() / 2));
-            OutgoingMessage.of(stream).onProgress(backlog::progressed);
+            InternalStream.of(stream).outgoing().onProgress(backlog::progressed);
             RpcFrames.writeResponse(stream, response);
         }
     }

@@ -10,6 +10,7 @@ import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.serving.Alarms;
 import dev.starling.peer.serving.InFlight;
+import dev.starling.peer.spi.InternalHost;
 import dev.starling.retry.Timeouts;
 import java.time.Duration;
 import java.util.function.BiFunction;
@@ -27,7 +28,7 @@ public final class Deadline {
     /** Creates the deadline that is {@code timeout} from now. A negative timeout counts as zero. */
     public Deadline(ProtocolHost host, Duration timeout) {
         this.loop = host.eventLoop();
-        this.alarms = Alarms.of(host);
+        this.alarms = InternalHost.of(host).alarms();
         this.timeout = timeout.isNegative() ? Duration.ZERO : shorter(timeout, FOREVER);
         this.atNs = loop.nowNs() + this.timeout.toNanos();
     }

@@ -1,7 +1,7 @@
 package dev.starling.services;
 
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.peer.serving.HandlerFailures;
+import dev.starling.peer.spi.InternalHost;
 
 /** Reports the failures of handlers, and prepares remote text for exception messages. */
 public final class Failures {
@@ -12,7 +12,7 @@ public final class Failures {
      * stream's handler would also report it, but would reset the stream and discard the error response.
      */
     public static void report(ProtocolHost host, String handler, Exception failure) {
-        ((HandlerFailures) host).handlerFailed(handler, failure);
+        InternalHost.of(host).handlerFailed(handler, failure);
     }
 
     /** Replaces control characters, which could forge log lines or drive a terminal, and truncates the text. */

@@ -9,7 +9,7 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
-import dev.starling.peer.serving.RequestSender;
+import dev.starling.peer.spi.InternalConnection;
 import dev.starling.services.TwoPeers;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -74,7 +74,7 @@ class ShortCallsTest extends TwoPeers {
                 caller(USUAL.streams(USUAL.streams().outboundMax(1))).connect(address);
         Stream blocking = connection.open(ECHO.protocol());
 
-        ((RequestSender) connection).sendRequest("/sink/1", randomBytes(9)).close();
+        InternalConnection.of(connection).sendRequest("/sink/1", randomBytes(9)).close();
         world.sleep(ofSeconds(1));
         blocking.reset();
 
@@ -97,7 +97,7 @@ class ShortCallsTest extends TwoPeers {
         Connection connection = caller(USUAL).connect(address);
         connection.close();
 
-        Stream stream = ((RequestSender) connection).sendRequest(ECHO.protocol(), new byte[2]);
+        Stream stream = InternalConnection.of(connection).sendRequest(ECHO.protocol(), new byte[2]);
 
         assertFails(PeerException.Code.CLOSED, stream::read);
     }

@@ -2,7 +2,7 @@ package dev.starling.transfer;
 
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
-import dev.starling.peer.concurrent.MessageQueue;
+import dev.starling.peer.host.MessageQueue;
 import dev.starling.peer.link.DetachedLink;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.time.Duration;

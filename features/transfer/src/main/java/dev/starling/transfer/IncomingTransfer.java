@@ -5,7 +5,7 @@ import dev.starling.identity.Hashes;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
-import dev.starling.peer.concurrent.MessageQueue;
+import dev.starling.peer.host.MessageQueue;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.retry.Timeouts;
 import dev.starling.wormhole.Code;

@@ -3,7 +3,8 @@ package dev.starling.transfer;
 import dev.starling.core.Env;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
-import dev.starling.peer.concurrent.MessageQueue;
+import dev.starling.peer.host.MessageQueue;
+import dev.starling.peer.link.DetachableLink;
 import dev.starling.peer.link.DetachedLink;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkHandler;
@@ -75,7 +76,13 @@ final class LinkPipe implements SocketPipe, LinkHandler {
      */
     SocketPipe detached() {
         Pending<Optional<DetachedLink>> done = host.pending();
-        link.loop().execute(() -> link.detach(done::complete));
+        link.loop().execute(() -> {
+            if (link instanceof DetachableLink socket) {
+                socket.detach(done::complete);
+            } else {
+                done.complete(Optional.empty());
+            }
+        });
         return done.await(MessageQueue.FOREVER)
                 .orElseThrow()
                 .<SocketPipe>map(bytes -> new DetachedPipe(host, this, bytes))

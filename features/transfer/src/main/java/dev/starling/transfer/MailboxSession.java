@@ -3,12 +3,12 @@ package dev.starling.transfer;
 import dev.starling.core.Env;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
-import dev.starling.peer.concurrent.MessageQueue;
-import dev.starling.peer.http.TimedHandler;
+import dev.starling.peer.host.MessageQueue;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
 import dev.starling.peer.link.TextLink;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.spi.InternalHost;
 import dev.starling.retry.Timeouts;
 import dev.starling.transfer.address.MailboxUrl;
 import dev.starling.wormhole.WormholeInput;
@@ -160,14 +160,14 @@ final class MailboxSession implements AutoCloseable {
         ServerConnection made = new ServerConnection();
         connection = made;
         try {
-            made.begin(host.openWebSocket(addresses.get(current), made));
+            made.begin(InternalHost.of(host).openWebSocket(addresses.get(current), made));
         } catch (PeerException refused) {
             host.eventLoop().execute(() -> made.onClosed(String.valueOf(refused.getMessage())));
         }
     }
 
     /** One connection to the server. */
-    private final class ServerConnection implements TimedHandler {
+    private final class ServerConnection implements TextLink.Handler {
         private @Nullable TextLink link;
         private volatile boolean opened;
 

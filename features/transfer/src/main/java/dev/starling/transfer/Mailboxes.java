@@ -9,7 +9,6 @@ import dev.starling.core.IpAddress;
 import dev.starling.display.SettingHint;
 import dev.starling.peer.Peer;
 import dev.starling.peer.ProtocolStore;
-import dev.starling.peer.journal.LateLoad;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
 import dev.starling.peer.link.TextServer;
@@ -19,6 +18,7 @@ import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.serving.BandwidthLimiter;
 import dev.starling.peer.serving.FairShare;
 import dev.starling.peer.serving.ServiceMonitor;
+import dev.starling.peer.spi.InternalProtocolStore;
 import dev.starling.wormhole.mailbox.MailboxInput;
 import dev.starling.wormhole.mailbox.MailboxLimits;
 import dev.starling.wormhole.mailbox.MailboxOutput;
@@ -71,13 +71,12 @@ public final class Mailboxes implements TextServer {
         tickTimer = host.eventLoop().timer(() -> handle(new MailboxInput.Tick()));
         persistTimer = host.eventLoop().timer(this::persist);
         host.eventLoop().execute(() -> restore(shelf.readBlob()));
-        if (shelf instanceof LateLoad.OfProtocol late) {
-            late.onLateBlob((stored, merged) -> host.eventLoop().execute(() -> {
-                restore(stored);
-                persist();
-                merged.run();
-            }));
-        }
+        InternalProtocolStore.of(shelf)
+                .onLateBlob((stored, merged) -> host.eventLoop().execute(() -> {
+                    restore(stored);
+                    persist();
+                    merged.run();
+                }));
     }
 
     private void restore(Bytes snapshot) {

@@ -3,7 +3,7 @@ package dev.starling.transfer;
 import dev.starling.core.Bytes;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
-import dev.starling.peer.concurrent.MessageQueue;
+import dev.starling.peer.host.MessageQueue;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.wormhole.Code;
 import dev.starling.wormhole.WormholePlan;

@@ -4,7 +4,7 @@ import dev.starling.core.Bytes;
 import dev.starling.identity.Hashes;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
-import dev.starling.peer.concurrent.MessageQueue;
+import dev.starling.peer.host.MessageQueue;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.wormhole.Code;
 import dev.starling.wormhole.WormholePlan;

@@ -1,7 +1,7 @@
 package dev.starling.transfer;
 
 import dev.starling.encoding.Multiaddr;
-import dev.starling.peer.concurrent.MessageQueue;
+import dev.starling.peer.host.MessageQueue;
 import dev.starling.wormhole.Code;
 import dev.starling.wormhole.transit.Hints;
 import java.net.URI;

@@ -65,7 +65,8 @@ interface TransferRuntime {
 
         @Override
         public ByteBudget.Lease lease() {
-            HeapBudgets budgets = world.isSimulated() ? HeapBudgets.of(world) : HeapBudgets.PROCESS;
+            HeapBudgets budgets =
+                    world.isSimulated() ? new HeapBudgets(HeapBudgets.SIMULATED_HEAP_BYTES) : HeapBudgets.PROCESS;
             return budgets.get(HeapBudgets.Use.MESSAGES).lease();
         }
     }

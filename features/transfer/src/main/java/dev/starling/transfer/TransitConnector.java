@@ -6,13 +6,13 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
-import dev.starling.peer.concurrent.MessageQueue;
+import dev.starling.peer.host.MessageQueue;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.Listening;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.peer.proxy.ProxyDialer;
+import dev.starling.peer.spi.InternalHost;
 import dev.starling.wormhole.WormholeKeys;
 import dev.starling.wormhole.transit.Hints;
 import dev.starling.wormhole.transit.TransitKeys;
@@ -185,7 +185,7 @@ final class TransitConnector implements AutoCloseable {
             }
         };
         // Through a proxy, the link's remote address is still the name, so the dialer must check its addresses.
-        dialings.add(ProxyDialer.of(host)
+        dialings.add(InternalHost.of(host)
                 .dialThroughProxy(
                         hint.host(),
                         hint.port(),

@@ -5,6 +5,9 @@ package dev.starling.core;
  * event loops, so an implementation must be thread-safe and must neither block nor throw.
  */
 public interface Tracing {
+    /** The attribute of a span that was ended before its operation. Its value is {@code true}. */
+    String UNFINISHED = "unfinished";
+
     /** A sink that records nothing. */
     Tracing NONE = new Tracing() {
         @Override
@@ -56,4 +59,18 @@ public interface Tracing {
 
     /** Records a finished span. */
     void record(SpanRecord span);
+
+    /**
+     * Called when a sampled span begins, so that a sink can end the open spans when it stops recording.
+     *
+     * @param span the key that {@link #spanEnded} receives
+     * @param endUnfinished ends the span with the attribute {@link #UNFINISHED}
+     * @return whether the span may be recorded
+     */
+    default boolean spanBegan(Object span, Runnable endUnfinished) {
+        return true;
+    }
+
+    /** Called when a span has been recorded, or its owner has discarded it. */
+    default void spanEnded(Object span) {}
 }

@@ -12,7 +12,7 @@ import java.util.Optional;
  * <p>A peer on the internet may report public addresses, a peer on a private network may also report private ones, and
  * only a peer on this machine may report loopback addresses. Well-known ports other than 80 and 443 are rejected.
  */
-final class AddressFilter {
+public final class AddressFilter {
     private static final int FIRST_FREE_PORT = 1024;
 
     private AddressFilter() {}
@@ -22,7 +22,7 @@ final class AddressFilter {
      *
      * @param reporter the observed IP address of the source, or empty for local information
      */
-    static boolean acceptable(Multiaddr address, Optional<IpAddress> reporter) {
+    public static boolean acceptable(Multiaddr address, Optional<IpAddress> reporter) {
         Optional<Endpoint> endpoint = address.endpoint();
         if (endpoint.isEmpty()) {
             return switch (address.components().getFirst().protocol()) {

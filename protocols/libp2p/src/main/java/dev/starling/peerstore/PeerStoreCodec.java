@@ -37,7 +37,7 @@ final class PeerStoreCodec {
 
     private PeerStoreCodec() {}
 
-    static Bytes encode(PeerBook book, long nowNs, long epochMs, int bytesMax) {
+    static Bytes encode(DefaultPeerBook book, long nowNs, long epochMs, int bytesMax) {
         ProtoWriter out = new ProtoWriter().varint(1, VERSION).varint(2, Math.max(0, epochMs));
         for (PeerEntry entry : book.byPriority()) {
             ProtoWriter peer = encode(entry, nowNs);
@@ -146,12 +146,12 @@ final class PeerStoreCodec {
                         entry.sequence = in.fixed64();
                         entry.sequenced = true;
                     }
-                    case 8 -> entry.agent = in.text(4 * PeerBook.AGENT_CHARS_MAX);
+                    case 8 -> entry.agent = in.text(4 * DefaultPeerBook.AGENT_CHARS_MAX);
                     case 9 -> {
                         require(
                                 protocols.size() < config.protocolsMax(),
                                 "a peer in the peer store snapshot has too many protocols");
-                        protocols.add(in.text(4 * PeerBook.PROTOCOL_CHARS_MAX));
+                        protocols.add(in.text(4 * DefaultPeerBook.PROTOCOL_CHARS_MAX));
                     }
                     case 10 -> entry.latencyNs = bounded(in.varint());
                     case 11 ->

@@ -2,7 +2,7 @@ package dev.starling.swarm;
 
 import dev.starling.core.Env;
 import dev.starling.encoding.PeerId;
-import dev.starling.peerstore.PeerBook;
+import dev.starling.peerstore.DefaultPeerBook;
 import dev.starling.util.CloseCode;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,7 +28,7 @@ final class ConnectionTable {
 
     private final PeerId self;
     private final SwarmConfig.Connections config;
-    private final PeerBook peerStore;
+    private final DefaultPeerBook peerStore;
     private final PeerTags tags;
     private final InboundIpLimiter ips;
     private final TimerQueue timers;
@@ -45,7 +45,7 @@ final class ConnectionTable {
     ConnectionTable(
             PeerId self,
             SwarmConfig.Connections config,
-            PeerBook peerStore,
+            DefaultPeerBook peerStore,
             PeerTags tags,
             InboundIpLimiter ips,
             TimerQueue timers,

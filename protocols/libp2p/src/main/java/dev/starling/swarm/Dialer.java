@@ -4,7 +4,7 @@ import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
-import dev.starling.peerstore.PeerBook;
+import dev.starling.peerstore.DefaultPeerBook;
 import dev.starling.swarm.DialRanker.Candidate;
 import dev.starling.swarm.SwarmOutput.Unreachable.Attempt;
 import dev.starling.tables.RateTable;
@@ -31,7 +31,7 @@ final class Dialer {
     private static final long TRUSTED_BACKOFF_MAX_NS = 10_000_000_000L;
 
     private final SwarmConfig.Dialing config;
-    private final PeerBook peerStore;
+    private final DefaultPeerBook peerStore;
     private final Function<PeerId, Optional<ConnectionEntry>> connection;
     private final DialRules rules;
     private final TimerQueue timers;
@@ -64,7 +64,7 @@ final class Dialer {
      */
     Dialer(
             SwarmConfig.Dialing config,
-            PeerBook peerStore,
+            DefaultPeerBook peerStore,
             Function<PeerId, Optional<ConnectionEntry>> connection,
             DialRules rules,
             TimerQueue timers,

@@ -5,7 +5,7 @@ import dev.starling.core.Machine;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
-import dev.starling.peerstore.PeerBook;
+import dev.starling.peerstore.DefaultPeerBook;
 import dev.starling.util.CloseCode;
 import java.util.HashSet;
 import java.util.List;
@@ -25,7 +25,7 @@ public final class SwarmMachine implements Machine<SwarmInput, SwarmOutput> {
     private static final long SWEEP_NS = 600_000_000_000L;
 
     private final PeerId self;
-    private final PeerBook peerStore;
+    private final DefaultPeerBook peerStore;
     private final TimerQueue timers = new TimerQueue();
     private final SwarmCounters events = new SwarmCounters();
     private final BanList bans;
@@ -44,7 +44,7 @@ public final class SwarmMachine implements Machine<SwarmInput, SwarmOutput> {
      *     machine's thread
      * @param dialable tests whether the driver has a transport for an address
      */
-    public SwarmMachine(PeerId self, SwarmConfig config, PeerBook peerStore, Predicate<Multiaddr> dialable) {
+    public SwarmMachine(PeerId self, SwarmConfig config, DefaultPeerBook peerStore, Predicate<Multiaddr> dialable) {
         this.self = self;
         this.peerStore = peerStore;
         bans = new BanList(config.inbound().prefixesMax());

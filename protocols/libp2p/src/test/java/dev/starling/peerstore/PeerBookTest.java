@@ -33,7 +33,7 @@ final class PeerBookTest {
     private static final Optional<IpAddress> US = Optional.empty();
     private static final Optional<IpAddress> PUBLIC = Optional.of(IpAddress.parse("9.9.9.9"));
 
-    private final PeerBook book = new PeerBook(PeerBookConfig.DEFAULT);
+    private final DefaultPeerBook book = new DefaultPeerBook(PeerBookConfig.DEFAULT);
 
     private static PeerId peer(int number) {
         return Identity.generate(new SplittableRandom(number)).peerId();
@@ -306,7 +306,7 @@ final class PeerBookTest {
 
     @Test
     void strangers_go_before_those_we_have_reached_and_never_who_is_connected() {
-        PeerBook small = new PeerBook(PeerBookConfig.DEFAULT.peers(10, 5));
+        DefaultPeerBook small = new DefaultPeerBook(PeerBookConfig.DEFAULT.peers(10, 5));
         small.connected(peer(100), PUBLIC, 0);
         for (int i = 0; i < 6; i++) {
             small.reached(peer(200 + i), many(1).getFirst(), i);
@@ -328,7 +328,7 @@ final class PeerBookTest {
     @Test
     @Tag("large")
     void who_tells_most_pushes_out_only_what_he_himself_has_told() {
-        PeerBook small = new PeerBook(PeerBookConfig.DEFAULT.peers(1000, 500));
+        DefaultPeerBook small = new DefaultPeerBook(PeerBookConfig.DEFAULT.peers(1000, 500));
         List<PeerId> honest = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             honest.add(peer(1000 + i));
@@ -346,7 +346,8 @@ final class PeerBookTest {
     @Test
     @Tag("large")
     void a_flood_of_valid_records_stays_within_the_limits() {
-        PeerBook small = new PeerBook(PeerBookConfig.DEFAULT.peers(100, 50).bytesMax(40_000));
+        DefaultPeerBook small =
+                new DefaultPeerBook(PeerBookConfig.DEFAULT.peers(100, 50).bytesMax(40_000));
         for (int i = 0; i < 1000; i++) {
             Identity made = Identity.generate(new SplittableRandom(i));
             assertThat(small.certified(PeerRecord.seal(made, 1, many(40)), PUBLIC, i))

@@ -33,8 +33,8 @@ final class PeerStoreCodecTest {
     private static final Multiaddr TOLD = Multiaddr.parse("/ip6/2600::1/tcp/4001/ws");
     private static final Optional<IpAddress> TELLER = Optional.of(IpAddress.parse("9.9.9.9"));
 
-    private static PeerBook filled() {
-        PeerBook book = new PeerBook(PeerBookConfig.DEFAULT);
+    private static DefaultPeerBook filled() {
+        DefaultPeerBook book = new DefaultPeerBook(PeerBookConfig.DEFAULT);
         book.connected(PEER, TELLER, 0);
         book.reached(PEER, GOOD, 0);
         book.learned(PEER, List.of(TOLD), TELLER, 0);
@@ -54,8 +54,8 @@ final class PeerStoreCodecTest {
         return Identity.generate(new SplittableRandom(number)).peerId();
     }
 
-    private static PeerBook restored(Bytes snapshot, long nowNs, long epochMs) {
-        PeerBook book = new PeerBook(PeerBookConfig.DEFAULT);
+    private static DefaultPeerBook restored(Bytes snapshot, long nowNs, long epochMs) {
+        DefaultPeerBook book = new DefaultPeerBook(PeerBookConfig.DEFAULT);
         book.restore(snapshot, nowNs, epochMs);
         return book;
     }
@@ -63,7 +63,7 @@ final class PeerStoreCodecTest {
     @Test
     void everything_comes_back_but_the_connections() {
         Bytes snapshot = filled().snapshot(0, NOW_MS, 1 << 20);
-        PeerBook book = restored(snapshot, 77 * SECOND, NOW_MS);
+        DefaultPeerBook book = restored(snapshot, 77 * SECOND, NOW_MS);
         KnownPeer before = filled().peer(PEER, 0).orElseThrow();
         KnownPeer after = book.peer(PEER, 77 * SECOND).orElseThrow();
         assertThat(after.connected()).isFalse();
@@ -85,18 +85,18 @@ final class PeerStoreCodecTest {
     @Test
     void time_goes_on_while_the_process_is_away() {
         Bytes snapshot = filled().snapshot(0, NOW_MS, 1 << 20);
-        PeerBook book = restored(snapshot, 0, NOW_MS + 3600_000);
+        DefaultPeerBook book = restored(snapshot, 0, NOW_MS + 3600_000);
         assertThat(book.addresses(peer(10), 0)).as("hearsay of an hour ago").isEmpty();
         assertThat(book.addresses(PEER, 0)).containsExactly(GOOD);
         assertThat(book.size()).as("strangers without an address are nobody").isEqualTo(6);
-        PeerBook later = restored(snapshot, 0, NOW_MS + 8L * 24 * 3600_000);
+        DefaultPeerBook later = restored(snapshot, 0, NOW_MS + 8L * 24 * 3600_000);
         assertThat(later.addresses(PEER, 0)).isEmpty();
     }
 
     @Test
     void a_clock_that_went_back_lengthens_nothing() {
         Bytes snapshot = filled().snapshot(0, NOW_MS, 1 << 20);
-        PeerBook book = restored(snapshot, 0, NOW_MS - 1_000_000_000L);
+        DefaultPeerBook book = restored(snapshot, 0, NOW_MS - 1_000_000_000L);
         assertThat(book.addresses(peer(10), HOUR)).isEmpty();
         assertThat(book.addresses(peer(10), HOUR - SECOND)).hasSize(1);
     }
@@ -105,14 +105,14 @@ final class PeerStoreCodecTest {
     void where_not_all_fits_those_worth_most_are_written() {
         Bytes snapshot = filled().snapshot(0, NOW_MS, 900);
         assertThat(snapshot.length()).isLessThanOrEqualTo(900);
-        PeerBook book = restored(snapshot, 0, NOW_MS);
+        DefaultPeerBook book = restored(snapshot, 0, NOW_MS);
         assertThat(book.peers()).contains(PEER, peer(24)).doesNotContain(peer(10));
         assertThat(book.size()).isLessThan(11);
     }
 
     @Test
     void those_worth_most_are_worth_most_after_it_too() {
-        PeerBook small = new PeerBook(PeerBookConfig.DEFAULT.peers(11, 5));
+        DefaultPeerBook small = new DefaultPeerBook(PeerBookConfig.DEFAULT.peers(11, 5));
         small.restore(filled().snapshot(10, NOW_MS, 1 << 20), 10, NOW_MS);
         for (int i = 0; i < 3; i++) {
             small.reached(peer(30 + i), GOOD, 20);
@@ -126,7 +126,7 @@ final class PeerStoreCodecTest {
 
     @Test
     void what_is_known_already_is_not_overwritten() {
-        PeerBook book = new PeerBook(PeerBookConfig.DEFAULT);
+        DefaultPeerBook book = new DefaultPeerBook(PeerBookConfig.DEFAULT);
         book.learned(PEER, List.of(TOLD), TELLER, 0);
         book.restore(filled().snapshot(0, NOW_MS, 1 << 20), 0, NOW_MS);
         assertThat(book.addresses(PEER, 0)).containsExactly(TOLD);
@@ -134,7 +134,7 @@ final class PeerStoreCodecTest {
 
     @Test
     void an_empty_book_is_a_snapshot_too_but_nothing_is_not() {
-        PeerBook empty = new PeerBook(PeerBookConfig.DEFAULT);
+        DefaultPeerBook empty = new DefaultPeerBook(PeerBookConfig.DEFAULT);
         assertThat(restored(empty.snapshot(0, NOW_MS, 100), 0, NOW_MS).size()).isZero();
         assertThatIllegalArgumentException().isThrownBy(() -> empty.restore(Bytes.EMPTY, 0, NOW_MS));
     }
@@ -179,10 +179,10 @@ final class PeerStoreCodecTest {
     @Test
     void an_address_lives_no_longer_for_a_restart() {
         long lifeNs = PeerBookConfig.DEFAULT.life().learnedNs();
-        PeerBook book = new PeerBook(PeerBookConfig.DEFAULT);
+        DefaultPeerBook book = new DefaultPeerBook(PeerBookConfig.DEFAULT);
         book.learned(PEER, List.of(GOOD), Optional.empty(), 0);
         long awayNs = lifeNs / 2;
-        PeerBook next = restored(book.snapshot(0, NOW_MS, 1 << 20), 0, NOW_MS + awayNs / 1_000_000);
+        DefaultPeerBook next = restored(book.snapshot(0, NOW_MS, 1 << 20), 0, NOW_MS + awayNs / 1_000_000);
         assertThat(next.addresses(PEER, lifeNs - awayNs - SECOND)).hasSize(1);
         assertThat(next.addresses(PEER, lifeNs - awayNs + SECOND)).isEmpty();
     }
@@ -192,7 +192,7 @@ final class PeerStoreCodecTest {
     }
 
     private static void refuse(ProtoWriter snapshot) {
-        PeerBook book = new PeerBook(PeerBookConfig.DEFAULT);
+        DefaultPeerBook book = new DefaultPeerBook(PeerBookConfig.DEFAULT);
         assertThatIllegalArgumentException().isThrownBy(() -> book.restore(snapshot.toBytes(), 0, NOW_MS));
         assertThat(book.size()).isZero();
     }
@@ -204,7 +204,7 @@ final class PeerStoreCodecTest {
             bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
         }
         byte[] damaged = random.nextBoolean() ? bytes : Arrays.copyOf(bytes, random.nextInt(bytes.length));
-        PeerBook book = new PeerBook(PeerBookConfig.DEFAULT);
+        DefaultPeerBook book = new DefaultPeerBook(PeerBookConfig.DEFAULT);
         Throwable thrown = catchThrowable(() -> book.restore(Bytes.wrap(damaged), 0, NOW_MS));
         assertThat(thrown)
                 .satisfiesAnyOf(

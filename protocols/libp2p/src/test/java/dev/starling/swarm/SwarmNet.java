@@ -10,7 +10,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
-import dev.starling.peerstore.PeerBook;
+import dev.starling.peerstore.DefaultPeerBook;
 import dev.starling.peerstore.PeerBookConfig;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -143,7 +143,7 @@ final class SwarmNet {
     final class Swarm implements Env<SwarmOutput> {
         final PeerId id;
         final SwarmMachine machine;
-        final PeerBook book = new PeerBook(PeerBookConfig.DEFAULT);
+        final DefaultPeerBook book = new DefaultPeerBook(PeerBookConfig.DEFAULT);
         final SwarmConfig config;
         final List<SwarmOutput> log = new ArrayList<>();
         final Map<Long, End> ends = new LinkedHashMap<>();

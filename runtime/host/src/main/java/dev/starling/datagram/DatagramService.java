@@ -15,7 +15,7 @@ import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.protocol.StreamUse;
-import dev.starling.peer.serving.HandlerFailures;
+import dev.starling.peer.spi.InternalHost;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -171,7 +171,7 @@ final class DatagramService implements HostProtocol {
             try {
                 lateListener.accept(peer);
             } catch (RuntimeException e) {
-                ((HandlerFailures) host).handlerFailed("the listener for late datagrams of " + protocol, e);
+                InternalHost.of(host).handlerFailed("the listener for late datagrams of " + protocol, e);
             }
         }
     }

@@ -4,8 +4,8 @@ import dev.starling.datagramprotocol.DatagramDrop;
 import dev.starling.datagramprotocol.DatagramQueue;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.host.WaitPoint;
-import dev.starling.peer.libp2p.stream.CarrierHost;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.spi.InternalHost;
 import dev.starling.util.SuspensionDetector;
 import java.time.Duration;
 import java.util.Optional;
@@ -30,7 +30,7 @@ final class ReceiveQueue {
     ReceiveQueue(ProtocolHost host, SocketMemory memory, Consumer<DatagramDrop> dropped) {
         this.host = host;
         this.dropped = dropped;
-        waitPoint = ((CarrierHost) host).waitPoint();
+        waitPoint = InternalHost.of(host).waitPoint();
         queue = new DatagramQueue<>(BYTES_MAX, memory.newShare(BYTES_MIN), DatagramDrop.LATE, dropped);
     }
 

@@ -13,13 +13,13 @@ import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.flow.DatagramFrames;
-import dev.starling.peer.libp2p.stream.CarrierHost;
-import dev.starling.peer.libp2p.stream.DatagramCarrier;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
 import dev.starling.peer.liveness.Claim;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.spi.InternalConnection;
+import dev.starling.peer.spi.InternalHost;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -229,11 +229,14 @@ final class Route implements Claim.Holder {
             kind = framesOf(connection) == null ? RouteMachine.Kind.STREAM : RouteMachine.Kind.FRAMES;
         }
         return new RouteMachine.Path(
-                connection.number(), kind, connection.outbound(), ((DatagramCarrier) connection).streamBytes());
+                connection.number(),
+                kind,
+                connection.outbound(),
+                InternalConnection.of(connection).streamBytes());
     }
 
     static @Nullable DatagramFrames framesOf(HostConnection connection) {
-        return ((DatagramCarrier) connection).datagramFrames();
+        return InternalConnection.of(connection).datagramFrames();
     }
 
     private void perform(RouteMachine.Output output) {
@@ -261,7 +264,7 @@ final class Route implements Claim.Holder {
     /** QUIC dials from its listening port, so the NATs take the new connection for the old one. WebRTC would need new signalling. */
     private void duplicate(HostConnection busy) {
         if (busy.remoteAddress().has(MultiaddrProtocol.QUIC_V1)) {
-            ((CarrierHost) host).redial(peer, List.of(busy.remoteAddress().withPeerId(peer)), DIAL_TIMEOUT.toNanos());
+            InternalHost.of(host).redial(peer, List.of(busy.remoteAddress().withPeerId(peer)), DIAL_TIMEOUT.toNanos());
         }
     }
 

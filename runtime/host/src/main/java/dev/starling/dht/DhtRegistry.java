@@ -2,14 +2,14 @@ package dev.starling.dht;
 
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Subscription;
-import dev.starling.peer.listen.LiveOptions;
+import dev.starling.peer.listen.JoinedDhts;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /** The DHTs that one host has joined. */
-final class DhtRegistry implements LiveOptions.Dhts {
+final class DhtRegistry implements JoinedDhts {
     private final List<Subscription> registrations = new ArrayList<>();
     private final List<DhtService> all = new ArrayList<>();
 

@@ -21,10 +21,7 @@ import dev.starling.peer.Connection;
 import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
-import dev.starling.peer.ProtocolStore;
 import dev.starling.peer.Subscription;
-import dev.starling.peer.bootstrap.BootstrapStatus;
-import dev.starling.peer.journal.LateLoad;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
@@ -33,6 +30,8 @@ import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.PeerSearch;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.spi.InternalHost;
+import dev.starling.peer.spi.InternalProtocolStore;
 import dev.starling.reach.Connectivity;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -82,7 +81,7 @@ final class DhtService implements HostProtocol, UnreachableNodes.Listener {
     private final LoopEnv<KadOutput> env;
     private final LinkLoop.Timer timer;
     private final LinkLoop.Timer maintenanceTimer;
-    private final ProtocolStore store;
+    private final InternalProtocolStore store;
     private final RunningQueries queries;
     private final Map<PeerId, Renewal> renewals = new LinkedHashMap<>();
 
@@ -103,7 +102,7 @@ final class DhtService implements HostProtocol, UnreachableNodes.Listener {
 
     DhtService(ProtocolHost host, DhtOptions options) {
         this.host = host;
-        observers = host instanceof PeerObservers.Source source ? source.observers() : new PeerObservers();
+        observers = InternalHost.of(host).observers();
         this.options = options;
         addressPolicy = new AddressPolicy(options.withPrivateAddresses());
         machine = new KadMachine(
@@ -123,7 +122,8 @@ final class DhtService implements HostProtocol, UnreachableNodes.Listener {
 
         queries = new RunningQueries(
                 home, this::feed, () -> machine.members() > 0, options.config().closest());
-        store = host.protocolStore(storeName(options.protocols().getFirst()));
+        store = InternalHost.of(host)
+                .protocolStore(storeName(options.protocols().getFirst()));
     }
 
     private static String storeName(String protocol) {
@@ -298,12 +298,8 @@ final class DhtService implements HostProtocol, UnreachableNodes.Listener {
     public void begin(ProtocolHost given) {
         List<KadPeer> known = RoutingTableCodec.read(store.readBlob());
         List<Left> left = StoredRecordCodec.read(store.records());
-        if (store instanceof LateLoad.OfProtocol late) {
-            late.onLateBlob(
-                    (stored, merged) -> restoreLate(new KadInput.Known(RoutingTableCodec.read(stored)), merged));
-            late.onLateRecords(
-                    (stored, merged) -> restoreLate(new KadInput.Kept(StoredRecordCodec.read(stored)), merged));
-        }
+        store.onLateBlob((stored, merged) -> restoreLate(new KadInput.Known(RoutingTableCodec.read(stored)), merged));
+        store.onLateRecords((stored, merged) -> restoreLate(new KadInput.Kept(StoredRecordCodec.read(stored)), merged));
         unwatch = Connectivity.onReachabilityChange(host, this::hostChanged);
         updateReachability();
         runMaintenance();
@@ -407,7 +403,7 @@ final class DhtService implements HostProtocol, UnreachableNodes.Listener {
     /** Returns whether a node may respond later, although none has so far. */
     private boolean mayRecover() {
         return serverSeen
-                || BootstrapStatus.problemOf(host).isPresent()
+                || InternalHost.of(host).bootstrapProblem().isPresent()
                 || host.connections().stream()
                         .anyMatch(connection -> !connection.identified().isDone());
     }
@@ -561,7 +557,8 @@ final class DhtService implements HostProtocol, UnreachableNodes.Listener {
         return new PeerException(
                 PeerException.Code.UNREACHABLE,
                 "no DHT node has responded"
-                        + BootstrapStatus.problemOf(host)
+                        + InternalHost.of(host)
+                                .bootstrapProblem()
                                 .map(problem -> ", because " + problem)
                                 .orElse(" in time; check this machine's network connection"));
     }

@@ -14,6 +14,7 @@ import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.problems.Subcode;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.spi.InternalWorld;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -51,7 +52,7 @@ final class BootstrapProbe {
         }
         Map<Multiaddr, DnsaddrOutput.Done> answers = new ConcurrentHashMap<>();
         List<Multiaddr> early = new CopyOnWriteArrayList<>();
-        try (LinkDriver links = waiter.world().newLinkDriver()) {
+        try (LinkDriver links = InternalWorld.of(waiter.world()).newLinkDriver()) {
             links.hostLoop()
                     .execute(() ->
                             names.forEach(name -> links.resolve(name, early::addAll, done -> answers.put(name, done))));

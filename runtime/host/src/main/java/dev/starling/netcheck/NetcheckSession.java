@@ -16,6 +16,7 @@ import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.spi.InternalWorld;
 import dev.starling.reach.Connectivity;
 import dev.starling.stun.NatCheckMachine;
 import dev.starling.stun.StunCodec;
@@ -84,7 +85,7 @@ public final class NetcheckSession implements AutoCloseable {
      */
     public boolean reachesByTcp(List<Multiaddr> servers, boolean stun) {
         List<TcpProbe> probes = new ArrayList<>();
-        try (LinkDriver links = world.newLinkDriver()) {
+        try (LinkDriver links = InternalWorld.of(world).newLinkDriver()) {
             for (Multiaddr server : servers) {
                 TcpProbe probe = new TcpProbe(stun);
                 probes.add(probe);

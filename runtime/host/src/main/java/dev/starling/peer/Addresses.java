@@ -42,7 +42,7 @@ public final class Addresses {
      * Returns whether an address belongs to a libp2p transport and not to the Stream Relay Protocol. The SRP forms are
      * {@code HOST:PORT}, {@code /ip4/A/udp/P} and {@code /ip6/A/udp/P}.
      */
-    static boolean isLibp2p(String address) {
+    public static boolean isLibp2p(String address) {
         String bare = normalize(address);
         if (!bare.startsWith("/")) {
             return false;
@@ -57,7 +57,7 @@ public final class Addresses {
     }
 
     /** Whether an address has the form {@code HOST:PORT}, which names a UDP port as well as a TCP port. */
-    static boolean isHostAndPort(String address) {
+    public static boolean isHostAndPort(String address) {
         return HOST_PORT.matcher(normalize(address)).matches();
     }
 
@@ -117,7 +117,7 @@ public final class Addresses {
     }
 
     /** Parses an address that other peers are to dial. */
-    static Multiaddr parseAnnounced(String address) {
+    public static Multiaddr parseAnnounced(String address) {
         Multiaddr parsed = parseLibp2p(address);
         boolean anyPort = parsed.first(MultiaddrProtocol.TCP)
                 .or(() -> parsed.first(MultiaddrProtocol.UDP))

@@ -12,6 +12,8 @@ import java.util.SortedMap;
 /**
  * An authenticated and encrypted libp2p connection to another peer, which multiplexes {@link Stream}s. This type is
  * thread-safe, and its methods do not block unless stated.
+ *
+ * <p>Applications do not implement this interface, and it may gain methods.
  */
 public interface Connection {
     /** Returns a number that identifies this connection within the local peer and is never reused. */
@@ -72,12 +74,9 @@ public interface Connection {
 
     /**
      * Opens a stream like {@link #open(String...)}, with this timeout instead of 30 seconds. It does not become the
-     * stream's {@link Stream#timeout}. The connections of both worlds override the default implementation, which
-     * ignores the timeout.
+     * stream's {@link Stream#timeout}.
      */
-    default Stream open(Duration timeout, String... protocols) {
-        return open(protocols);
-    }
+    Stream open(Duration timeout, String... protocols);
 
     /**
      * Returns the remote peer's identify message, including all changes that it had pushed before this call. The result completes when

@@ -22,12 +22,14 @@ import java.util.function.Supplier;
  *       {@link #handle}, {@link #connect(Multiaddr)} and {@link #open(PeerId, String...)}.
  *   <li>The <b>Stream Relay Protocol</b> (SRP) provides groups over UDP. Its methods are {@link #srpId()},
  *       {@link #joinGroup(String, String)}, {@link #natDetection()}, {@link #srpEndpoint()}, {@link #addSrpBootstrap},
- *       {@link #onGroupMessage}, {@link #publish}, {@link #srpLink} and {@link #awaitSrpLinks}. If the peer was opened with
+ *       {@link #onGroupMessage}, {@link #srpLink} and {@link #awaitSrpLinks}. If the peer was opened with
  *       {@link PeerOptions#srp(boolean) srp(false)}, they fail with {@code UNSUPPORTED}, except for {@code id} and
  *       {@code link}.
  * </ul>
  *
  * <p>This type is thread-safe. Do not call its blocking methods from a callback that runs on an event loop.
+ *
+ * <p>Applications do not implement this interface, and it may gain methods.
  */
 public interface Peer extends AutoCloseable {
     /** Returns this peer's key pair. */
@@ -104,21 +106,6 @@ public interface Peer extends AutoCloseable {
      */
     Subscription onGroupMessage(Consumer<Message> handler);
 
-    /**
-     * A request for {@link Peer#publish(Publish)}. Instances are thread-safe as long as the array is not modified.
-     *
-     * @param clusterId the {@link ClusterKeys#clusterId()} of a joined group
-     * @param message the content to publish
-     */
-    record Publish(Bytes clusterId, byte[] message) {}
-
-    /**
-     * Publishes a message to a joined group, like {@link PeerGroup#publish(byte[])}, without blocking.
-     *
-     * @throws PeerException with {@code UNSUPPORTED} if no group with this cluster id has been joined
-     */
-    Publication publish(Publish request);
-
     /** Returns this peer's libp2p id, which other peers use to connect to it. */
     default PeerId peerId() {
         return identity().peerId();
@@ -183,12 +170,7 @@ public interface Peer extends AutoCloseable {
      * @return false if the timeout elapses first
      * @throws PeerException with {@code CLOSED} if this peer is closed
      */
-    default boolean awaitReachable(Duration timeout) {
-        throw new PeerException(
-                PeerException.Code.UNSUPPORTED,
-                "this implementation of Peer does not support awaitReachable; use a peer that"
-                        + " World.peer has opened");
-    }
+    boolean awaitReachable(Duration timeout);
 
     /**
      * Dials a new connection even if one to the same peer exists. Otherwise it blocks and fails like
@@ -266,11 +248,7 @@ public interface Peer extends AutoCloseable {
      * @param operation returns a value that is not null
      * @param discard releases a value that arrives after the cancellation; it must not block
      */
-    default <T> Pending<T> supplyAsync(Supplier<? extends T> operation, Consumer<? super T> discard) {
-        throw new PeerException(
-                PeerException.Code.UNSUPPORTED,
-                "this implementation of Peer does not support asynchronous operations; use a peer that World.peer has opened");
-    }
+    <T> Pending<T> supplyAsync(Supplier<? extends T> operation, Consumer<? super T> discard);
 
     /** Returns a snapshot of the established libp2p connections, oldest first. */
     List<Connection> connections();
@@ -337,16 +315,10 @@ public interface Peer extends AutoCloseable {
      *
      * @return what was cut off
      */
-    default DrainReport drain(Duration timeout) {
-        throw new PeerException(
-                PeerException.Code.UNSUPPORTED,
-                "this implementation of Peer does not support drain; use a peer that World.peer has opened");
-    }
+    DrainReport drain(Duration timeout);
 
     /** Returns whether {@link #drain} has begun. A handler that serves many requests on one stream should then stop after the current one. */
-    default boolean isDraining() {
-        return false;
-    }
+    boolean isDraining();
 
     /**
      * Closes this peer: persists its state, closes its sockets and stops its handlers. Blocked calls fail with

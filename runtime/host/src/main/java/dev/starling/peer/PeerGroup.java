@@ -21,6 +21,8 @@ import java.util.function.Function;
  * <p>This type is thread-safe, and its methods do not block unless stated. Methods that send throw a
  * {@link PeerException} with {@code CLOSED} if the peer is closed or the keys were {@linkplain #rotate rotated}, or with
  * {@code BUSY} if its command queue is full.
+ *
+ * <p>Applications do not implement this interface, and it may gain methods.
  */
 public interface PeerGroup extends AutoCloseable {
     /** Returns the ids and keys of this group. */
@@ -72,11 +74,7 @@ public interface PeerGroup extends AutoCloseable {
      *     actual delay can be one eighth longer
      * @throws IllegalArgumentException if that time is less than 10 ms
      */
-    default Subscription subscribeInOrder(Duration timeout, Consumer<Message> handler) {
-        throw new PeerException(
-                PeerException.Code.UNSUPPORTED,
-                "this PeerGroup does not support causal order; use a PeerGroup that a Starling peer has joined");
-    }
+    Subscription subscribeInOrder(Duration timeout, Consumer<Message> handler);
 
     /**
      * Retrieves a message of this group by its id. If it is not in the local cache, the peer requests it from its
@@ -86,12 +84,7 @@ public interface PeerGroup extends AutoCloseable {
      *     left, or with {@code BUSY} when 4,096 later fetches are pending
      * @throws IllegalArgumentException if the id is not 32 bytes long
      */
-    default Pending<Message> fetch(Bytes packetId) {
-        throw new PeerException(
-                PeerException.Code.UNSUPPORTED,
-                "this PeerGroup does not support fetch of a message by its id; use a PeerGroup that a"
-                        + " Starling peer has joined");
-    }
+    Pending<Message> fetch(Bytes packetId);
 
     /**
      * Rotates the keys of this group by sending the keys of a successor group to
@@ -105,11 +98,7 @@ public interface PeerGroup extends AutoCloseable {
      * @throws IllegalArgumentException if either group has the reference's format, both have the same key, or the member list is too
      *     long or contains an invalid key
      */
-    default Publication rotate(ClusterKeys next, Collection<Bytes> members) {
-        throw new PeerException(
-                PeerException.Code.UNSUPPORTED,
-                "this PeerGroup does not support key rotation; use a PeerGroup that a Starling peer has joined");
-    }
+    Publication rotate(ClusterKeys next, Collection<Bytes> members);
 
     /**
      * Subscribes to the key rotations that {@code owner} addresses to this peer. Rotations by other members are
@@ -123,11 +112,7 @@ public interface PeerGroup extends AutoCloseable {
      * @param owner the Ed25519 public key of the member that may rotate the keys
      * @throws IllegalArgumentException if this group has the reference's format, or {@code owner} is not a valid key
      */
-    default Subscription onRotation(Bytes owner, Consumer<ClusterKeys> handler) {
-        throw new PeerException(
-                PeerException.Code.UNSUPPORTED,
-                "this PeerGroup does not support key rotation; use a PeerGroup that a Starling peer has joined");
-    }
+    Subscription onRotation(Bytes owner, Consumer<ClusterKeys> handler);
 
     /**
      * Sends an unreliable unicast message to one known peer, directly or through its proxy.

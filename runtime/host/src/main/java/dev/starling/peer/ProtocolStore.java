@@ -9,6 +9,8 @@ import java.util.List;
  *
  * <p>This type is thread-safe. Writes never wait for the disk, and {@link PeerStore#whenDurable} reports when they are
  * durable.
+ *
+ * <p>Applications do not implement this interface, and it may gain methods.
  */
 public interface ProtocolStore {
     /** The maximum length of a record, in bytes. */
@@ -42,35 +44,4 @@ public interface ProtocolStore {
      * @throws IllegalArgumentException if the blob is longer than {@link #BLOB_BYTES_MAX}
      */
     void writeBlob(Bytes content);
-
-    /** Returns a new in-memory implementation, for peers without a persistent store. */
-    static ProtocolStore inMemory() {
-        return new MemoryProtocolStore();
-    }
-
-    /**
-     * Validates the length of a record and returns the record. This is a helper for implementations.
-     *
-     * @throws IllegalArgumentException if the record is empty or longer than {@link #RECORD_BYTES_MAX}
-     */
-    static Bytes requireValidRecord(Bytes record) {
-        if (record.isEmpty() || record.length() > RECORD_BYTES_MAX) {
-            throw new IllegalArgumentException(
-                    "a record must have 1 to " + RECORD_BYTES_MAX + " bytes, not " + record.length());
-        }
-        return record;
-    }
-
-    /**
-     * Validates the length of a blob and returns the blob. This is a helper for implementations.
-     *
-     * @throws IllegalArgumentException if the blob is longer than {@link #BLOB_BYTES_MAX}
-     */
-    static Bytes requireValidBlob(Bytes content) {
-        if (content.length() > BLOB_BYTES_MAX) {
-            throw new IllegalArgumentException(
-                    "a stored blob may have at most " + BLOB_BYTES_MAX + " bytes, not " + content.length());
-        }
-        return content;
-    }
 }

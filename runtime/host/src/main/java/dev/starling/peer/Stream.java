@@ -19,6 +19,8 @@ import java.time.Duration;
  *   <li>{@code PROTOCOL}: the remote peer does not support the protocol.
  *   <li>{@code BUSY}: the stream was reset because there was no memory for unread data.
  * </ul>
+ *
+ * <p>Applications do not implement this interface, and it may gain methods.
  */
 public interface Stream extends AutoCloseable {
     /** Returns the id of the negotiated protocol. */

@@ -5,7 +5,6 @@ import dev.starling.core.SpanRecord;
 import dev.starling.core.SpanRecord.Kind;
 import dev.starling.core.TraceContext;
 import dev.starling.core.Tracing;
-import dev.starling.peer.spans.OpenSpans;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -86,9 +85,9 @@ public final class Traced implements Span {
     }
 
     private synchronized void register() {
-        if (recording() && tracing instanceof OpenSpans open) {
-            ended = !open.add(
-                    this, () -> attribute(OpenSpans.UNFINISHED, "true").end());
+        if (recording()) {
+            ended = !tracing.spanBegan(
+                    this, () -> attribute(Tracing.UNFINISHED, "true").end());
         }
     }
 
@@ -180,9 +179,7 @@ public final class Traced implements Span {
                     events,
                     failed));
         } finally {
-            if (tracing instanceof OpenSpans open) {
-                open.remove(this);
-            }
+            tracing.spanEnded(this);
         }
     }
 }

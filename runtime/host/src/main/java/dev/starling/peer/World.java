@@ -2,10 +2,8 @@ package dev.starling.peer;
 
 import dev.starling.identity.Identity;
 import dev.starling.peer.link.DatagramDriver;
-import dev.starling.peer.link.LinkDriver;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.locks.Lock;
@@ -19,6 +17,8 @@ import java.util.random.RandomGenerator;
  *
  * <p>The real world is thread-safe. A simulated world may be used only from the thread that drives it and from the
  * handlers and tasks that it runs.
+ *
+ * <p>Applications do not implement this interface, and it may gain methods.
  */
 public interface World extends AutoCloseable {
     /**
@@ -38,20 +38,10 @@ public interface World extends AutoCloseable {
     }
 
     /**
-     * Returns a new driver for raw byte streams, without a peer. It is meant for protocols with their own handshake,
-     * such as Gnutella. The caller should close it; otherwise it is closed with the world.
-     */
-    LinkDriver newLinkDriver();
-
-    /**
      * Returns a new driver for datagram state machines, without a peer. It is meant for custom UDP protocols. The
      * caller should close it; otherwise it is closed with the world.
-     *
-     * @throws PeerException with {@code UNSUPPORTED} if this world does not support datagrams
      */
-    default DatagramDriver newDatagramDriver() {
-        throw unsupported("datagrams");
-    }
+    DatagramDriver newDatagramDriver();
 
     /**
      * Generates an identity from the system's secure random source, or deterministically from the seed of a simulation.
@@ -82,42 +72,28 @@ public interface World extends AutoCloseable {
     <T> Pending<T> pending();
 
     /** Returns the wall clock, in UTC. In a simulation, it shows virtual time. */
-    default Clock clock() {
-        throw unsupported("clock");
-    }
+    Clock clock();
 
     /**
      * Returns a random generator that all threads of this world may share. It is a {@code SecureRandom} in the real world,
      * and derived from the seed in a simulation.
      */
-    default RandomGenerator random() {
-        throw unsupported("random");
-    }
+    RandomGenerator random();
 
     /**
      * Returns a new executor that runs up to this many tasks at a time, like {@code Executors.newScheduledThreadPool}. In a
      * simulation, its delays and its futures use virtual time. Closing the world stops it.
      */
-    default ScheduledExecutorService newScheduledExecutor(int threads) {
-        throw unsupported("newScheduledExecutor");
-    }
+    ScheduledExecutorService newScheduledExecutor(int threads);
 
     /**
      * Returns a new reentrant lock. In a simulation, it and its conditions block in virtual time, so a handler may wait while
      * it holds the lock.
      */
-    default Lock newLock() {
-        throw unsupported("newLock");
-    }
+    Lock newLock();
 
     /** Returns a new FIFO queue with a positive capacity. In a simulation, it blocks in virtual time. */
-    default <T> BlockingQueue<T> newQueue(int capacity) {
-        throw unsupported("newQueue");
-    }
-
-    private PeerException unsupported(String what) {
-        return new PeerException(PeerException.Code.UNSUPPORTED, "the " + name() + " world does not support " + what);
-    }
+    <T> BlockingQueue<T> newQueue(int capacity);
 
     /**
      * Marks a place in a task at which a fault would hurt, such as between the check of a lease and its use. A simulation test often
@@ -130,14 +106,9 @@ public interface World extends AutoCloseable {
     /** Returns {@code "real"} or {@code "simulated"}. */
     String name();
 
-    /** Returns whether this world is a simulation with virtual time. A world that wraps another need only pass on its {@link #name}. */
+    /** Returns whether this world is a simulation with virtual time. */
     default boolean isSimulated() {
         return name().equals("simulated");
-    }
-
-    /** Returns the environment variables of this world's machine, such as those that name a proxy. A simulation has none. */
-    default Map<String, String> environment() {
-        return Map.of();
     }
 
     /**
@@ -146,9 +117,7 @@ public interface World extends AutoCloseable {
      *
      * @throws PeerException with {@code INTERRUPTED} if the thread is interrupted
      */
-    default void awaitClose() {
-        throw unsupported("awaitClose");
-    }
+    void awaitClose();
 
     /**
      * Drains all peers at once as described in {@link Peer#drain}, and then {@linkplain #close closes} this world. No peer closes
@@ -156,9 +125,7 @@ public interface World extends AutoCloseable {
      *
      * @return what was cut off, for all peers together
      */
-    default DrainReport drain(Duration timeout) {
-        throw unsupported("drain");
-    }
+    DrainReport drain(Duration timeout);
 
     /**
      * Closes all peers and then the world. Blocks while published data and data written to streams is delivered, as described in

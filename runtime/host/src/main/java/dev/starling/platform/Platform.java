@@ -1,6 +1,6 @@
 package dev.starling.platform;
 
-import dev.starling.peer.disk.VirtualDisk;
+import dev.starling.peer.spi.VirtualDisk;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;

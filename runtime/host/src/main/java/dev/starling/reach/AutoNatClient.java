@@ -14,7 +14,6 @@ import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.link.LinkLoop;
-import dev.starling.peer.listen.PartialDisconnectListener;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -40,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * back, from several networks if possible. Reachable addresses are advertised, and unreachable ones are not relied on.
  * Runs on the host's event loop unless a method states otherwise.
  */
-final class AutoNatClient implements HostProtocol, PartialDisconnectListener {
+final class AutoNatClient implements HostProtocol {
     /** The delay before the first request, because a newly connected peer has other work to do. */
     private static final long INITIAL_DELAY_NS = SECOND;
 

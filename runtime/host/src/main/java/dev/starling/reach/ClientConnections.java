@@ -3,10 +3,10 @@ package dev.starling.reach;
 import static dev.starling.util.Nanos.SECOND;
 
 import dev.starling.encoding.PeerId;
-import dev.starling.peer.libp2p.stream.Supersedable;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.spi.InternalConnection;
 import dev.starling.relay.RelayCodec;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -71,7 +71,8 @@ final class ClientConnections {
         return all(peer).stream()
                 .filter(HostConnection::isOpen)
                 .max(Comparator.comparing(ClientConnections::mayAcceptCircuits)
-                        .thenComparing(one -> Supersedable.successorOf(one)
+                        .thenComparing(one -> InternalConnection.of(one)
+                                .replacement()
                                 .filter(next -> !next.relayed())
                                 .isEmpty())
                         .thenComparing(one -> one.outbound() || one.number() <= lasting.getOrDefault(peer, -1L))

@@ -5,10 +5,11 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
-import dev.starling.peer.libp2p.stream.Supersedable;
 import dev.starling.peer.liveness.Liveness;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.spi.InternalConnection;
+import dev.starling.peer.spi.PeerSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +23,8 @@ public final class Connectivity {
     private Connectivity() {}
 
     /** Adds the NAT traversal protocols to the options of a peer. A world calls this before it opens the peer. */
-    public static void install(PeerOptions options) {
+    public static void install(PeerOptions given) {
+        PeerSettings options = PeerSettings.of(given);
         options.builtInProtocols(() -> {
             ObservedAddresses observed = new ObservedAddresses();
             PathTracker paths = new PathTracker();
@@ -167,7 +169,7 @@ public final class Connectivity {
      * @return empty if this connection has not replaced another
      */
     public static Optional<String> whyPreferred(Connection connection) {
-        return connection instanceof Supersedable own
+        return connection instanceof InternalConnection own
                 ? Optional.ofNullable(own.progress().whyPreferred())
                 : Optional.empty();
     }

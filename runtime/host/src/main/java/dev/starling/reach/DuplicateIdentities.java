@@ -8,7 +8,6 @@ import dev.starling.encoding.PeerId;
 import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Transport;
-import dev.starling.peer.listen.HiddenProtocols;
 import dev.starling.peer.problems.DuplicateReports;
 import dev.starling.peer.problems.ProblemLog;
 import dev.starling.peer.protocol.HostConnection;
@@ -16,6 +15,7 @@ import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.serving.InFlight;
 import dev.starling.peer.serving.StarlingPeers;
+import dev.starling.peer.spi.InternalHost;
 import dev.starling.relay.RelayCodec;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -64,10 +64,8 @@ final class DuplicateIdentities implements DuplicateReports {
     @Override
     public List<Transport> transports(ProtocolHost given) {
         host = given;
-        if (given instanceof HiddenProtocols protocols) {
-            // Only Starling peers are asked, so identify need not announce this.
-            protocols.hide(PROTOCOL, (id, peer) -> true);
-        }
+        // Only Starling peers are asked, so identify need not announce this.
+        InternalHost.of(given).hide(PROTOCOL, (id, peer) -> true);
         return List.of();
     }
 

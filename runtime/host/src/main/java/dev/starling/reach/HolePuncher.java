@@ -11,7 +11,6 @@ import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkLoop;
-import dev.starling.peer.listen.PartialDisconnectListener;
 import dev.starling.peer.liveness.DirectConnections;
 import dev.starling.peer.liveness.Liveness;
 import dev.starling.peer.protocol.HostConnection;
@@ -37,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * Upgrades relayed connections to direct ones with DCUtR. Both peers dial each other at the same time, so each NAT
  * treats the other peer's packets as responses. Runs on the host's event loop unless a method states otherwise.
  */
-final class HolePuncher implements HostProtocol, PartialDisconnectListener, Liveness.Punching {
+final class HolePuncher implements HostProtocol, Liveness.Punching {
     /** In field measurements, 97.6 % of successful hole punches succeed at the first attempt (arXiv 2510.27500). */
     private static final int ATTEMPTS = 3;
 

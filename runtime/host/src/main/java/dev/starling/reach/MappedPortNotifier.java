@@ -1,7 +1,7 @@
 package dev.starling.reach;
 
 import dev.starling.peer.Connection.Identified;
-import dev.starling.peer.listen.LiveOptions;
+import dev.starling.peer.listen.PortMappingControl;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamService;
@@ -13,7 +13,7 @@ import java.util.Map;
  * Notifies a dialer that it has connected through a mapped port, which it cannot distinguish from any other public
  * address. Every host has this protocol, so it also starts a mapper that is enabled later.
  */
-final class MappedPortNotifier implements LiveOptions.PortMapping {
+final class MappedPortNotifier implements PortMappingControl {
     private static final String PROTOCOL = "/starling/mapped/1.0.0";
 
     private final PathTracker paths;

@@ -8,7 +8,7 @@ import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.holepunch.NatDescription;
 import dev.starling.peer.Connection.Identified;
-import dev.starling.peer.libp2p.cache.LruCache;
+import dev.starling.peer.host.LruCache;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;

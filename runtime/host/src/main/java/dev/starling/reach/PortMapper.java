@@ -17,6 +17,7 @@ import dev.starling.peer.liveness.Liveness;
 import dev.starling.peer.protocol.DatagramDoor;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.spi.InternalHost;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -176,7 +177,7 @@ final class PortMapper implements HostProtocol {
                 all.computeIfAbsent(mapping, none -> new ArrayList<>()).add(address);
             }
         }
-        for (DatagramDoor socket : host().mappableUdpSockets()) {
+        for (DatagramDoor socket : InternalHost.of(host()).mappableUdpSockets()) {
             Endpoint at = socket.local();
             if (at.ip().isWildcard() || at.ip().equals(self)) {
                 all.computeIfAbsent(new Door(Door.Kind.UDP, at.port()), none -> new ArrayList<>());
@@ -280,7 +281,9 @@ final class PortMapper implements HostProtocol {
             host().setExternalAddresses(ADDRESS_SOURCE, now);
         }
         ProtocolHost present = host;
-        for (DatagramDoor socket : present == null ? List.<DatagramDoor>of() : present.mappableUdpSockets()) {
+        for (DatagramDoor socket : present == null
+                ? List.<DatagramDoor>of()
+                : InternalHost.of(present).mappableUdpSockets()) {
             Optional<Endpoint> at = Optional.ofNullable(
                             external.get(new Door(Door.Kind.UDP, socket.local().port())))
                     .filter(endpoint -> ObservedAddresses.isPublic(Multiaddr.of(endpoint, "udp")));

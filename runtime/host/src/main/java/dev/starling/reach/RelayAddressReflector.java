@@ -12,7 +12,6 @@ import dev.starling.encoding.PeerId;
 import dev.starling.holepunch.ObservedAddressReply;
 import dev.starling.holepunch.PathSignallingStream;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.flow.ListenIp;
 import dev.starling.peer.link.DatagramJob;
 import dev.starling.peer.link.DatagramRun;
 import dev.starling.peer.link.LinkLoop;
@@ -21,6 +20,7 @@ import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.OpenedStream;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamUse;
+import dev.starling.peer.spi.InternalHost;
 import dev.starling.stun.StunServerMachine;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -61,8 +61,13 @@ final class RelayAddressReflector {
             return;
         }
         // Clients send to the IPv4 address at which they have reached the relay.
-        Endpoint local =
-                new Endpoint(ListenIp.of(given).address().filter(IpAddress::v4).orElse(IpAddress.ANY), 0);
+        Endpoint local = new Endpoint(
+                InternalHost.of(given)
+                        .listenIp()
+                        .address()
+                        .filter(IpAddress::v4)
+                        .orElse(IpAddress.ANY),
+                0);
         Machine<DatagramInput<Void>, DatagramOutput<Void>> machine =
                 new DatagramServer<>(new StunServerMachine(StunServerMachine.Config.DEFAULT));
         try {

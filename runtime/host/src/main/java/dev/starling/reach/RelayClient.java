@@ -6,14 +6,13 @@ import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.bootstrap.BootstrapStatus;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Listening;
 import dev.starling.peer.link.Transport;
-import dev.starling.peer.listen.ProtocolWithdrawal;
 import dev.starling.peer.liveness.Liveness;
+import dev.starling.peer.protocol.CircuitLink;
 import dev.starling.peer.protocol.CircuitQuota;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
@@ -21,6 +20,7 @@ import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamLink;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.protocol.StreamUse;
+import dev.starling.peer.spi.InternalHost;
 import dev.starling.peerstore.PeerBook;
 import dev.starling.relay.CircuitLimit;
 import dev.starling.relay.RelayCodec;
@@ -97,9 +97,7 @@ public final class RelayClient implements HostProtocol, Transport {
     /** Ends the reservations for good. Without the stop protocol, a relay prefers another host that has the same id. */
     void stopReserving() {
         reserves = false;
-        if (host() instanceof ProtocolWithdrawal protocols) {
-            protocols.withdraw(RelayCodec.STOP.protocol());
-        }
+        InternalHost.of(host()).withdraw(RelayCodec.STOP.protocol());
         host().eventLoop().execute(this::end);
     }
 
@@ -143,8 +141,12 @@ public final class RelayClient implements HostProtocol, Transport {
                         RelayTalk.answering(RelayCodec.STOP, answer),
                         quota,
                         call -> assistedPunch.onInboundCircuit(over, call)),
-                new StreamLink<RelayMessage>(over.loop(), by, by, host().acceptor(), (code, reason) -> {})
-                        .withQuota(quota));
+                new StreamLink<RelayMessage>(
+                        over.loop(),
+                        by,
+                        by,
+                        CircuitLink.counting(quota, host().acceptor()),
+                        (code, reason) -> quota.end()));
     }
 
     /** Returns the circuit address through a connected relay. */
@@ -170,8 +172,8 @@ public final class RelayClient implements HostProtocol, Transport {
         if (lost != null) {
             boolean granted = !lost.addresses().isEmpty();
             lost.lost();
-            if (granted && host().isBootstrapPeer(peer) && host() instanceof BootstrapStatus bootstrap) {
-                bootstrap.onBootstrapRelayLost();
+            if (granted && host().isBootstrapPeer(peer)) {
+                InternalHost.of(host()).onBootstrapRelayLost();
             }
         }
     }
@@ -437,10 +439,17 @@ public final class RelayClient implements HostProtocol, Transport {
             RelayTalk talk =
                     RelayTalk.calling(RelayCodec.HOP, RelayMessage.connect(wanted, CircuitLimit.NONE, List.of()));
             StreamLink<RelayMessage> link = new StreamLink<>(
-                    relay.loop(), circuit(relay), address.withoutPeerId().orElseThrow(), acceptor, this::fail);
+                    relay.loop(),
+                    circuit(relay),
+                    address.withoutPeerId().orElseThrow(),
+                    CircuitLink.counting(quota, acceptor),
+                    (code, reason) -> {
+                        quota.end();
+                        fail(code, reason);
+                    });
             relay.open(
                     List.of(RelayCodec.HOP.protocol()),
-                    new StreamUse<>(new CircuitHandshake(talk, quota, asked -> {}), link.withQuota(quota)));
+                    new StreamUse<>(new CircuitHandshake(talk, quota, asked -> {}), link));
         }
 
         @Override

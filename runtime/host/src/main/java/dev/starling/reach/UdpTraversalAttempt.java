@@ -10,7 +10,6 @@ import dev.starling.holepunch.PathEvent;
 import dev.starling.holepunch.PathMachine;
 import dev.starling.holepunch.PathSignallingStream;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.flow.ListenIp;
 import dev.starling.peer.link.DatagramJob;
 import dev.starling.peer.link.DatagramRun;
 import dev.starling.peer.link.LinkLoop;
@@ -19,6 +18,7 @@ import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.OpenedStream;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamUse;
+import dev.starling.peer.spi.InternalHost;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -135,7 +135,8 @@ final class UdpTraversalAttempt implements StreamUse.Result<Boolean> {
 
     private void run() {
         PathMachine machine = new PathMachine(chooses, service.reflectors(), PathConfig.DEFAULT);
-        IpAddress local = ListenIp.of(host()).towards(service.reflectors()).orElse(IpAddress.ANY);
+        IpAddress local =
+                InternalHost.of(host()).listenIp().towards(service.reflectors()).orElse(IpAddress.ANY);
         DatagramRun<PathCommand> opened;
         try {
             opened = host().datagrams()

@@ -1,8 +1,8 @@
 package dev.starling.resumable;
 
 import dev.starling.mux.MuxInput;
-import dev.starling.peer.libp2p.buffer.ChunkPool;
-import dev.starling.peer.libp2p.stream.CarrierHost.CarrierStream;
+import dev.starling.peer.libp2p.stream.CarrierStream;
+import dev.starling.peer.libp2p.stream.ChunkPool;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.OpenedStream;
 import dev.starling.peer.protocol.StreamUse;

@@ -7,10 +7,10 @@ import dev.starling.liveness.Need;
 import dev.starling.liveness.Timing;
 import dev.starling.liveness.Verdict;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.libp2p.stream.Supersedable;
 import dev.starling.peer.liveness.Claim;
 import dev.starling.peer.liveness.Claim.Urgency;
 import dev.starling.peer.protocol.HostConnection;
+import dev.starling.peer.spi.InternalConnection;
 import dev.starling.resumable.StreamDriver.Attachment;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -109,7 +109,7 @@ final class PeerPath implements Claim.Holder {
 
     /** The host notices by itself if nothing arrives. QUIC may still receive acknowledgements while all its data is lost. */
     private Reception checkHeartbeats(HostConnection connection, Reception last, long nowNs) {
-        long totalBytes = ((Supersedable) connection).progress().receivedBytes();
+        long totalBytes = InternalConnection.of(connection).progress().receivedBytes();
         if (totalBytes == last.totalBytes && nowNs - last.atNs < Timing.SAMPLE_NS) {
             return last;
         }

@@ -1,7 +1,7 @@
 package dev.starling.resumable;
 
 import dev.starling.peer.flow.ByteBudget;
-import dev.starling.peer.libp2p.buffer.ChunkPool;
+import dev.starling.peer.libp2p.stream.ChunkPool;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;

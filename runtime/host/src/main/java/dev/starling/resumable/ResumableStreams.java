@@ -8,13 +8,13 @@ import dev.starling.peer.Stream;
 import dev.starling.peer.StreamHandler;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.libp2p.StreamExceptions;
-import dev.starling.peer.libp2p.stream.Supersedable;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.serving.DrainableHandler;
 import dev.starling.peer.serving.InFlight;
+import dev.starling.peer.spi.InternalConnection;
 import dev.starling.resumableprotocol.ResumeCodec;
 import dev.starling.resumableprotocol.ResumeMachine;
 import java.time.Duration;
@@ -149,7 +149,7 @@ public final class ResumableStreams {
                 .filter(one -> one.remote().equals(given.remote()))
                 .filter(one -> one.number() == given.number() || (given.relayed() && !one.relayed() && one.isOpen()))
                 .reduce((older, newer) -> newer.relayed() ? older : newer)
-                .map(one -> Supersedable.successorOf(one).orElse(one));
+                .map(one -> InternalConnection.of(one).replacement().orElse(one));
     }
 
     private static Optional<ResumingStream> await(

@@ -9,15 +9,15 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.StreamHandler;
 import dev.starling.peer.flow.HeapBudgets;
-import dev.starling.peer.libp2p.stream.CarrierHost;
+import dev.starling.peer.libp2p.stream.StreamOwner;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.problems.LimitLog;
 import dev.starling.peer.problems.MemoryLimits;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamService;
-import dev.starling.peer.serving.HandlerFailures;
 import dev.starling.peer.serving.StreamRetirement;
+import dev.starling.peer.spi.InternalHost;
 import dev.starling.resumableprotocol.CloseReason;
 import dev.starling.resumableprotocol.ResumeCodec;
 import dev.starling.resumableprotocol.ResumeFrame;
@@ -29,9 +29,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /** Creates, finds and ends the resumable streams of one host. This class is thread-safe. */
-final class ResumeService implements CarrierHost.StreamOwner, StreamRetirement {
+final class ResumeService implements StreamOwner, StreamRetirement {
     private final ProtocolHost host;
-    private final CarrierHost carrierHost;
+    private final InternalHost carrierHost;
     private final StreamRegistry streams;
     private final PathKeeper paths;
     private final AtomicLong carrierIds = new AtomicLong();
@@ -41,7 +41,7 @@ final class ResumeService implements CarrierHost.StreamOwner, StreamRetirement {
 
     ResumeService(ProtocolHost host) {
         this.host = host;
-        carrierHost = (CarrierHost) host;
+        carrierHost = InternalHost.of(host);
         // The second half is for the waiting streams of an opener that was killed.
         streams = new StreamRegistry(2 * carrierHost.yamux().streams().inboundMax());
         paths = new PathKeeper(host, streams::all, this::resume);
@@ -51,7 +51,7 @@ final class ResumeService implements CarrierHost.StreamOwner, StreamRetirement {
         return host.eventLoop();
     }
 
-    CarrierHost carrierHost() {
+    InternalHost carrierHost() {
         return carrierHost;
     }
 
@@ -73,7 +73,7 @@ final class ResumeService implements CarrierHost.StreamOwner, StreamRetirement {
     }
 
     void listenerFailed(RuntimeException cause) {
-        ((HandlerFailures) host).handlerFailed("a listener of a resumable stream", cause);
+        InternalHost.of(host).handlerFailed("a listener of a resumable stream", cause);
     }
 
     void checkSoon() {

@@ -9,11 +9,12 @@ import dev.starling.peer.flow.OutgoingMessage;
 import dev.starling.peer.flow.StreamUsage;
 import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.libp2p.StreamExceptions;
-import dev.starling.peer.libp2p.buffer.InFlightWrites;
-import dev.starling.peer.libp2p.buffer.ReceiveBuffer;
 import dev.starling.peer.libp2p.stream.ApplicationStream;
+import dev.starling.peer.libp2p.stream.InFlightWrites;
+import dev.starling.peer.libp2p.stream.ReceiveBuffer;
 import dev.starling.peer.protocol.CircuitQuota;
 import dev.starling.peer.protocol.HostConnection;
+import dev.starling.peer.spi.InternalConnection;
 import dev.starling.resumableprotocol.CloseReason;
 import dev.starling.resumableprotocol.ResumeFrame;
 import dev.starling.resumableprotocol.ResumeInput;
@@ -29,8 +30,7 @@ import org.jspecify.annotations.Nullable;
  * The application's side of a resumable stream: its buffers and its blocking calls. Its {@link StreamDriver} is the lock for both
  * objects. Blocked threads are woken after that lock is released.
  */
-final class ResumingStream
-        implements ResumableStream, ApplicationStream, OutgoingMessage.Source, StreamDriver.Application {
+final class ResumingStream implements ResumableStream, ApplicationStream, StreamDriver.Application {
     private static final Duration FOREVER = Duration.ofDays(3650);
     private static final int READ_MAX = 64 << 10;
     /** A blocked reader is woken when this many bytes have arrived, or after the event loop's current batch. */
@@ -364,7 +364,7 @@ final class ResumingStream
         }
         try {
             HostConnection connection = driver.connection();
-            connection.activityMonitor().recordApplicationWrite();
+            InternalConnection.of(connection).activityMonitor().recordApplicationWrite();
             if (connection.relayLimit().orElse(null) instanceof CircuitQuota quota) {
                 quota.take(length);
             }

@@ -31,6 +31,7 @@ import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.protocol.StreamUse;
 import dev.starling.peer.serving.Linger;
 import dev.starling.peer.serving.Succession;
+import dev.starling.peer.spi.InternalHost;
 import dev.starling.peerstore.PeerBook;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -91,7 +92,7 @@ final class GossipService implements HostProtocol, NeighbourStreams.Listener, Re
         this.host = host;
         this.config = config;
         linger = Linger.of(host);
-        observers = host instanceof PeerObservers.Source source ? source.observers() : new PeerObservers();
+        observers = InternalHost.of(host).observers();
         home = host.eventLoop();
         machine = new GossipMachine(host.identity(), config);
         env = new LoopEnv<>(home, outputs::add);

@@ -6,12 +6,12 @@ import dev.starling.gossipsub.Frames;
 import dev.starling.gossipsub.GossipConfig;
 import dev.starling.gossipsub.GossipOutput;
 import dev.starling.gossipsub.GossipVersion;
-import dev.starling.peer.libp2p.stream.Supersedable;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.listen.PathChoice;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamUse;
+import dev.starling.peer.spi.InternalConnection;
 import dev.starling.tables.ExpiringMap;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -142,7 +142,8 @@ final class NeighbourStreams implements OutboundStream.Listener, InboundStream.L
     }
 
     private boolean moveIfSuperseded(OutboundStream stream) {
-        Optional<HostConnection> successor = Supersedable.successorOf(stream.connection);
+        Optional<HostConnection> successor =
+                InternalConnection.of(stream.connection).replacement();
         // The successor may not have been identified yet.
         successor.ifPresent(next -> open(next, versionOf(next).orElse(stream.version)));
         return successor.isPresent();

@@ -7,6 +7,7 @@ import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.OpenedStream;
 import dev.starling.peer.protocol.StreamUse;
+import dev.starling.peer.spi.InternalConnection;
 import dev.starling.util.CloseCode;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -152,7 +153,7 @@ final class OutboundStream implements StreamUse.Result<GossipVersion> {
     /** Forgets the messages that a replacing stream would not have to send again. */
     void expireUnconfirmed(long ageMaxNs, long nowNs) {
         long before = receiveCount;
-        receiveCount = connection.activityMonitor().receiveCount();
+        receiveCount = InternalConnection.of(connection).activityMonitor().receiveCount();
         unconfirmed.expire(taken, receiveCount != before, ageMaxNs, nowNs);
     }
 

@@ -10,16 +10,15 @@ import dev.starling.identify.PeerRecord;
 import dev.starling.identity.Hashes;
 import dev.starling.identity.SignedEnvelope;
 import dev.starling.peer.Connection.Identified;
-import dev.starling.peer.bootstrap.BootstrapStatus;
-import dev.starling.peer.libp2p.cache.PeerRecordCache;
+import dev.starling.peer.libp2p.identify.PeerRecordCache;
 import dev.starling.peer.link.LinkLoop;
-import dev.starling.peer.listen.PartialDisconnectListener;
 import dev.starling.peer.problems.Limit;
 import dev.starling.peer.problems.ProblemLog;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.serving.StarlingPeers;
+import dev.starling.peer.spi.InternalHost;
 import dev.starling.rendezvous.RendezvousCodec;
 import dev.starling.rendezvous.RendezvousLimits;
 import dev.starling.rendezvous.RendezvousMessage;
@@ -39,7 +38,7 @@ import java.util.function.Predicate;
  * <p>It uses every bootstrap peer that is a point, and a few others. Every peer with a document is a point, so those are only a fallback:
  * beside a server, such a peer gets the names of the topics that it has joined itself, and is not polled.
  */
-final class RendezvousClient implements HostProtocol, Discovery, PartialDisconnectListener {
+final class RendezvousClient implements HostProtocol, Discovery {
     /** The number of points that are used of each kind other than {@link Kind#CONFIGURED}. */
     private static final int DISCOVERED_MAX = 4;
     /** The bytes of requests in one batch, which is half of what a stream buffers. */
@@ -213,9 +212,9 @@ final class RendezvousClient implements HostProtocol, Discovery, PartialDisconne
     /** The bootstrap peers of the public IPFS network are no points, and close the connections that they do not need. */
     private void updateBootstrapNeed() {
         boolean needed = !callbacks.isEmpty() && (bootstrapPointSeen || !bootstrapPeerSeen);
-        if (needed != bootstrapPeersNeeded && host instanceof BootstrapStatus bootstrap) {
+        if (needed != bootstrapPeersNeeded) {
             bootstrapPeersNeeded = needed;
-            bootstrap.setAllBootstrapPeersNeeded(needed);
+            InternalHost.of(host).setAllBootstrapPeersNeeded(needed);
         }
     }
 

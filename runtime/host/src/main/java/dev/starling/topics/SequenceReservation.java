@@ -5,7 +5,7 @@ import static dev.starling.util.Nanos.SECOND;
 
 import dev.starling.core.Bytes;
 import dev.starling.peer.ProtocolStore;
-import dev.starling.peer.journal.LateLoad;
+import dev.starling.peer.spi.InternalProtocolStore;
 import java.nio.ByteBuffer;
 import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
@@ -44,13 +44,12 @@ final class SequenceReservation {
         // the run after that backup.
         long clockNs = epochMs * MS;
         continueAfter.accept(bound > clockNs ? Math.max(bound, clockNs + AHEAD_NS) : bound);
-        if (store instanceof LateLoad.OfProtocol late) {
-            late.onLateBlob((stored, merged) -> loop.execute(() -> {
-                continueAfter.accept(decode(stored));
-                write(Math.max(bound, decode(stored)));
-                merged.run();
-            }));
-        }
+        InternalProtocolStore.of(store)
+                .onLateBlob((stored, merged) -> loop.execute(() -> {
+                    continueAfter.accept(decode(stored));
+                    write(Math.max(bound, decode(stored)));
+                    merged.run();
+                }));
     }
 
     /** Numbers that are ahead of the clock grow by one for each message, so quick restarts barely move them further ahead. */

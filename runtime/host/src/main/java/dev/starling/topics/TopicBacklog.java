@@ -6,7 +6,7 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.serving.Linger;
-import dev.starling.peer.serving.WriteBarrier;
+import dev.starling.peer.spi.InternalConnection;
 import dev.starling.util.Nanos;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -140,12 +140,10 @@ final class TopicBacklog implements Linger.Backlog {
         Pending<Boolean> passed = host.pending();
         try {
             // On QUIC, the ping would overtake the messages that are still in their stream's send buffer.
-            if (host instanceof WriteBarrier barrier) {
-                barrier.afterEarlierWrites(connection, passed);
-                if (!passed.await(PING_TIMEOUT).orElse(false)) {
-                    onPingEnded(0);
-                    return;
-                }
+            InternalConnection.of(connection).afterEarlierWrites(passed);
+            if (!passed.await(PING_TIMEOUT).orElse(false)) {
+                onPingEnded(0);
+                return;
             }
             connection.ping(PING_TIMEOUT);
             onPingEnded(upTo);

@@ -5,9 +5,9 @@ import static dev.starling.util.Nanos.SECOND;
 
 import dev.starling.core.Env;
 import dev.starling.encoding.PeerId;
-import dev.starling.peer.bootstrap.BootstrapStatus;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.spi.InternalHost;
 import dev.starling.retry.Backoff;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -90,9 +90,9 @@ final class TopicPeerFinder implements MemberDialer.Listener {
 
     void join(String name) {
         leave(name);
-        if (topics.isEmpty() && host instanceof BootstrapStatus bootstrap) {
+        if (topics.isEmpty()) {
             // Multicast DNS does not tell which topics a peer has, and only a connection does.
-            bootstrap.dialLocalPeers();
+            InternalHost.of(host).dialLocalPeers();
         }
         topics.put(name, new Joined(name, new MemberRing(host.identity().peerId()), nowNs()));
         wake(nowNs());

@@ -10,6 +10,7 @@ import dev.starling.kad.wire.KadCodec;
 import dev.starling.kad.wire.KadMessage;
 import dev.starling.kad.wire.KadRecord;
 import dev.starling.peer.ProtocolStore;
+import dev.starling.peer.journal.MemoryProtocolStore;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -36,7 +37,7 @@ final class StoredRecordCodecTest {
     }
 
     private static List<Bytes> shelved(Left... all) {
-        ProtocolStore shelf = ProtocolStore.inMemory();
+        ProtocolStore shelf = new MemoryProtocolStore();
         for (Left left : all) {
             StoredRecordCodec.write(left).forEach(shelf::add);
         }

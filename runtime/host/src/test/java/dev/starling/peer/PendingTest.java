@@ -2,6 +2,7 @@ package dev.starling.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.peer.host.DefaultPending;
 import dev.starling.peer.host.WaitPoint;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** A result that comes later, once. */
 class PendingTest {
-    private final Pending<String> pending = new Pending<>(new WaitPoint() {
+    private final Pending<String> pending = new DefaultPending<>(new WaitPoint() {
         @Override
         public boolean await(BooleanSupplier done, Duration timeout) {
             return done.getAsBoolean();

@@ -14,6 +14,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.peer.Connection;
 import dev.starling.peer.link.LoopEnv;
 import dev.starling.peer.protocol.StreamUse;
+import dev.starling.peer.spi.InternalConnection;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -101,7 +102,7 @@ final class HolePuncherTest {
         host.loop.runDue();
         assertThat(paths.obstacle(PEER)).isNull();
 
-        direct.api.activityMonitor().silent(true);
+        InternalConnection.of(direct.api).activityMonitor().silent(true);
         paths.obstructed(PEER, "no datagram has got through");
         host.loop.runDue();
         assertThat(paths.obstacle(PEER)).isEqualTo("no datagram has got through");

@@ -5,15 +5,16 @@ import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.identify.IdentifyMessage;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Pending;
+import dev.starling.peer.host.DefaultPending;
 import dev.starling.peer.host.WaitPoint;
-import dev.starling.peer.libp2p.stream.BackgroundStream;
 import dev.starling.peer.libp2p.stream.ConnectionProgress;
-import dev.starling.peer.libp2p.stream.Supersedable;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.OpenedStream;
 import dev.starling.peer.protocol.StreamUse;
 import dev.starling.peer.protocol.Traffic;
+import dev.starling.peer.spi.InternalConnection;
 import dev.starling.swarm.ConnectionStack;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -36,13 +37,13 @@ final class ScriptedConnection {
         this.loop = loop;
         Traffic traffic = new Traffic(loop);
         traffic.onSilence(() -> {});
-        Pending<Connection.Identified> identified = new Pending<>(new NoWaiting());
+        Pending<Connection.Identified> identified = new DefaultPending<>(new NoWaiting());
         identified.complete(new Connection.Identified(identify, /* recordVerified= */ false));
         ConnectionProgress progress = new ConnectionProgress(
                 loop, (ConnectionStack) ScriptedHost.inert(ConnectionStack.class), false, () -> 0);
         api = (HostConnection) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
-                new Class<?>[] {HostConnection.class, Supersedable.class},
+                new Class<?>[] {InternalConnection.class},
                 (proxy, method, arguments) -> switch (method.getName()) {
                     case "number" -> number;
                     case "remote" -> remote.peerId().orElseThrow();
@@ -59,6 +60,8 @@ final class ScriptedConnection {
                     case "muxer" -> "/yamux/1.0.0";
                     case "progress" -> progress;
                     case "setSuperseded" -> null;
+                    case "successor" -> proxy;
+                    case "replacement", "retire" -> InvocationHandler.invokeDefault(proxy, method, arguments);
                     case "streamCount" -> streams.size();
                     case "loop" -> loop;
                     case "activityMonitor" -> traffic;
@@ -67,7 +70,7 @@ final class ScriptedConnection {
                     case "equals" -> arguments[0] instanceof Connection other && other.number() == number;
                     case "open" -> {
                         StreamUse<?> use = (StreamUse<?>) arguments[1];
-                        (use.result() instanceof BackgroundStream ? probes : streams).add(use);
+                        (use.result().isBackground() ? probes : streams).add(use);
                         yield ScriptedHost.inert(OpenedStream.class);
                     }
                     default -> throw new UnsupportedOperationException(method.getName());
@@ -83,7 +86,7 @@ final class ScriptedConnection {
 
     /** Responds on the newest probe stream. */
     void answerProbe() {
-        api.activityMonitor().recordReceive();
+        InternalConnection.of(api).activityMonitor().recordReceive();
         probes.getLast().result().received(ByteBuffer.wrap(new byte[] {1, 1}));
         loop.runDue();
     }

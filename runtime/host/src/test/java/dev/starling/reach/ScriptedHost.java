@@ -6,13 +6,14 @@ import dev.starling.identify.IdentifyMessage;
 import dev.starling.identity.Identity;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.flow.ListenIp;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.Dialing;
-import dev.starling.peer.listen.PartialDisconnectListener;
 import dev.starling.peer.problems.ProblemLog;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.spi.InternalHost;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -50,7 +51,7 @@ final class ScriptedHost {
 
     final ProtocolHost api = (ProtocolHost) Proxy.newProxyInstance(
             getClass().getClassLoader(),
-            new Class<?>[] {ProtocolHost.class, ProblemLog.Source.class},
+            new Class<?>[] {InternalHost.class},
             (proxy, method, arguments) -> invoke(method.getName(), arguments));
 
     private final Map<String, List<Multiaddr>> external = new TreeMap<>();
@@ -112,8 +113,8 @@ final class ScriptedHost {
         for (HostProtocol protocol : protocols) {
             if (find(connection.api.remote()).isEmpty()) {
                 protocol.disconnected(connection.api.remote());
-            } else if (protocol instanceof PartialDisconnectListener listener) {
-                listener.onPartialDisconnect(connection.api);
+            } else {
+                protocol.onPartialDisconnect(connection.api);
             }
         }
         loop.runDue();
@@ -133,6 +134,9 @@ final class ScriptedHost {
             case "bootstrap" -> bootstrapPeers.stream().map(Multiaddr::of).toList();
             case "isBootstrapPeer" -> bootstrapPeers.contains((PeerId) arguments[0]);
             case "problems" -> new ProblemLog((level, message) -> logged.add(message));
+            case "listenIp" -> ListenIp.NONE;
+            case "bootstrapProblem" -> Optional.empty();
+            case "hide", "withdraw", "onBootstrapRelayLost", "onNetworkChange" -> null;
             case "incrementCounter" -> counted.add((String) arguments[0]);
             case "setExternalAddresses" -> external.put((String) arguments[0], addresses(arguments[1]));
             case "protect" ->

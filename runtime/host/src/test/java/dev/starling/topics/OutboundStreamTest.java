@@ -6,7 +6,7 @@ import dev.starling.core.Bytes;
 import dev.starling.gossipsub.GossipOutput.Weight;
 import dev.starling.gossipsub.GossipVersion;
 import dev.starling.peer.link.LinkLoop;
-import dev.starling.peer.protocol.HostConnection;
+import dev.starling.peer.spi.InternalConnection;
 import java.lang.reflect.Proxy;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -24,7 +24,7 @@ class OutboundStreamTest {
     private static OutboundStream stalledStream() {
         LinkLoop loop = stub(LinkLoop.class, Map.of("nowNs", 0L));
         return new OutboundStream(
-                stub(HostConnection.class, Map.of("loop", loop)),
+                stub(InternalConnection.class, Map.of("loop", loop)),
                 GossipVersion.newestFirst().getFirst(),
                 stub(OutboundStream.Listener.class, Map.of()));
     }

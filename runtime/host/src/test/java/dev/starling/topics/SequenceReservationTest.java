@@ -5,13 +5,14 @@ import static dev.starling.util.Nanos.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.peer.ProtocolStore;
+import dev.starling.peer.journal.MemoryProtocolStore;
 import org.junit.jupiter.api.Test;
 
 class SequenceReservationTest {
     /** Receivers detect no replays of an author whose numbers are two minutes ahead of their clocks. */
     @Test
     void many_short_runs_keep_the_numbers_increasing_and_close_to_the_clock() {
-        ProtocolStore store = ProtocolStore.inMemory();
+        ProtocolStore store = new MemoryProtocolStore();
         long[] number = {0};
         for (long epochMs = 1_800_000_000_000L; epochMs < 1_800_000_100_000L; epochMs += 1000) {
             long before = number[0];
@@ -28,7 +29,7 @@ class SequenceReservationTest {
     @Test
     void a_backup_that_is_restored_at_once_does_not_repeat_the_numbers_of_the_run_after_it() {
         long epochMs = 1_800_000_000_000L;
-        ProtocolStore backup = ProtocolStore.inMemory();
+        ProtocolStore backup = new MemoryProtocolStore();
         new SequenceReservation(backup).onUsed(epochMs * MS, epochMs);
         long[] first = new long[2];
         new SequenceReservation(backup).restore(Runnable::run, epochMs + 1000, bound -> first[0] = bound);

@@ -1,8 +1,10 @@
 package dev.starling.sim;
 
 import dev.starling.core.Bytes;
-import dev.starling.peer.PeerStore;
-import dev.starling.peer.ProtocolStore;
+import dev.starling.peer.journal.LateLoad;
+import dev.starling.peer.journal.MemoryProtocolStore;
+import dev.starling.peer.spi.InternalProtocolStore;
+import dev.starling.peer.spi.InternalStore;
 import dev.starling.srp.SrpPacket;
 import dev.starling.srp.SrpState;
 import java.util.LinkedHashMap;
@@ -15,13 +17,14 @@ import java.util.function.Consumer;
  * {@link SimulatedWorld#restart}. Every write is durable immediately. Only one peer may use a store at a time, and that
  * peer's own limits bound its size. This class is not thread-safe; use it only on the threads of its simulation.
  */
-public final class MemoryStore implements PeerStore {
+@SuppressWarnings("exports") // Only the peer calls the methods that name internal types.
+public final class MemoryStore implements InternalStore {
     private final Map<Bytes, SrpPacket> packets = new LinkedHashMap<>();
     private List<SrpState.KnownPeer> peers = List.of();
     private long clock;
     private Bytes book = Bytes.EMPTY;
     private String bookProblem = "";
-    private final Map<String, ProtocolStore> protocolStores = new LinkedHashMap<>();
+    private final Map<String, InternalProtocolStore> protocolStores = new LinkedHashMap<>();
 
     /** Creates an empty store. */
     public MemoryStore() {}
@@ -71,16 +74,29 @@ public final class MemoryStore implements PeerStore {
     }
 
     @Override
-    public ProtocolStore protocolStore(String name) {
-        return protocolStores.computeIfAbsent(name, key -> ProtocolStore.inMemory());
+    public InternalProtocolStore protocolStore(String name) {
+        return protocolStores.computeIfAbsent(name, key -> new MemoryProtocolStore());
     }
 
     @Override
     public void releaseProtocolStore(String name) {
         protocolStores.computeIfPresent(
                 name,
-                (key, shelf) -> shelf.readBlob().isEmpty() && shelf.records().isEmpty() ? null : shelf);
+                (key, shelf) -> shelf.readBlob().isEmpty()
+                                && shelf.records().isEmpty()
+                                && shelf.journal().isEmpty()
+                        ? null
+                        : shelf);
     }
+
+    @Override
+    public void onLaterLoad(Consumer<List<SrpPacket>> receiver) {}
+
+    @Override
+    public void onLatePeers(LateLoad<SrpState> receiver) {}
+
+    @Override
+    public void onLatePeerBook(LateLoad<Bytes> receiver) {}
 
     @Override
     public void whenDurable(Consumer<Boolean> callback) {

@@ -10,6 +10,7 @@ import dev.starling.peer.flow.DefaultSwarmConfig;
 import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.host.PeerHost;
 import dev.starling.peer.serving.Linger;
+import dev.starling.peer.spi.PeerSettings;
 import dev.starling.reach.Connectivity;
 import dev.starling.sim.handler.HandlerScheduler;
 import dev.starling.util.Callbacks;
@@ -44,7 +45,7 @@ final class OpenPeers {
         this.handlers = handlers;
     }
 
-    Peer open(Identity identity, PeerOptions set, Consumer<PeerOptions> options, SimHost place) {
+    Peer open(Identity identity, PeerSettings set, Consumer<PeerOptions> options, SimHost place) {
         Connectivity.install(set);
         Peer[] opened = new Peer[1];
         SimulatedPeerDriver driver = new SimulatedPeerDriver(simulator, place, handlers, () -> peers.remove(opened[0]));
@@ -61,8 +62,8 @@ final class OpenPeers {
     }
 
     /** Returns a peer's options. Its default limits do not depend on this JVM's heap, so that a seed has one outcome everywhere. */
-    static PeerOptions configure(Consumer<PeerOptions> options) {
-        PeerOptions set = new PeerOptions();
+    static PeerSettings configure(Consumer<PeerOptions> options) {
+        PeerSettings set = new PeerSettings();
         set.swarm(ofThisHeap -> DefaultSwarmConfig.of(HeapBudgets.SIMULATED_HEAP_BYTES));
         set.resources(
                 ofThisHeap -> DefaultResourceLimits.of(set.swarm(), set.yamux(), HeapBudgets.SIMULATED_HEAP_BYTES));
@@ -71,7 +72,7 @@ final class OpenPeers {
     }
 
     Peer reopen(Absent absent, Consumer<PeerOptions> options) {
-        PeerOptions set = configure(options);
+        PeerSettings set = configure(options);
         return open(absent.identity(), set, options, absent.host());
     }
 

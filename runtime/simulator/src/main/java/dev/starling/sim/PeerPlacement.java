@@ -1,8 +1,8 @@
 package dev.starling.sim;
 
 import dev.starling.peer.PeerException;
-import dev.starling.peer.PeerOptions;
 import dev.starling.peer.World;
+import dev.starling.peer.spi.PeerSettings;
 import dev.starling.sim.handler.HandlerScheduler;
 import dev.starling.sim.time.SimProcess;
 import java.util.ArrayList;
@@ -120,12 +120,12 @@ final class PeerPlacement {
         return driver;
     }
 
-    SimHost place(PeerOptions options) {
+    SimHost place(PeerSettings options) {
         SimHost own = callersHost();
         return own == null ? placeOnNewHost(options) : own;
     }
 
-    SimHost placeOnNewHost(PeerOptions options) {
+    SimHost placeOnNewHost(PeerSettings options) {
         SimHost host = hostFor(options);
         if (nextTcpOut != null) {
             host.site.tcpOut = nextTcpOut;
@@ -134,7 +134,7 @@ final class PeerPlacement {
         return host;
     }
 
-    private SimHost hostFor(PeerOptions set) {
+    private SimHost hostFor(PeerSettings set) {
         NatKind given = next;
         Carrier shared = carrier;
         SimHost neighbour = beside;
@@ -160,7 +160,7 @@ final class PeerPlacement {
         return host;
     }
 
-    private SimHost newHost(PeerOptions set, @Nullable NatKind given, @Nullable Carrier shared) {
+    private SimHost newHost(PeerSettings set, @Nullable NatKind given, @Nullable Carrier shared) {
         // Bootstrap nodes are publicly reachable by definition.
         NatKind kind = given != null ? given : set.isSrpBootstrapNode() ? NatKind.OPEN : natOfPeer.apply(number);
         number += set.isSrpBootstrapNode() ? 0 : 1;

@@ -2,12 +2,12 @@ package dev.starling.sim;
 
 import dev.starling.identity.Identity;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.PeerOptions;
 import dev.starling.peer.host.PeerHost;
 import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.host.WorldDriver;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.LinkDriver;
+import dev.starling.peer.spi.PeerSettings;
 import dev.starling.sim.handler.HandlerScheduler;
 import dev.starling.sim.handler.SimHandler;
 import dev.starling.sim.link.SimLinkDriver;
@@ -44,7 +44,7 @@ final class SimulatedPeerDriver implements WorldDriver {
     }
 
     /** Gives the peer QUIC, and with {@code byDefault} also the real world's default listeners. */
-    void enableQuic(Identity identity, PeerOptions options) {
+    void enableQuic(Identity identity, PeerSettings options) {
         setup = links -> links.enableQuic(identity, options.yamux().streams().inboundMax());
     }
 

@@ -7,11 +7,14 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;
+import dev.starling.peer.host.DefaultPending;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.TextServer;
 import dev.starling.peer.serving.Drain;
 import dev.starling.peer.serving.Linger;
+import dev.starling.peer.spi.InternalWorld;
+import dev.starling.peer.spi.PeerSettings;
 import dev.starling.sim.OpenPeers.OpenPeer;
 import dev.starling.sim.concurrent.VirtualExecutor;
 import dev.starling.sim.concurrent.VirtualLock;
@@ -24,6 +27,7 @@ import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
@@ -50,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  * <p>This class is not thread-safe. Use it only from the driving thread and from its handlers and tasks. While handlers
  * exist, events may run on an internal thread while the driving thread waits.
  */
-public final class SimulatedWorld implements World {
+public final class SimulatedWorld implements InternalWorld {
     private static final Duration WATCHDOG = Duration.ofSeconds(10);
 
     private static final Duration FOREVER = Duration.ofSeconds(Long.MAX_VALUE);
@@ -291,7 +295,7 @@ public final class SimulatedWorld implements World {
 
     @Override
     public Peer peer(Identity identity, Consumer<PeerOptions> options) {
-        PeerOptions set = OpenPeers.configure(options);
+        PeerSettings set = OpenPeers.configure(options);
         return peers.open(identity, set, options, placement.place(set));
     }
 
@@ -352,7 +356,7 @@ public final class SimulatedWorld implements World {
 
     /** Creates a machine without a peer, placed as the next peer would be. {@link SimulatedHost#spawn} runs programs on it. */
     public SimulatedHost newHost(String name) {
-        return placement.handle(placement.placeOnNewHost(new PeerOptions()), name);
+        return placement.handle(placement.placeOnNewHost(new PeerSettings()), name);
     }
 
     /**
@@ -396,7 +400,7 @@ public final class SimulatedWorld implements World {
         MemoryStore empty = new MemoryStore();
         return peers.reopen(absent, options -> {
             absent.options().accept(options);
-            if (options.store() != null) {
+            if (PeerSettings.of(options).store() != null) {
                 options.store(empty);
             }
         });
@@ -524,7 +528,7 @@ public final class SimulatedWorld implements World {
 
     @Override
     public <T> Pending<T> pending() {
-        return new Pending<>(handlers.waitPoint());
+        return new DefaultPending<>(handlers.waitPoint());
     }
 
     @Override
@@ -575,5 +579,10 @@ public final class SimulatedWorld implements World {
         }
         placement.resumeAll();
         peers.closeAll();
+    }
+
+    @Override
+    public Map<String, String> environment() {
+        return Map.of();
     }
 }

@@ -17,6 +17,7 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.Publication;
 import dev.starling.peer.PublishOptions;
 import dev.starling.peer.Subscription;
+import dev.starling.peer.spi.InternalStore;
 import dev.starling.srp.ClusterKeys;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -314,7 +315,7 @@ class GroupLossTest {
     private PeerGroup publisherAtSeedWithSlowDisk(List<Consumer<Boolean>> commits) {
         MemoryStore memory = new MemoryStore();
         PeerStore slowDisk = (PeerStore) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {PeerStore.class}, (proxy, method, arguments) -> {
+                getClass().getClassLoader(), new Class<?>[] {InternalStore.class}, (proxy, method, arguments) -> {
                     if (!method.getName().equals("whenDurable")) {
                         return method.invoke(memory, arguments);
                     }

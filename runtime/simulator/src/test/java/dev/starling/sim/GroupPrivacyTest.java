@@ -12,6 +12,7 @@ import dev.starling.peer.Message;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerGroup;
+import dev.starling.peer.spi.PeerSettings;
 import dev.starling.srp.ClusterKeys;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -37,7 +38,8 @@ class GroupPrivacyTest {
     }
 
     private Peer peer() {
-        return world.peer(options -> options.bootstrap(seed.srpEndpoint().toString())
+        return world.peer(options -> PeerSettings.of(options)
+                .bootstrap(seed.srpEndpoint().toString())
                 .tap(new DatagramTap() {
                     @Override
                     public boolean sends(long nowNs, Endpoint to, byte[] data) {

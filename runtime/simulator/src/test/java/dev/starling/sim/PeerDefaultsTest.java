@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
 import dev.starling.peer.Peer;
-import dev.starling.peer.PeerOptions;
+import dev.starling.peer.spi.PeerSettings;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,7 +22,8 @@ class PeerDefaultsTest {
         "/ip4/192.0.2.7/tcp/9001, 127.0.0.1"
     })
     void the_socket_for_groups_is_bound_where_it_can_reach_the_bootstrap_peer(String bootstrap, String bound) {
-        assertThat(new PeerOptions().bootstrap(bootstrap).listenEndpoint().ip()).hasToString(bound);
+        assertThat(new PeerSettings().bootstrap(bootstrap).listenEndpoint().ip())
+                .hasToString(bound);
     }
 
     @Test

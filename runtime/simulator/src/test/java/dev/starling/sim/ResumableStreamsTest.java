@@ -13,7 +13,7 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerException.Code;
 import dev.starling.peer.Stream;
-import dev.starling.peer.flow.StreamUsage;
+import dev.starling.peer.spi.InternalStream;
 import dev.starling.reach.RelayService;
 import dev.starling.relay.CircuitLimit;
 import dev.starling.relay.RelayLimits;
@@ -234,7 +234,7 @@ class ResumableStreamsTest {
             accepted.getLast().reset();
             world.run(ofSeconds(1));
             stream.closeWrite();
-            assertThat(((StreamUsage.Source) stream).usage().failure()).hasMessageContaining("reset");
+            assertThat(InternalStream.of(stream).usage().failure()).hasMessageContaining("reset");
         }
     }
 

@@ -9,9 +9,7 @@ import dev.starling.identity.Identity;
 import dev.starling.net.http.ProxySettings;
 import dev.starling.net.quic.QuicSwitch;
 import dev.starling.net.quic.SocketEnvironment;
-import dev.starling.net.socket.InterfaceAddresses;
 import dev.starling.net.tcp.SocketLinkDriver;
-import dev.starling.net.websocket.WebSocketTextLink;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.flow.ListenIp;
@@ -25,14 +23,12 @@ import dev.starling.peer.link.Resolving;
 import dev.starling.peer.link.TextLink;
 import dev.starling.peer.link.Transport;
 import dev.starling.peer.link.WebQuestion;
-import dev.starling.peer.listen.ListenerEnvironment;
 import dev.starling.peer.names.TxtRecords;
-import dev.starling.peer.names.TxtResolver;
-import dev.starling.peer.proxy.ProxyDialer;
 import dev.starling.peer.quic.QuicAddress;
 import dev.starling.peer.quic.QuicTransport;
 import dev.starling.platform.Variables;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -44,8 +40,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * All transports of a peer in the real world: TCP, WebSocket and QUIC. QUIC is created on first use.
  */
-final class RealLinkDriver
-        implements LinkDriver, TxtResolver, ProxyDialer, ListenerEnvironment, HeapBudgets.Source, ListenIp.Source {
+final class RealLinkDriver implements LinkDriver {
     private final SocketLinkDriver sockets;
     private final Identity identity;
     private final int inboundStreams;
@@ -143,12 +138,12 @@ final class RealLinkDriver
 
     @Override
     public boolean hasIpv6() {
-        return InterfaceAddresses.own().stream().anyMatch(ip -> !ip.v4());
+        return sockets.hasIpv6();
     }
 
     @Override
     public void inform(String message) {
-        log().log(System.Logger.Level.INFO, message);
+        sockets.inform(message);
     }
 
     /** One of a transport's dial methods. */
@@ -234,12 +229,12 @@ final class RealLinkDriver
 
     @Override
     public TextLink openWebSocket(URI server, TextLink.Handler handler) {
-        return WebSocketTextLink.open(server, handler);
+        return sockets.openWebSocket(server, handler);
     }
 
     @Override
-    public byte[] fetch(WebQuestion question) {
-        return sockets.fetch(question);
+    public byte[] fetch(WebQuestion question, Duration timeout) {
+        return sockets.fetch(question, timeout);
     }
 
     @Override
@@ -261,10 +256,5 @@ final class RealLinkDriver
     public void close() {
         markClosed().run();
         sockets.close();
-    }
-
-    /** Returns the logger. It is looked up only when needed, because that adds 8 ms to the start. */
-    private static System.Logger log() {
-        return System.getLogger("dev.starling.net");
     }
 }

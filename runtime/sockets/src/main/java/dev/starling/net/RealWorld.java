@@ -23,11 +23,14 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;
+import dev.starling.peer.host.DefaultPending;
 import dev.starling.peer.host.PeerHost;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.serving.Drain;
 import dev.starling.peer.serving.Linger;
+import dev.starling.peer.spi.InternalWorld;
+import dev.starling.peer.spi.PeerSettings;
 import dev.starling.platform.Variables;
 import dev.starling.reach.Connectivity;
 import java.nio.file.Path;
@@ -62,7 +65,7 @@ import org.jspecify.annotations.Nullable;
  * <p>All threads are daemon threads, so a server ends its {@code main} with {@link #awaitClose}. Close the world before
  * the process exits, because a JVM whose threads are blocked in the kernel takes 300 ms longer to exit.
  */
-public final class RealWorld implements World {
+public final class RealWorld implements InternalWorld {
     private static final Duration FOR_EVER = Duration.ofDays(36_500);
 
     static {
@@ -188,7 +191,7 @@ public final class RealWorld implements World {
 
     @Override
     public Peer peer(Identity identity, Consumer<PeerOptions> options) {
-        PeerOptions set = new PeerOptions();
+        PeerSettings set = new PeerSettings();
         options.accept(set);
         Connectivity.install(set);
         refuseIfClosed();
@@ -317,7 +320,7 @@ public final class RealWorld implements World {
 
     @Override
     public <T> Pending<T> pending() {
-        return new Pending<>(waits.point());
+        return new DefaultPending<>(waits.point());
     }
 
     @Override

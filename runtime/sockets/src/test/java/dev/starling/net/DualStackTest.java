@@ -9,8 +9,8 @@ import dev.starling.net.socket.FreePort;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.listen.LiveOptions;
-import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.spi.InternalHost;
+import dev.starling.peer.spi.InternalPeer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -60,8 +60,8 @@ final class DualStackTest {
         assertThat(connect(server, address, SOON).ping(SOON)).isPositive();
     }
 
-    private static LiveOptions live(Peer peer) {
-        return (LiveOptions) ProtocolHost.of(peer);
+    private static InternalHost live(Peer peer) {
+        return InternalPeer.of(peer).protocolHost();
     }
 
     @ParameterizedTest

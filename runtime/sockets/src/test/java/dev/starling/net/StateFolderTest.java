@@ -10,6 +10,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.identity.Identity;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerStore;
+import dev.starling.peer.spi.InternalStore;
 import dev.starling.srp.SrpPacket;
 import dev.starling.srp.SrpState;
 import dev.starling.srp.SrpType;
@@ -177,12 +178,13 @@ class StateFolderTest {
                 .build();
         try (StateFolder folder = open()) {
             PeerStore store = folder.store();
-            assertThat(store.load()).isEqualTo(SrpState.EMPTY);
-            store.put(packet);
-            store.peers(List.of(peer), 5);
+            assertThat(InternalStore.of(store).load()).isEqualTo(SrpState.EMPTY);
+            InternalStore.of(store).put(packet);
+            InternalStore.of(store).peers(List.of(peer), 5);
         }
         try (StateFolder folder = open()) {
-            assertThat(folder.store().load()).isEqualTo(new SrpState(List.of(peer), List.of(packet), 5));
+            assertThat(InternalStore.of(folder.store()).load())
+                    .isEqualTo(new SrpState(List.of(peer), List.of(packet), 5));
         }
         assertThat(warnings).isEmpty();
     }
@@ -191,8 +193,8 @@ class StateFolderTest {
     void files_and_folders_of_the_store_belong_to_their_owner_alone() throws IOException {
         try (StateFolder folder = open()) {
             PeerStore store = folder.store();
-            store.put(SrpPacket.of(SrpType.PUBLISH).build());
-            store.peers(List.of(), 1);
+            InternalStore.of(store).put(SrpPacket.of(SrpType.PUBLISH).build());
+            InternalStore.of(store).peers(List.of(), 1);
         }
         assertThat(mode(path().resolve("peers"))).isEqualTo("rw-------");
         assertThat(mode(path().resolve("packets"))).isEqualTo("rwx------");
@@ -204,8 +206,8 @@ class StateFolderTest {
         Path file = Files.writeString(temp.resolve("file"), "not a folder");
         try (StateFolder folder = StateFolder.open(file.resolve("alice"), warnings::add)) {
             PeerStore store = folder.store();
-            assertThat(store.load()).isEqualTo(SrpState.EMPTY);
-            store.put(SrpPacket.of(SrpType.PUBLISH).build());
+            assertThat(InternalStore.of(store).load()).isEqualTo(SrpState.EMPTY);
+            InternalStore.of(store).put(SrpPacket.of(SrpType.PUBLISH).build());
             java.util.concurrent.CompletableFuture<Boolean> durable = new java.util.concurrent.CompletableFuture<>();
             store.whenDurable(durable::complete);
             assertThat(durable.get()).isFalse();

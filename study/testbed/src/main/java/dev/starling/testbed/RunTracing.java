@@ -3,7 +3,6 @@ package dev.starling.testbed;
 import dev.starling.core.SpanRecord;
 import dev.starling.core.TraceContext;
 import dev.starling.core.Tracing;
-import dev.starling.peer.spans.OpenSpans;
 import dev.starling.trace.Tracer;
 import dev.starling.util.Callbacks;
 import java.util.ArrayList;
@@ -18,7 +17,7 @@ import java.util.function.Function;
  * <p>A span belongs to the run if it began before {@link #close}. A parent begins before its children, so every
  * recorded span has its parent. Later spans reach no sink, and are not counted as lost.
  */
-final class RunTracing implements Tracing, OpenSpans, AutoCloseable {
+final class RunTracing implements Tracing, AutoCloseable {
     private final Tracer tracer;
     /** The open spans, each with the action that ends it as unfinished. */
     private final Map<Object, Runnable> open = new LinkedHashMap<>();
@@ -56,7 +55,7 @@ final class RunTracing implements Tracing, OpenSpans, AutoCloseable {
     }
 
     @Override
-    public synchronized boolean add(Object span, Runnable endUnfinished) {
+    public synchronized boolean spanBegan(Object span, Runnable endUnfinished) {
         if (admitting) {
             open.put(span, endUnfinished);
         }
@@ -70,7 +69,7 @@ final class RunTracing implements Tracing, OpenSpans, AutoCloseable {
      */
     Runnable begin(Function<Map<String, String>, SpanRecord> complete) {
         Object key = new Object();
-        add(key, () -> end(key, complete.apply(Map.of(UNFINISHED, "true"))));
+        spanBegan(key, () -> end(key, complete.apply(Map.of(UNFINISHED, "true"))));
         return () -> end(key, complete.apply(Map.of()));
     }
 
@@ -92,7 +91,7 @@ final class RunTracing implements Tracing, OpenSpans, AutoCloseable {
     }
 
     @Override
-    public synchronized void remove(Object span) {
+    public synchronized void spanEnded(Object span) {
         open.remove(span);
     }
 

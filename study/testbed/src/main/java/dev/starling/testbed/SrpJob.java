@@ -9,6 +9,7 @@ import dev.starling.peer.PeerOptions;
 import dev.starling.peer.PeerStatus;
 import dev.starling.peer.Publication;
 import dev.starling.peer.World;
+import dev.starling.peer.spi.PeerSettings;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.srp.SrpConfig;
 import dev.starling.testbed.clock.JobClock;
@@ -131,8 +132,8 @@ public final class SrpJob extends AbstractJob<SrpJob.Member> implements MainJob 
                 options.listen(settings.listenHost() + ":0")
                         .srpBootstrapNode(true)
                         .label("seed-" + number)
-                        .tracing(traces.tracer())
-                        .tap(net.tap(-1 - number));
+                        .tracing(traces.tracer());
+                PeerSettings.of(options).tap(net.tap(-1 - number));
                 seeds.forEach(each -> options.bootstrap(each.srpEndpoint().toString()));
             });
             seeds.add(seed);
@@ -184,7 +185,7 @@ public final class SrpJob extends AbstractJob<SrpJob.Member> implements MainJob 
         Peer peer = world.peer(options -> {
             options.listen(settings.listenHost() + ":0").label("peer-" + number).tracing(traces.tracer());
             options.srp(this::withDegree);
-            options.tap(net.tap(number));
+            PeerSettings.of(options).tap(net.tap(number));
             bootstrap(options, behindNats ? List.of() : neighbours);
         });
         PeerGroup cluster = peer.joinOpenGroup("testbed");

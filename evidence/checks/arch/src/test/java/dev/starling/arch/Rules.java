@@ -3,6 +3,7 @@ package dev.starling.arch;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -209,16 +210,29 @@ final class Rules {
      * applications use and what worlds implement name each other (docs/adr/0026). No other class may follow them.
      */
     private static final Map<String, Set<String>> AGAINST_THE_DIRECTION = Map.of(
-            "peer.PeerOptions", Set.of("peer.protocol"),
-            "peer.Pending", Set.of("peer.host"),
-            "peer.World", Set.of("peer.link"),
-            "peer.host.PeerHost", Set.of("peer.srp"),
-            "peer.host.DefaultPeer", Set.of("peer.srp", "peer.libp2p", "peer.observe.driver"),
-            "testbed.check.CutChecker", Set.of("testbed.live"));
+            "peer.PeerOptions",
+            Set.of("peer.protocol"),
+            "peer.World",
+            Set.of("peer.link"),
+            "peer.link.LinkDriver",
+            Set.of("peer.flow", "peer.names", "peer.http"),
+            "peer.link.SecuredLink",
+            Set.of("peer.flow"),
+            "peer.host.PeerHost",
+            Set.of("peer.srp"),
+            "peer.host.DefaultPeer",
+            Set.of("peer.srp", "peer.libp2p"),
+            "testbed.check.CutChecker",
+            Set.of("testbed.live"));
 
     /** No package depends on another one that depends on it, also inside a room. */
     static ArchRule noCirclesOfPackages(String root) {
-        SliceRule rule = slices().matching(root + ".(**)").should().beFreeOfCycles();
+        // The internal interfaces name the types of all services, and the services find each other through them.
+        SliceRule rule = slices().matching(root + ".(**)")
+                .should()
+                .beFreeOfCycles()
+                .ignoreDependency(
+                        JavaClass.Predicates.resideInAPackage(root + ".peer.spi"), DescribedPredicate.alwaysTrue());
         for (Map.Entry<String, Set<String>> excused : AGAINST_THE_DIRECTION.entrySet()) {
             for (String target : excused.getValue()) {
                 rule = rule.ignoreDependency(

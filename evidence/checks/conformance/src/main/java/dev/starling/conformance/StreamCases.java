@@ -8,7 +8,7 @@ import static java.time.Duration.ofSeconds;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
-import dev.starling.peer.serving.RequestSender;
+import dev.starling.peer.spi.InternalConnection;
 import java.util.Arrays;
 import java.util.List;
 
@@ -84,7 +84,7 @@ final class StreamCases {
     }
 
     private static String refusedRequest(PeerPair pair, byte[] request) {
-        Stream stream = ((RequestSender) pair.connect()).sendRequest("/unknown", request);
+        Stream stream = InternalConnection.of(pair.connect()).sendRequest("/unknown", request);
         stream.timeout(PeerPair.TIMEOUT);
         return outcome(stream::read);
     }

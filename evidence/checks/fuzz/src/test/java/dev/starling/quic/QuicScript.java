@@ -10,7 +10,7 @@ import dev.starling.identity.HostCertificates;
 import dev.starling.identity.Identity;
 import dev.starling.identity.ProofVerifier;
 import dev.starling.identity.packet.PayloadCipher;
-import dev.starling.peer.libp2p.cache.CachingProofVerifier;
+import dev.starling.peer.libp2p.CachingProofVerifier;
 import dev.starling.quic.crypto.PacketKeys;
 import dev.starling.quic.stream.QuicStream;
 import dev.starling.quic.stream.StreamLimits;

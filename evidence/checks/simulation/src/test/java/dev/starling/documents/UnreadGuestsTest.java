@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.core.Bytes;
 import dev.starling.net.StateFolder;
 import dev.starling.peer.PeerStore;
+import dev.starling.peer.spi.InternalStore;
 import dev.starling.sim.SimulatedHost;
 import dev.starling.sim.SimulatedWorld;
 import java.time.Duration;
@@ -64,7 +65,7 @@ class UnreadGuestsTest {
             run(store -> store.protocolStore("doc").writeBlob(content));
             run(store -> {
                 host.failDisk(1, Duration.ofSeconds(1));
-                ShelfJournal journal = new ShelfJournal(store.protocolStore("doc"));
+                ShelfJournal journal = new ShelfJournal(InternalStore.of(store).protocolStore("doc"));
                 world.sleep(Duration.ofSeconds(2));
                 assertThat(journal.isEmpty()).isFalse();
                 journal.replace(Bytes.EMPTY);

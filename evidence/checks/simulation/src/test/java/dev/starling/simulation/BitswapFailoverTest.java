@@ -12,8 +12,8 @@ import dev.starling.ipfs.IpfsOptions;
 import dev.starling.ipfs.IpfsPath;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
-import dev.starling.peer.libp2p.stream.Supersedable;
 import dev.starling.peer.protocol.HostConnection;
+import dev.starling.peer.spi.InternalConnection;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
 import java.io.ByteArrayInputStream;
@@ -91,7 +91,8 @@ class BitswapFailoverTest {
         Peer client = newPeer();
         Peer provider = newPeer();
         HostConnection retired = (HostConnection) connectTwice(client, provider).get(index);
-        assertThat(download(client, provider, () -> Supersedable.close(retired)))
+        assertThat(download(
+                        client, provider, () -> InternalConnection.of(retired).retire()))
                 .isLessThan(ofSeconds(3));
     }
 

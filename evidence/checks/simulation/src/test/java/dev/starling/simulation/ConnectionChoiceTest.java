@@ -11,13 +11,12 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
-import dev.starling.peer.libp2p.stream.Supersedable;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.observe.PeerObserver;
-import dev.starling.peer.observe.PeerObservers;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.StreamUse;
-import dev.starling.peer.serving.RequestSender;
+import dev.starling.peer.spi.InternalConnection;
+import dev.starling.peer.spi.InternalPeer;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.swarm.SwarmInput;
 import java.lang.reflect.Proxy;
@@ -82,11 +81,13 @@ class ConnectionChoiceTest {
         Connection second = dial();
         Stream old = first.open(ECHO);
 
-        Supersedable.close(first);
+        InternalConnection.of(first).retire();
 
         assertEchoes(first.open(ECHO), second);
         assertEchoes(old, first);
-        assertThat(((RequestSender) first).sendRequest(ECHO, new byte[] {7}).readAll(99))
+        assertThat(InternalConnection.of(first)
+                        .sendRequest(ECHO, new byte[] {7})
+                        .readAll(99))
                 .containsExactly(7);
     }
 
@@ -96,14 +97,14 @@ class ConnectionChoiceTest {
         Pending<Stream> opening = client.supplyAsync(() -> first.open("/unknown", ECHO), Stream::reset);
         world.sleep(ofMillis(5));
 
-        Supersedable.close(first);
+        InternalConnection.of(first).retire();
 
         assertEchoes(opening.await(TIMEOUT).orElseThrow(), second);
     }
 
     @Test
     void a_superseded_connection_without_a_successor_refuses_streams() {
-        Supersedable.close(first);
+        InternalConnection.of(first).retire();
 
         assertFirstRefusesStreams();
     }
@@ -142,7 +143,7 @@ class ConnectionChoiceTest {
                 PeerObserver.class.getClassLoader(),
                 new Class<?>[] {PeerObserver.class},
                 (_, _, arguments) -> arguments != null && observed.add(arguments[0]));
-        ((PeerObservers.Source) client).observers().add(observer);
+        InternalPeer.of(client).observers().add(observer);
         Pending<Boolean> withdrawn = world.pending();
         // A responder serves as a machine that only waits.
         StreamUse<String> use = new StreamUse<>(

@@ -40,9 +40,10 @@ import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
-import dev.starling.peer.bootstrap.BootstrapStatus;
 import dev.starling.peer.bootstrap.NoticeBoard;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.spi.InternalHost;
+import dev.starling.peer.spi.InternalPeer;
 import dev.starling.reach.Ticket;
 import dev.starling.seed.Seed;
 import dev.starling.sim.Absent;
@@ -148,7 +149,7 @@ final class FleetHostTest {
         udpEnds.forEach(Runnable::run);
         // The logins stay open with unread data, and a removed machine keeps trying to resume its own through the
         // relay.
-        Baseline.close(world, Baseline.OPEN_TUNNEL, "peer.libp2p.buffer.ReceiveBuffer", "reach.RelayAssistedPunch");
+        Baseline.close(world, Baseline.OPEN_TUNNEL, "peer.libp2p.stream.ReceiveBuffer", "reach.RelayAssistedPunch");
     }
 
     private void add(String name, Machine machine) {
@@ -643,7 +644,7 @@ final class FleetHostTest {
 
     @Test
     void a_seed_that_cannot_be_reached_is_named_while_members_are_connected() {
-        BootstrapStatus status = (BootstrapStatus) ProtocolHost.of(nas.peer);
+        InternalHost status = InternalPeer.of(nas.peer).protocolHost();
         assertThat(status.unreachableBootstrapPeers()).isEmpty();
         Absent absent = world.leave(seed.peer());
         world.run(ofMinutes(1));

@@ -32,6 +32,7 @@ import dev.starling.peer.PeerOptions;
 import dev.starling.peer.Pending;
 import dev.starling.peer.ProtocolStore;
 import dev.starling.peer.Stream;
+import dev.starling.peer.journal.MemoryProtocolStore;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.DatagramJob;
 import dev.starling.peer.link.DatagramRun;
@@ -343,13 +344,13 @@ class HostWavesTest {
                         dht.stopProviding(content);
                     }
                 }),
-                "peer.MemoryProtocolStore");
+                "peer.journal.MemoryProtocolStore");
         assertReached(first, "dht-store");
     }
 
     @Test
     void a_store_in_memory_drops_its_oldest_records_as_a_state_folder_does() {
-        ProtocolStore store = ProtocolStore.inMemory();
+        ProtocolStore store = new MemoryProtocolStore();
         int capacity = (8 << 20) / ProtocolStore.RECORD_BYTES_MAX;
         IntFunction<Bytes> record = number -> Bytes.wrap(ByteBuffer.allocate(ProtocolStore.RECORD_BYTES_MAX)
                 .putInt(number)

@@ -29,6 +29,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.util.HashSet;
@@ -118,6 +119,9 @@ class IpfsSimulationTest {
     private static LinkDriver routerFor(AtomicReference<Peer> provider) {
         return (LinkDriver) Proxy.newProxyInstance(
                 LinkDriver.class.getClassLoader(), new Class<?>[] {LinkDriver.class}, (proxy, fetch, arguments) -> {
+                    if (fetch.isDefault()) {
+                        return InvocationHandler.invokeDefault(proxy, fetch, arguments);
+                    }
                     Peer peer = provider.get();
                     String addresses = peer.addresses().stream()
                             .map(address -> "\"" + address + "\"")

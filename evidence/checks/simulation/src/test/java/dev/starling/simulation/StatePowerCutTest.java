@@ -9,6 +9,7 @@ import dev.starling.core.Bytes;
 import dev.starling.net.StateFolder;
 import dev.starling.net.disk.FileSync;
 import dev.starling.peer.PeerStore;
+import dev.starling.peer.spi.InternalStore;
 import dev.starling.sim.SimulatedHost;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.testing.accounts.Accounts;
@@ -98,10 +99,11 @@ class StatePowerCutTest {
                 (world, folder) -> {
                     PeerStore store = open(folder).store();
                     world.sleep(ofMillis(500));
-                    store.peers(List.of(), 17);
+                    InternalStore.of(store).peers(List.of(), 17);
                 },
-                (world, folder) ->
-                        assertThat(open(folder).store().load().clock()).isEqualTo(17));
+                (world, folder) -> assertThat(
+                                InternalStore.of(open(folder).store()).load().clock())
+                        .isEqualTo(17));
     }
 
     @Test

@@ -39,6 +39,7 @@ import dev.starling.peer.PeerStore;
 import dev.starling.peer.Pending;
 import dev.starling.peer.ProtocolStore;
 import dev.starling.peer.journal.Journal;
+import dev.starling.peer.spi.InternalProtocolStore;
 import dev.starling.reach.Ticket;
 import dev.starling.testing.accounts.Accounts;
 import dev.starling.transfer.Listing;
@@ -150,7 +151,7 @@ final class StorageStepsTest {
             StateFolder folder = scenario.get("open", () -> StateFolder.open(node.folder(), _ -> {}));
             PeerStore store = scenario.get("store", folder::store);
             ProtocolStore notes = store.protocolStore("notes");
-            Journal journal = ((Journal.Source) notes).journal();
+            Journal journal = InternalProtocolStore.of(notes).journal();
             for (String text : List.of("old", "new")) {
                 journal.replace(Bytes.utf8(text));
                 journal.append(Bytes.utf8("after " + text));
@@ -167,7 +168,7 @@ final class StorageStepsTest {
         scenario.run(ofSeconds(2), ofMinutes(2), () -> assertThat(ends).isPositive());
         try (StateFolder folder = StateFolder.open(owner.folder(), _ -> {})) {
             ProtocolStore notes = folder.store().protocolStore("notes");
-            assertThat(((Journal.Source) notes).journal().entries())
+            assertThat(InternalProtocolStore.of(notes).journal().entries())
                     .containsExactly(Bytes.utf8("new"), Bytes.utf8("after new"));
             assertThat(notes.records()).containsExactly(Bytes.utf8("new"));
             assertThat(notes.readBlob()).isEqualTo(Bytes.utf8("new"));

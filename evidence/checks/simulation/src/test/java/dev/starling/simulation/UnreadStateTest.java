@@ -9,6 +9,7 @@ import dev.starling.net.StateFolder;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerStore;
 import dev.starling.peer.link.TextServer;
+import dev.starling.peer.spi.InternalStore;
 import dev.starling.sim.SimulatedHost;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.transfer.Mailboxes;
@@ -73,11 +74,11 @@ class UnreadStateTest {
             SimulatedHost host = world.newHost("server");
             Peer other = world.peer(options -> options.srp(false).listen("/ip4/0.0.0.0/tcp/4001"));
             run(world, host, false, peer -> peer.connect(other.addresses().getFirst(), Duration.ofSeconds(5)));
-            withStore(world, host, store -> store.peers(List.of(), 700));
+            withStore(world, host, store -> InternalStore.of(store).peers(List.of(), 700));
             run(world, host, true, peer -> {});
             withStore(world, host, store -> {
-                assertThat(store.load().clock()).isGreaterThanOrEqualTo(700);
-                assertThat(store.loadPeerBook().hex())
+                assertThat(InternalStore.of(store).load().clock()).isGreaterThanOrEqualTo(700);
+                assertThat(InternalStore.of(store).loadPeerBook().hex())
                         .contains(other.peerId().bytes().hex());
             });
             Baseline.close(world);

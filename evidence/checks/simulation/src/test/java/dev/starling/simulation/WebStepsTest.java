@@ -23,8 +23,10 @@ import dev.starling.peer.Stream;
 import dev.starling.peer.World;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.WebQuestion;
+import dev.starling.peer.spi.InternalWorld;
 import dev.starling.programs.bittorrent.TorrentMaker;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.net.URI;
@@ -74,7 +76,7 @@ final class WebStepsTest {
         finish(simulation, scenario, node -> {
             Peer peer = TcpPeers.open(simulation, node);
             World world = replace(
-                    World.class,
+                    InternalWorld.class,
                     simulation.world(),
                     "newLinkDriver",
                     _ -> client(simulation, peer, TcpPeers.address(server)));
@@ -158,7 +160,10 @@ final class WebStepsTest {
     /** Returns an object that differs from the original in one method. */
     private static <T> T replace(Class<T> type, T original, String name, Function<Object[], Object> body) {
         return type.cast(Proxy.newProxyInstance(
-                type.getClassLoader(), new Class<?>[] {type}, (_, method, arguments) -> {
+                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("stream")) {
+                        return InvocationHandler.invokeDefault(proxy, method, arguments);
+                    }
                     try {
                         return method.getName().equals(name)
                                 ? body.apply(arguments)

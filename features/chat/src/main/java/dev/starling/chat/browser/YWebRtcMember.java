@@ -10,6 +10,7 @@ import dev.starling.peer.link.TextLink;
 import dev.starling.peer.problems.Limit;
 import dev.starling.peer.problems.LimitLog;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.spi.InternalHost;
 import dev.starling.webrtc.PeerConnection;
 import dev.starling.webrtc.WebRtc;
 import dev.starling.wormhole.json.JsonValues;
@@ -62,8 +63,8 @@ public final class YWebRtcMember {
         this.room = room;
         this.rtc = rtc;
         host = ProtocolHost.of(peer);
-        signalling =
-                handler -> server.map(url -> host.openWebSocket(url, handler)).orElseGet(() -> local(room, handler));
+        signalling = handler -> server.map(url -> InternalHost.of(host).openWebSocket(url, handler))
+                .orElseGet(() -> local(room, handler));
         seal = room.password.isEmpty() ? null : new RoomSeal(room.password, room.name);
     }
 

@@ -5,6 +5,7 @@ import dev.starling.inspector.recording.Entry.Span;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.observe.PeerObservers;
+import dev.starling.peer.spi.InternalPeer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -39,15 +40,11 @@ public final class Recorder {
 
     /** Observes a peer. Without a name, it keeps the name of its identity, or else gets its label. */
     public synchronized void add(@Nullable String name, Peer peer) {
-        if (!(peer instanceof PeerObservers.Source source)) {
-            throw new IllegalArgumentException(
-                    "cannot observe a " + peer.getClass().getName() + "; pass the peer that World.peer has returned");
-        }
+        PeerObservers observers = InternalPeer.of(peer).observers();
         if (closedNs != Entry.OPEN) {
             return;
         }
         Lane lane = recording.lanes.observe(peer, name);
-        PeerObservers observers = source.observers();
         if (observers.isClosed() || peers.containsKey(observers)) {
             return;
         }

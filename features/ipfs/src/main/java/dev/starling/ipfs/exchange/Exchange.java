@@ -20,7 +20,6 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
-import dev.starling.peer.listen.PartialDisconnectListener;
 import dev.starling.peer.listen.PathChoice;
 import dev.starling.peer.problems.Subcode;
 import dev.starling.peer.protocol.HostConnection;
@@ -28,6 +27,7 @@ import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.protocol.StreamUse;
+import dev.starling.peer.spi.InternalConnection;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  * Bitswap on one host. The machines run on the host's event loop, as do all methods that are not marked otherwise. A block crosses it only
  * as a reference.
  */
-public final class Exchange implements HostProtocol, PartialDisconnectListener {
+public final class Exchange implements HostProtocol {
     private static final int DISCOVERED_GATEWAYS_MAX = 8;
     private static final Duration TIMEOUT_MAX = Duration.ofDays(365);
 
@@ -236,7 +236,8 @@ public final class Exchange implements HostProtocol, PartialDisconnectListener {
 
     @Override
     public void onPartialDisconnect(HostConnection closed) {
-        onConnectionLost(closed.remote(), closed.activityMonitor().isSilent());
+        onConnectionLost(
+                closed.remote(), InternalConnection.of(closed).activityMonitor().isSilent());
     }
 
     /** May be called from any thread. */

@@ -16,7 +16,7 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.http.HttpStatusException;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.peer.serving.HandlerInterrupts;
+import dev.starling.peer.spi.InternalHost;
 import dev.starling.peerstore.PeerBook;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -121,7 +121,7 @@ final class ProviderSearch {
     }
 
     private void ask(WebService router, Cid cid) {
-        Runnable interrupt = ((HandlerInterrupts) host).interrupter();
+        Runnable interrupt = InternalHost.of(host).interrupter();
         routerInterrupts.add(interrupt);
         try {
             if (closed) {

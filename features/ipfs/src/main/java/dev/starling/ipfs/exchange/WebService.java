@@ -5,7 +5,6 @@ import dev.starling.delegated.ProviderRecord;
 import dev.starling.encoding.Cid;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.http.HttpStatusException;
-import dev.starling.peer.http.TimedFetcher;
 import dev.starling.peer.http.UrlText;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.WebQuestion;
@@ -67,7 +66,7 @@ record WebService(LinkDriver http, String base, boolean local, Duration timeout)
     byte @Nullable [] get(String path, int bytesMax) {
         WebQuestion request = request(path, bytesMax);
         try {
-            return TimedFetcher.of(http).fetch(request, timeout);
+            return http.fetch(request, timeout);
         } catch (PeerException e) {
             ignoreNotFound(e);
             return null;
@@ -82,7 +81,7 @@ record WebService(LinkDriver http, String base, boolean local, Duration timeout)
      */
     void findProviders(Cid cid, Predicate<ProviderRecord> receiver) {
         try {
-            TimedFetcher.of(http).stream(
+            http.stream(
                     request("/routing/v1/providers/" + cid.toV1(), ROUTER_BYTES_MAX),
                     "application/x-ndjson, application/json",
                     timeout.compareTo(ROUTER_TIMEOUT_MIN) < 0 ? ROUTER_TIMEOUT_MIN : timeout,

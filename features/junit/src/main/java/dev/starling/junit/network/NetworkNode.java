@@ -11,8 +11,7 @@ import dev.starling.kad.wire.KadPeer;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.Pending;
-import dev.starling.peer.listen.ProtocolWithdrawal;
-import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.spi.InternalPeer;
 import dev.starling.reach.RelayService;
 import dev.starling.relay.CircuitLimit;
 import dev.starling.relay.RelayLimits;
@@ -128,7 +127,7 @@ final class NetworkNode {
                 options.protocol(relay);
             }
         });
-        EXTENSIONS.forEach(((ProtocolWithdrawal) ProtocolHost.of(opened))::withdraw);
+        EXTENSIONS.forEach(InternalPeer.of(opened).protocolHost()::withdraw);
         LinkModel link = world.simulator().links();
         link = link.bandwidth(UPLINK_BITS_PER_SECOND, link.queueBytes());
         world.simulator().link(world.node(opened), behaviour == Behaviour.SLOW ? link.latency(SLOW_LATENCY) : link);

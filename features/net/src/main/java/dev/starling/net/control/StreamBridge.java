@@ -3,7 +3,7 @@ package dev.starling.net.control;
 import dev.starling.net.control.ControlFrame.Message;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
-import dev.starling.peer.flow.OutgoingMessage;
+import dev.starling.peer.spi.InternalStream;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -45,7 +45,7 @@ public final class StreamBridge {
      */
     public static void run(ControlChannel channel, Stream stream, Runnable awaitFinished) {
         // Only the other process knows where its data ends. If this host closes first, the stream must be reset.
-        OutgoingMessage.of(stream).setUnfinished(true);
+        InternalStream.of(stream).outgoing().setUnfinished(true);
         StreamBridge bridge = new StreamBridge(channel, stream);
         Thread.ofVirtual().name("control stream").start(bridge::toPeer);
         Thread.ofVirtual().name("control stream probe").start(bridge::probeClient);

@@ -10,7 +10,7 @@ import dev.starling.ipfs.BlockStorage;
 import dev.starling.net.FileProblems;
 import dev.starling.net.disk.FileSync;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.disk.VirtualDisk;
+import dev.starling.peer.spi.VirtualDisk;
 import dev.starling.platform.Renames;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -16,6 +16,7 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.World;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.runner.HostLookup;
+import dev.starling.peer.spi.InternalWorld;
 import dev.starling.programs.bittorrent.Torrent;
 import dev.starling.programs.bittorrent.TorrentClient;
 import dev.starling.programs.bittorrent.TorrentSource;
@@ -209,7 +210,7 @@ public final class TorrentDownload implements AutoCloseable {
 
     private void resolvePeer(String peer) {
         String skipping = "skipping the peer x.pe=" + peer + " of the magnet link: ";
-        try (LinkDriver links = world.newLinkDriver()) {
+        try (LinkDriver links = InternalWorld.of(world).newLinkDriver()) {
             HostAndPort name = HostAndPort.parse(peer);
             List<Endpoint> found = HostLookup.start(world, links, name.host(), name.port())
                     .await(HostLookup.TIMEOUT)

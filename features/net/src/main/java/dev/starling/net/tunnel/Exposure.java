@@ -6,8 +6,8 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.Stream;
 import dev.starling.peer.StreamHandler;
 import dev.starling.peer.Subscription;
-import dev.starling.peer.listen.HiddenProtocols;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.spi.InternalHost;
 import dev.starling.resumable.ResumableStream;
 import dev.starling.resumable.ResumableStreams;
 import dev.starling.resumableprotocol.ResumeCodec;
@@ -92,9 +92,9 @@ public final class Exposure implements AutoCloseable {
             access.add(name, this);
             String protocol = Tunnels.protocol(name);
             Predicate<PeerId> audience = remote -> allows(access.principalOf(remote));
-            restrictions.add(((HiddenProtocols) host).restrict(protocol, audience, this::onRefusedNegotiation));
+            restrictions.add(InternalHost.of(host).restrict(protocol, audience, this::onRefusedNegotiation));
             restrictions.add(
-                    ((HiddenProtocols) host).restrict(ResumeCodec.openProtocol(protocol), audience, remote -> {}));
+                    InternalHost.of(host).restrict(ResumeCodec.openProtocol(protocol), audience, remote -> {}));
             handler = ResumableStreams.on(peer)
                     .handle(protocol, context.resumeTimeout(), stream -> serve(stream, target));
         } catch (RuntimeException e) {

@@ -7,11 +7,11 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
-import dev.starling.peer.flow.StreamUsage;
 import dev.starling.peer.listen.PathChoice;
 import dev.starling.peer.liveness.DirectConnections;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.spi.InternalStream;
 import dev.starling.reach.Connectivity;
 import dev.starling.resumable.ResumableStreams;
 import java.time.Duration;
@@ -362,9 +362,7 @@ public final class RemoteService {
                     .open(connection, Tunnels.protocol(name), context.resumeTimeout(), timeout);
             TunnelStreams.Key key = new TunnelStreams.Key(name, peerId(), false);
             context.streams().add(key, stream, () -> onResumed(stream));
-            if (stream instanceof StreamUsage.Source source) {
-                ownStreams.add(key, source);
-            }
+            ownStreams.add(key, InternalStream.of(stream)::usage);
             return stream;
         } catch (PeerException e) {
             throw e.code() == PeerException.Code.PROTOCOL ? AccessClient.unknownService(name) : e;

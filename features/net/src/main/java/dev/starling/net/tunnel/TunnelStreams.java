@@ -5,6 +5,7 @@ import dev.starling.peer.Stream;
 import dev.starling.peer.flow.StreamUsage;
 import dev.starling.peer.protocol.Inbox;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.spi.InternalStream;
 import dev.starling.resumable.ResumableStream;
 import dev.starling.retry.Timeouts;
 import dev.starling.util.BoundedMap;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Watches the streams of all tunnels of one peer: it adds up their traffic, and reports when they wait and resume. Thread-safe. */
@@ -25,7 +27,7 @@ final class TunnelStreams {
 
     record Key(String name, PeerId peer, boolean exposed) {}
 
-    private record Entry(Key key, StreamUsage.Source source) {}
+    private record Entry(Key key, Supplier<StreamUsage> source) {}
 
     private final ProtocolHost host;
     private final Consumer<TunnelEvent> events;
@@ -51,13 +53,11 @@ final class TunnelStreams {
         if (stream instanceof ResumableStream resumable) {
             resumable.onStateChange(state -> onStateChange(key, resumable, state, onResumed));
         }
-        if (stream instanceof StreamUsage.Source source) {
-            add(key, source);
-        }
+        add(key, InternalStream.of(stream)::usage);
     }
 
     /** Counts a connection and its traffic until it ends. */
-    void add(Key key, StreamUsage.Source source) {
+    void add(Key key, Supplier<StreamUsage> source) {
         lock.lock();
         try {
             open.add(new Entry(key, source));
@@ -104,7 +104,7 @@ final class TunnelStreams {
 
     private void sweep() {
         open.removeIf(entry -> {
-            StreamUsage usage = entry.source().usage();
+            StreamUsage usage = entry.source().get();
             if (usage.ended()) {
                 ended.merge(
                         entry.key(),
@@ -122,7 +122,7 @@ final class TunnelStreams {
             sweep();
             Map<Key, TunnelUsage> all = new LinkedHashMap<>(ended);
             for (Entry entry : open) {
-                StreamUsage usage = entry.source().usage();
+                StreamUsage usage = entry.source().get();
                 boolean waiting = entry.source() instanceof ResumableStream resumable
                         && resumable.state() == ResumableStream.State.WAITING;
                 all.merge(

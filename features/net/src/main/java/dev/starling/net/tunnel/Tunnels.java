@@ -7,9 +7,9 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.StreamHandler;
-import dev.starling.peer.listen.HiddenProtocols;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.spi.InternalHost;
 import dev.starling.reach.Ticket;
 import dev.starling.resumable.ResumableStreams;
 import dev.starling.resumableprotocol.ResumeCodec;
@@ -185,7 +185,7 @@ public final class Tunnels {
     public Tunnels hideServices(String prefix, Predicate<? super PeerId> members) {
         Objects.requireNonNull(members, "members");
         for (String start : List.of(protocol(prefix), ResumeCodec.openProtocol(protocol(prefix)))) {
-            ((HiddenProtocols) host)
+            InternalHost.of(host)
                     .hide(start, (id, caller) -> access.allows(prefix + id.substring(start.length()), caller));
         }
         access.hide(prefix, members);

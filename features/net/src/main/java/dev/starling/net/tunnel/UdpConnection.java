@@ -4,12 +4,13 @@ import dev.starling.encoding.PeerId;
 import dev.starling.peer.flow.StreamUsage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /**
  * All sessions of one caller with one UDP service. Events and usage show them as one connection, because a DNS client has a new session
  * for each query. This class is thread-safe.
  */
-final class UdpConnection implements StreamUsage.Source {
+final class UdpConnection implements Supplier<StreamUsage> {
     /** The interval between the reports of a problem that each datagram causes again. */
     private static final long REPORT_INTERVAL_NS = 10_000_000_000L;
 
@@ -59,7 +60,7 @@ final class UdpConnection implements StreamUsage.Source {
     }
 
     @Override
-    public StreamUsage usage() {
+    public StreamUsage get() {
         return new StreamUsage(sentBytes.get(), receivedBytes.get(), ended.get(), null);
     }
 }

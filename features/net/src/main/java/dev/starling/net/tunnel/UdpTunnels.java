@@ -6,7 +6,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.peer.serving.HandlerFailures;
+import dev.starling.peer.spi.InternalHost;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -177,7 +177,7 @@ final class UdpTunnels {
         try {
             step.run();
         } catch (RuntimeException e) {
-            ((HandlerFailures) host).handlerFailed("a listener or access rule of a UDP tunnel", e);
+            InternalHost.of(host).handlerFailed("a listener or access rule of a UDP tunnel", e);
         }
     }
 

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.net.control.ControlFrame.Message;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
+import dev.starling.peer.flow.OutgoingMessage;
+import dev.starling.peer.spi.InternalStream;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -51,7 +53,7 @@ class StreamBridgeTest {
     private ControlSocket listen(Path folder) {
         Stream stream = (Stream) Proxy.newProxyInstance(
                 Stream.class.getClassLoader(),
-                new Class<?>[] {Stream.class},
+                new Class<?>[] {InternalStream.class},
                 (proxy, method, arguments) -> act(method));
         return ControlSocket.listen(folder.resolve("socket"), channel -> StreamBridge.run(channel, stream, () -> {}));
     }
@@ -65,6 +67,9 @@ class StreamBridgeTest {
 
     private @Nullable Object act(Method method) {
         switch (method.getName()) {
+            case "outgoing" -> {
+                return new OutgoingMessage();
+            }
             case "read" -> {
                 ending.join();
                 throw new PeerException(PeerException.Code.CLOSED, "the stream has ended");

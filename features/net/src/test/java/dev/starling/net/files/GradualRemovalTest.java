@@ -10,6 +10,7 @@ import dev.starling.net.StateFolder;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerStore;
 import dev.starling.peer.World;
+import dev.starling.peer.spi.InternalStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Proxy;
@@ -173,7 +174,7 @@ final class GradualRemovalTest {
     /** Returns a store that runs one action before a caller's request for a commit, and another before it answers that caller. */
     private static PeerStore intercept(PeerStore store, Runnable beforeRequest, Runnable beforeAnswer) {
         return (PeerStore) Proxy.newProxyInstance(
-                PeerStore.class.getClassLoader(), new Class<?>[] {PeerStore.class}, (proxy, method, arguments) -> {
+                PeerStore.class.getClassLoader(), new Class<?>[] {InternalStore.class}, (proxy, method, arguments) -> {
                     if (!method.getName().equals("whenDurable")) {
                         return method.invoke(store, arguments);
                     }

@@ -16,6 +16,7 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.World;
 import dev.starling.peer.flow.ByteBudget;
 import dev.starling.peer.flow.HeapBudgets;
+import dev.starling.peer.spi.InternalWorld;
 import dev.starling.testing.Eventually;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -192,7 +193,7 @@ class IpfsGatewayTest {
     private byte[] fetchFilm(List<URI> routers, List<URI> gateways) throws IOException {
         Peer client = world.peer(options -> options.srp(false).listenByDefault(false));
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        Ipfs.on(client, DIRECT.http(world.newLinkDriver(), routers, gateways))
+        Ipfs.on(client, DIRECT.http(InternalWorld.of(world).newLinkDriver(), routers, gateways))
                 .copyRange(IpfsPath.of(root).resolve("film.mp4"), 0, Long.MAX_VALUE, out);
         return out.toByteArray();
     }

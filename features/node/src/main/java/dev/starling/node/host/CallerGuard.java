@@ -3,6 +3,7 @@ package dev.starling.node.host;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.spi.InternalConnection;
 import java.time.Duration;
 import java.util.List;
 
@@ -33,7 +34,7 @@ final class CallerGuard {
     /** Detects the end of an outage: the first working connection, the first one to a seed, or a jump of the clock. Call this about twice a second. */
     synchronized void observe() {
         List<HostConnection> connections = host.connections().stream()
-                .filter(one -> !one.activityMonitor().isSilent())
+                .filter(one -> !InternalConnection.of(one).activityMonitor().isSilent())
                 .toList();
         boolean hasSeed = connections.stream().anyMatch(one -> host.isBootstrapPeer(one.remote()));
         long epochMs = host.eventLoop().epochMs();

@@ -7,13 +7,13 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.World;
-import dev.starling.peer.bootstrap.BootstrapStatus;
 import dev.starling.peer.bootstrap.TicketSearch;
 import dev.starling.peer.liveness.Claim;
 import dev.starling.peer.liveness.Liveness;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.PeerSearch;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.spi.InternalHost;
 import dev.starling.reach.Ticket;
 import java.time.Duration;
 import java.time.Instant;
@@ -193,7 +193,7 @@ public final class ContactLinks implements AutoCloseable {
 
         @Override
         public void onSearchFailed(PeerException cause) {
-            problem = BootstrapStatus.problemOf(host).orElse(String.valueOf(cause.getMessage()));
+            problem = InternalHost.of(host).bootstrapProblem().orElse(String.valueOf(cause.getMessage()));
         }
     }
 }

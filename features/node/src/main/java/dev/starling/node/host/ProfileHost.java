@@ -21,9 +21,9 @@ import dev.starling.peer.Stream;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.liveness.DirectConnections;
 import dev.starling.peer.problems.LimitLog;
-import dev.starling.peer.problems.ProblemLog;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.serving.InFlight;
+import dev.starling.peer.spi.InternalPeer;
 import dev.starling.reach.Ticket;
 import dev.starling.util.BoundedMap;
 import java.time.Duration;
@@ -131,9 +131,7 @@ public final class ProfileHost implements TunnelHost {
 
     @Override
     public Optional<LimitLog> limits() {
-        return peer instanceof ProblemLog.Source log
-                ? Optional.of(log.problems().limits())
-                : Optional.empty();
+        return Optional.of(InternalPeer.of(peer).problems().limits());
     }
 
     /** Sets how long the connections of later tunnels wait for the network, unless their requests say otherwise. */

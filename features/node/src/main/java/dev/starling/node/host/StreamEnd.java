@@ -3,8 +3,8 @@ package dev.starling.node.host;
 import dev.starling.peer.Peer;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
-import dev.starling.peer.flow.StreamUsage;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.spi.InternalStream;
 import java.time.Duration;
 
 /** Waits for the end of a stream whose incoming direction has already ended. */
@@ -16,17 +16,16 @@ final class StreamEnd {
 
     /** Blocks until the outgoing direction has ended too and its data is delivered, or throws the stream's failure. */
     static void await(Peer peer, Stream stream) {
-        if (stream instanceof StreamUsage.Source source) {
-            Pending<Boolean> never = ProtocolHost.of(peer).pending();
-            for (Duration pause = POLL_MIN; !source.usage().ended(); ) {
-                never.await(pause);
-                pause = pause.compareTo(POLL_MAX) < 0 ? pause.multipliedBy(2) : pause;
-            }
-            // A read would not show a reset that has followed the other side's FIN.
-            RuntimeException failure = source.usage().failure();
-            if (failure != null) {
-                throw failure;
-            }
+        InternalStream source = InternalStream.of(stream);
+        Pending<Boolean> never = ProtocolHost.of(peer).pending();
+        for (Duration pause = POLL_MIN; !source.usage().ended(); ) {
+            never.await(pause);
+            pause = pause.compareTo(POLL_MAX) < 0 ? pause.multipliedBy(2) : pause;
+        }
+        // A read would not show a reset that has followed the other side's FIN.
+        RuntimeException failure = source.usage().failure();
+        if (failure != null) {
+            throw failure;
         }
     }
 }

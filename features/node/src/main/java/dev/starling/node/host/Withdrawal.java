@@ -6,6 +6,7 @@ import dev.starling.peer.Connection;
 import dev.starling.peer.ConnectionGate;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
+import dev.starling.peer.spi.PeerSettings;
 import dev.starling.reach.Connectivity;
 import java.util.Optional;
 import java.util.Set;
@@ -20,7 +21,7 @@ public final class Withdrawal implements ConnectionGate {
 
     /** Prepares a peer that may have to withdraw. */
     public void install(PeerOptions options) {
-        ConnectionGate before = options.gate();
+        ConnectionGate before = PeerSettings.of(options).gate();
         options.gate(
                 (remote, peer, outbound) -> before.permits(remote, peer, outbound) && permits(remote, peer, outbound));
     }

@@ -9,8 +9,10 @@ import dev.starling.identity.Hashes;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.listen.LiveOptions;
+import dev.starling.peer.listen.JoinedDhts;
+import dev.starling.peer.listen.PortMappingControl;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.spi.InternalHost;
 import dev.starling.reach.RelayClient;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -34,7 +36,7 @@ public final class HostNetwork {
 
     private final Peer peer;
     private final ProtocolHost host;
-    private final LiveOptions live;
+    private final InternalHost live;
     private final Predicate<PeerId> contacts;
     private NetworkSettings current;
 
@@ -46,7 +48,7 @@ public final class HostNetwork {
         this.contacts = contacts;
         this.peer = peer;
         host = ProtocolHost.of(peer);
-        live = (LiveOptions) host;
+        live = InternalHost.of(host);
         current = initial;
     }
 
@@ -75,7 +77,7 @@ public final class HostNetwork {
         if (lostPeer
                 || next.privateDht() != before.privateDht()
                 || before.bootstrap().isEmpty() != next.bootstrap().isEmpty()) {
-            host.findProtocol(LiveOptions.Dhts.class).ifPresent(LiveOptions.Dhts::leaveAll);
+            host.findProtocol(JoinedDhts.class).ifPresent(JoinedDhts::leaveAll);
             if (lostPeer) {
                 leaveFormerNetwork();
             }
@@ -83,7 +85,7 @@ public final class HostNetwork {
         }
         if (!next.portLease().equals(before.portLease())) {
             host.eventLoop()
-                    .execute(() -> host.findProtocol(LiveOptions.PortMapping.class)
+                    .execute(() -> host.findProtocol(PortMappingControl.class)
                             .ifPresent(mapping -> mapping.setLease(host, next.portLease())));
         }
         live.setMdns(next.mdns());

@@ -33,6 +33,7 @@ import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.runner.ByteLink;
 import dev.starling.peer.runner.MachineRunner;
 import dev.starling.peer.runner.TimedDial;
+import dev.starling.peer.spi.InternalWorld;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -188,7 +189,7 @@ public final class Servent implements AutoCloseable {
         this.listener = listener;
         degree = settings.modern && role == Role.ULTRAPEER ? Degree.MODERN : Degree.of(role);
         this.files = files;
-        links = world.newLinkDriver();
+        links = InternalWorld.of(world).newLinkDriver();
         again = links.hostLoop().timer(this::seek);
         address = links.listen(
                         settings.listen,

@@ -17,6 +17,7 @@ import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.runner.ByteLink;
 import dev.starling.peer.runner.MachineRunner;
 import dev.starling.peer.runner.TimedDial;
+import dev.starling.peer.spi.InternalWorld;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -128,7 +129,7 @@ public final class NapsterPeer implements AutoCloseable {
         this.traffic = traffic;
         this.listener = listener;
         this.tunes = List.copyOf(tunes);
-        links = world.newLinkDriver();
+        links = InternalWorld.of(world).newLinkDriver();
         transfers = new NapsterTransfers(links, self, server, files, this::send);
         port = links.listen(self.listen, link -> ByteLink.begin(link, transfers.inbound()))
                 .addresses()

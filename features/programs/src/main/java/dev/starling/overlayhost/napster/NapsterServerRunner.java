@@ -17,6 +17,7 @@ import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.runner.ByteLink;
 import dev.starling.peer.runner.MachineRunner;
+import dev.starling.peer.spi.InternalWorld;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -51,7 +52,7 @@ public final class NapsterServerRunner implements AutoCloseable {
         NapsterServer server = new NapsterServer(NapsterConfig.DEFAULT, this::addressOf);
         run = new MachineRunner<>(world, server, new OverlayInput.Tick<>(), random, this::perform);
         run.start("napster server");
-        links = world.newLinkDriver();
+        links = InternalWorld.of(world).newLinkDriver();
         address = links.listen(listen, this::taken)
                 .addresses()
                 .getFirst()

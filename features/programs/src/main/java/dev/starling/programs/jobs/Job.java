@@ -11,7 +11,7 @@ import dev.starling.identity.Hashes;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
-import dev.starling.peer.concurrent.MessageQueue;
+import dev.starling.peer.host.MessageQueue;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.programs.jobs.JobPicture.What;
 import dev.starling.work.Answer;

@@ -2,7 +2,7 @@ package dev.starling.programs.jobs;
 
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
-import dev.starling.peer.concurrent.MessageQueue;
+import dev.starling.peer.host.MessageQueue;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.nio.ByteBuffer;
 import java.util.function.Supplier;

@@ -23,6 +23,7 @@ import dev.starling.peer.runner.HostLookup;
 import dev.starling.peer.runner.ProxyBypass;
 import dev.starling.peer.runner.RunnerLimitLog;
 import dev.starling.peer.runner.TimedDial;
+import dev.starling.peer.spi.InternalWorld;
 import dev.starling.transfer.Store;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -72,8 +73,8 @@ public final class TorrentClient implements AutoCloseable {
         random = new SplittableRandom(ByteBuffer.wrap(secret).getLong());
         peerId = Bytes.concat(Bytes.utf8(PROGRAM), Bytes.of(secret, 8, PEER_ID_BYTES - PROGRAM.length()));
         from = own(listen);
-        links = world.newLinkDriver();
-        backlogs = HeapBudgets.of(links).get(HeapBudgets.Use.BACKLOGS);
+        links = InternalWorld.of(world).newLinkDriver();
+        backlogs = links.budgets().get(HeapBudgets.Use.BACKLOGS);
         try {
             DualStackListener tcp = DualStackListener.open(
                     listen, at -> links.listen(at, link -> PeerLink.accepted(link, backlogs, new InboundHandshake())));

@@ -20,6 +20,7 @@ import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.listen.DatagramServer;
 import dev.starling.peer.listen.DualStackListener;
 import dev.starling.peer.runner.ByteLink;
+import dev.starling.peer.spi.InternalWorld;
 import dev.starling.tables.RateTable;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -57,7 +58,7 @@ public final class TrackerServer implements AutoCloseable {
         this.world = world;
         byte[] secret = Hashes.sha256(world.newIdentity().peerId().bytes().toArray());
         random = new SplittableRandom(ByteBuffer.wrap(secret).getLong());
-        links = world.newLinkDriver();
+        links = InternalWorld.of(world).newLinkDriver();
         datagrams = world.newDatagramDriver();
         try {
             DualStackListener tcp = DualStackListener.open(

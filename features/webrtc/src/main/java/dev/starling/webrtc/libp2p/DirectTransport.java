@@ -15,13 +15,13 @@ import dev.starling.ice.IceConfig;
 import dev.starling.identity.Identity;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
-import dev.starling.peer.flow.ListenIp;
 import dev.starling.peer.host.Uninterrupted;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.Listening;
 import dev.starling.peer.link.Transport;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.spi.InternalHost;
 import dev.starling.sctp.SctpConfig;
 import dev.starling.sdp.SessionDescription;
 import dev.starling.secure.NoiseLimits;
@@ -185,7 +185,8 @@ final class DirectTransport implements Transport {
             return attempt;
         }
         try {
-            SocketLoop loop = sockets.shared(ListenIp.of(host)
+            SocketLoop loop = sockets.shared(InternalHost.of(host)
+                    .listenIp()
                     .towards(List.of(attempt.endpoint))
                     .orElse(attempt.endpoint.ip().v4() ? IpAddress.ANY : Sockets.ANY_V6));
             attempt.loop = loop;

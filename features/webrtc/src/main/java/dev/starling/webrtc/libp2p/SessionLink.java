@@ -24,7 +24,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A WebRTC session as a link of the libp2p host. No bytes pass through the link; they only signal a poll. */
-final class SessionLink implements SecuredLink, DatagramFrames.Source, SessionRunner.Handler {
+final class SessionLink implements SecuredLink, SessionRunner.Handler {
     private static final String MUXER = "/webrtc";
     private static final ByteBuffer POLL_SIGNAL = ByteBuffer.allocate(1).asReadOnlyBuffer();
 

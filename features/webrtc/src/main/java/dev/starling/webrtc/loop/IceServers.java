@@ -5,10 +5,9 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.ice.IceConfig;
 import dev.starling.peer.Pending;
-import dev.starling.peer.flow.ListenIp;
-import dev.starling.peer.names.NameService;
 import dev.starling.peer.names.RepeatedLookup;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.spi.InternalHost;
 import dev.starling.turn.TurnCredentials;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,7 +49,7 @@ public final class IceServers {
         turn.forEach(server -> all.add(server.address()));
         all.stream().filter(address -> address.endpoint().isEmpty()).distinct().forEach(name -> {
             Pending<Boolean> answered = host.pending();
-            RepeatedLookup running = ((NameService) host).lookUp(name, found -> {
+            RepeatedLookup running = InternalHost.of(host).lookUp(name, found -> {
                 found.stream()
                         .min(Comparator.comparing(at -> at.ip().v4() != local.v4()))
                         .ifPresent(at -> resolved.put(name, at));
@@ -88,7 +87,9 @@ public final class IceServers {
         List<Endpoint> servers = Stream.concat(stun.stream(), turn.stream().map(Turn::address))
                 .flatMap(address -> endpoint(address).stream())
                 .toList();
-        return configured.isWildcard() ? ListenIp.of(host).towards(servers).orElse(configured) : configured;
+        return configured.isWildcard()
+                ? InternalHost.of(host).listenIp().towards(servers).orElse(configured)
+                : configured;
     }
 
     private Optional<Endpoint> endpoint(Multiaddr address) {

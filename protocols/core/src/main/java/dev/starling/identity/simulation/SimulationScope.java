@@ -7,9 +7,6 @@ import org.jspecify.annotations.Nullable;
 public final class SimulationScope {
     private static final ThreadLocal<@Nullable Boolean> ACTIVE = new ThreadLocal<>();
 
-    /** Marks the event loop of a simulated peer, for code that the application calls outside the scope. */
-    public interface Simulated {}
-
     private SimulationScope() {}
 
     /** Returns whether the calling thread is running a simulation. */

@@ -13,10 +13,10 @@ public @interface StillUses {
     String OPEN_STREAM = "peer.flow.OutgoingMessage,peer.serving.InFlight";
 
     /** The accounts of data that has arrived in a stream, and that its application does not read. */
-    String UNREAD_DATA = "peer.libp2p.buffer.ReceiveBuffer,peer.flow.ByteBudget";
+    String UNREAD_DATA = "peer.libp2p.stream.ReceiveBuffer,peer.flow.ByteBudget";
 
     /** The accounts of a write that is blocked, because the other side does not read. */
-    String BLOCKED_WRITE = "peer.libp2p.buffer.InFlightWrites,peer.libp2p.resources.SendCredit";
+    String BLOCKED_WRITE = "peer.libp2p.stream.InFlightWrites,peer.libp2p.resources.SendCredit";
 
     /** The prefixes of the names of the accounts. An element may list several, separated by commas. */
     String[] accounts();

@@ -1,6 +1,6 @@
 package dev.starling.peer.faults;
 
-import dev.starling.peer.faults.StreamFaults.StreamStep;
+import dev.starling.peer.faults.SimulatedLoop.StreamStep;
 import dev.starling.swarm.ConnectionInput;
 import dev.starling.swarm.ConnectionOutput;
 import dev.starling.util.CloseCode;
@@ -14,7 +14,7 @@ public final class StreamFaultFilter {
     private static final String RESET = CloseCode.RESET.code;
     private static final String REASON = "a simulated fault has reset it";
 
-    private final StreamFaults faults;
+    private final SimulatedLoop faults;
     private final Consumer<ConnectionInput> later;
     private final Consumer<ConnectionOutput> perform;
     private final BiConsumer<String, String> abort;
@@ -28,7 +28,7 @@ public final class StreamFaultFilter {
      * @param abort ends the connection with a code and a reason
      */
     public StreamFaultFilter(
-            StreamFaults faults,
+            SimulatedLoop faults,
             Consumer<ConnectionInput> later,
             Consumer<ConnectionOutput> perform,
             BiConsumer<String, String> abort) {
@@ -72,7 +72,8 @@ public final class StreamFaultFilter {
 
     private boolean fails(StreamStep step, long stream) {
         String protocol = protocols.get(stream);
-        StreamFaults.Outcome outcome = protocol == null ? StreamFaults.Outcome.PROCEED : faults.attempt(step, protocol);
+        SimulatedLoop.Outcome outcome =
+                protocol == null ? SimulatedLoop.Outcome.PROCEED : faults.attempt(step, protocol);
         switch (outcome) {
             case PROCEED -> {}
             case FAIL -> {
@@ -82,6 +83,6 @@ public final class StreamFaultFilter {
             }
             case FAIL_WITH_CONNECTION -> abort.accept(RESET, REASON);
         }
-        return outcome != StreamFaults.Outcome.PROCEED;
+        return outcome != SimulatedLoop.Outcome.PROCEED;
     }
 }

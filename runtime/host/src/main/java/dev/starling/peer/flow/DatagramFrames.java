@@ -7,7 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The unreliable frames of one connection, such as QUIC's DATAGRAM frames (RFC 9221). Each begins with the id of the flow that receives it.
@@ -16,12 +15,6 @@ import org.jspecify.annotations.Nullable;
 public abstract class DatagramFrames {
     /** The size of the frames that a transport must be able to carry. */
     public static final int BYTES_MAX = FlowCodec.FRAME_BYTES_MAX;
-
-    /** A link that has unreliable frames. */
-    public interface Source {
-        /** May be called from any thread. */
-        DatagramFrames datagramFrames();
-    }
 
     /** The receiver of the frames with one flow id. */
     public interface Receiver {
@@ -37,20 +30,13 @@ public abstract class DatagramFrames {
     private int turn;
     private Consumer<String> counters = name -> {};
 
-    /** Returns the frames of a link, or null unless both sides support them. May be called from any thread. */
-    public static @Nullable DatagramFrames of(Object link) {
-        return link instanceof Source source && source.datagramFrames().isNegotiated() ? source.datagramFrames() : null;
-    }
-
-    /** Makes a link count the frames that reach no flow, which a remote peer can send even if this side may not. */
-    public static void countDrops(Object link, Consumer<String> counters) {
-        if (link instanceof Source source) {
-            source.datagramFrames().counters = counters;
-        }
+    /** Counts the frames that reach no flow, which a remote peer can send even if this side may not. */
+    public final void countDrops(Consumer<String> counters) {
+        this.counters = counters;
     }
 
     /** Returns whether the remote peer accepts frames of {@link #BYTES_MAX}. May be called from any thread. */
-    protected boolean isNegotiated() {
+    public boolean isNegotiated() {
         return true;
     }
 

@@ -1,5 +1,7 @@
 package dev.starling.peer.flow;
 
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.spi.InternalHost;
 import java.util.EnumMap;
 import java.util.Map;
 
@@ -43,11 +45,6 @@ public final class HeapBudgets {
         }
     }
 
-    /** Implemented by the link drivers and protocol hosts that have budgets. */
-    public interface Source {
-        HeapBudgets budgets();
-    }
-
     private final long heapBytes;
     private final Map<Use, ByteBudget> budgets = new EnumMap<>(Use.class);
 
@@ -55,9 +52,9 @@ public final class HeapBudgets {
         this.heapBytes = heapBytes;
     }
 
-    /** Returns the budgets of a link driver or a protocol host, or new ones for the fixed heap size if it is not a {@link Source}. */
-    public static HeapBudgets of(Object owner) {
-        return owner instanceof Source source ? source.budgets() : new HeapBudgets(SIMULATED_HEAP_BYTES);
+    /** Returns the budgets of a host. */
+    public static HeapBudgets of(ProtocolHost host) {
+        return InternalHost.of(host).budgets();
     }
 
     public long heapBytes() {

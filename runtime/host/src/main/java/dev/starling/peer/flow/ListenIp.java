@@ -12,11 +12,6 @@ import java.util.function.BiPredicate;
 public final class ListenIp {
     public static final ListenIp NONE = new ListenIp(List.of(), (own, to) -> false);
 
-    /** Implemented by the link drivers and protocol hosts that know the address. */
-    public interface Source {
-        ListenIp listenIp();
-    }
-
     private final Optional<IpAddress> address;
     private final BiPredicate<IpAddress, Endpoint> canReach;
 
@@ -31,11 +26,6 @@ public final class ListenIp {
                 .distinct()
                 .toList();
         address = all.size() == 1 ? all.getFirst() : Optional.empty();
-    }
-
-    /** Returns the address of a link driver or a protocol host. */
-    public static ListenIp of(Object owner) {
-        return owner instanceof Source source ? source.listenIp() : NONE;
     }
 
     public Optional<IpAddress> address() {

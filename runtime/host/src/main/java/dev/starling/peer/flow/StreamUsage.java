@@ -14,10 +14,4 @@ public record StreamUsage(
         long writtenBytes,
         long readBytes,
         boolean ended,
-        @Nullable RuntimeException failure) {
-    /** Implemented by the host's streams. */
-    public interface Source {
-        /** May be called from any thread. */
-        StreamUsage usage();
-    }
-}
+        @Nullable RuntimeException failure) {}

@@ -28,7 +28,7 @@ final class AsyncOperations {
 
     /** @param inFlight the peer's work, or null if the peer has closed */
     <T> Pending<T> start(Supplier<? extends T> body, Consumer<? super T> discard, @Nullable InFlight inFlight) {
-        Pending<T> result = new Pending<>(driver.waitPoint());
+        Pending<T> result = new DefaultPending<>(driver.waitPoint());
         PeerException refusal = register(result);
         if (refusal != null) {
             result.fail(refusal);

@@ -13,11 +13,9 @@ import dev.starling.peer.Message;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerGroup;
-import dev.starling.peer.PeerOptions;
 import dev.starling.peer.PeerStatus;
 import dev.starling.peer.PeerStore;
 import dev.starling.peer.Pending;
-import dev.starling.peer.Publication;
 import dev.starling.peer.Stream;
 import dev.starling.peer.StreamHandler;
 import dev.starling.peer.Subscription;
@@ -26,13 +24,14 @@ import dev.starling.peer.libp2p.Libp2pHost;
 import dev.starling.peer.listen.StartupHook;
 import dev.starling.peer.names.RepeatedLookup;
 import dev.starling.peer.observe.PeerObservers;
-import dev.starling.peer.observe.driver.ObservedDriver;
 import dev.starling.peer.problems.ProblemLog;
-import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.serving.Drain;
 import dev.starling.peer.serving.DrainableHandler;
 import dev.starling.peer.serving.InFlight;
 import dev.starling.peer.serving.Linger;
+import dev.starling.peer.spi.InternalHost;
+import dev.starling.peer.spi.InternalPeer;
+import dev.starling.peer.spi.PeerSettings;
 import dev.starling.peer.srp.SrpHost;
 import dev.starling.srp.ClusterKeys;
 import java.time.Duration;
@@ -52,18 +51,12 @@ import org.jspecify.annotations.Nullable;
  * The implementation of {@link Peer}. It combines an identity with the SRP and libp2p stacks, and reaches its world
  * only through a {@link WorldDriver}.
  */
-final class DefaultPeer
-        implements Peer,
-                ProtocolHost.Composable,
-                PeerObservers.Source,
-                InFlight.Source,
-                Linger.Source,
-                ProblemLog.Source {
+final class DefaultPeer implements InternalPeer {
     private static final int LABEL_DIGITS = 8;
     private static final Duration CONNECT_WAIT = Duration.ofSeconds(30);
 
     private final Identity identity;
-    private final PeerOptions options;
+    private final PeerSettings options;
     private final ObservedDriver driver;
     private final Bytes id;
     private final ProblemLog problems;
@@ -83,7 +76,7 @@ final class DefaultPeer
     private volatile @Nullable Libp2pHost streamHost;
     private volatile @Nullable String closedBecause;
 
-    DefaultPeer(Identity identity, PeerOptions options, WorldDriver driver) {
+    DefaultPeer(Identity identity, PeerSettings options, WorldDriver driver) {
         this.identity = identity;
         this.options = options;
         this.driver = ObservedDriver.of(driver);
@@ -175,7 +168,7 @@ final class DefaultPeer
         if (present != null) {
             return present.ready();
         }
-        Pending<Reachability> never = new Pending<>(driver.waitPoint());
+        Pending<Reachability> never = new DefaultPending<>(driver.waitPoint());
         never.fail(withoutSrp());
         return never;
     }
@@ -194,11 +187,6 @@ final class DefaultPeer
     public Subscription onGroupMessage(Consumer<Message> handler) {
         Objects.requireNonNull(handler, "handler");
         return srp().onPacket(handler);
-    }
-
-    @Override
-    public Publication publish(Publish request) {
-        return srp().publish(request);
     }
 
     /**
@@ -338,7 +326,7 @@ final class DefaultPeer
     }
 
     @Override
-    public ProtocolHost protocolHost() {
+    public InternalHost protocolHost() {
         return startedHost().protocolHost();
     }
 

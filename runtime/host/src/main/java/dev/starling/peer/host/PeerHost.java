@@ -3,7 +3,7 @@ package dev.starling.peer.host;
 import dev.starling.identity.Identity;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.PeerOptions;
+import dev.starling.peer.spi.PeerSettings;
 import dev.starling.peer.srp.SrpHost;
 import java.util.function.Consumer;
 
@@ -23,7 +23,7 @@ public final class PeerHost {
      * @throws PeerException with {@code UNSUPPORTED} if the options have an SRP bootstrap peer but disable SRP, or
      *     if BouncyCastle is too old
      */
-    public PeerHost(Identity identity, PeerOptions options, WorldDriver driver) {
+    public PeerHost(Identity identity, PeerSettings options, WorldDriver driver) {
         BouncyCastleCheck.run();
         if (!options.isSrpEnabled() && !options.bootstrapEndpoints().isEmpty()) {
             throw new PeerException(

@@ -9,7 +9,7 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.RelayLimit;
 import dev.starling.peer.Stream;
 import dev.starling.peer.Traced;
-import dev.starling.peer.flow.OutgoingMessage;
+import dev.starling.peer.spi.InternalStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -63,7 +63,7 @@ final class TracedConnection implements Connection {
         if (!stream.protocol().equals(TracedProtocol.ID)) {
             return new TracedStream(stream, this, stream.protocol(), span);
         }
-        OutgoingMessage.of(stream).setProtocol(protocols[0]);
+        InternalStream.of(stream).outgoing().setProtocol(protocols[0]);
         stream.write(TracedProtocol.encodeHeader(span.context(), protocols[0]));
         return new TracedStream(stream, this, protocols[0], span);
     }

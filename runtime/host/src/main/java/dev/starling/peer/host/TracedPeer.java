@@ -16,18 +16,17 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerGroup;
 import dev.starling.peer.PeerStatus;
 import dev.starling.peer.Pending;
-import dev.starling.peer.Publication;
 import dev.starling.peer.Stream;
 import dev.starling.peer.StreamHandler;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.Traced;
 import dev.starling.peer.observe.PeerObservers;
 import dev.starling.peer.problems.ProblemLog;
-import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.serving.DrainableHandler;
 import dev.starling.peer.serving.InFlight;
 import dev.starling.peer.serving.Linger;
-import dev.starling.peer.spans.OpenSpans;
+import dev.starling.peer.spi.InternalHost;
+import dev.starling.peer.spi.InternalPeer;
 import dev.starling.srp.ClusterKeys;
 import java.time.Duration;
 import java.util.List;
@@ -44,13 +43,7 @@ import org.jspecify.annotations.Nullable;
  * A decorator that records a peer's dials and streams as spans. All stream tracing is in this layer, so a peer without
  * tracing pays nothing for it.
  */
-final class TracedPeer
-        implements Peer,
-                ProtocolHost.Composable,
-                PeerObservers.Source,
-                InFlight.Source,
-                Linger.Source,
-                ProblemLog.Source {
+final class TracedPeer implements InternalPeer {
     private final DefaultPeer peer;
     private final Tracing tracing;
     private final Map<String, StreamHandler> handlers = new ConcurrentHashMap<>();
@@ -71,7 +64,7 @@ final class TracedPeer
     }
 
     @Override
-    public ProtocolHost protocolHost() {
+    public InternalHost protocolHost() {
         return peer.protocolHost();
     }
 
@@ -175,8 +168,8 @@ final class TracedPeer
                     .attribute("security", connection.security())
                     .attribute("muxer", connection.muxer())
                     .end();
-        } else if (tracing instanceof OpenSpans open) {
-            open.remove(span);
+        } else {
+            tracing.spanEnded(span);
         }
         return traced(connection);
     }
@@ -257,11 +250,6 @@ final class TracedPeer
     public Subscription onGroupMessage(Consumer<Message> handler) {
         Objects.requireNonNull(handler, "handler");
         return peer.onGroupMessage(handler);
-    }
-
-    @Override
-    public Publication publish(Publish request) {
-        return peer.publish(request);
     }
 
     @Override

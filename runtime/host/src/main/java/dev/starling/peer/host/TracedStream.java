@@ -5,6 +5,8 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.Traced;
 import dev.starling.peer.flow.OutgoingMessage;
+import dev.starling.peer.flow.StreamUsage;
+import dev.starling.peer.spi.InternalStream;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -15,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * A stream decorator that reports the application's protocol id, even if the stream is wrapped, and ends a span when it
  * is closed.
  */
-final class TracedStream implements Stream, OutgoingMessage.Source {
+final class TracedStream implements InternalStream {
     private final Stream stream;
     private final Connection connection;
     private final String protocol;
@@ -122,6 +124,11 @@ final class TracedStream implements Stream, OutgoingMessage.Source {
 
     @Override
     public OutgoingMessage outgoing() {
-        return OutgoingMessage.of(stream);
+        return InternalStream.of(stream).outgoing();
+    }
+
+    @Override
+    public StreamUsage usage() {
+        return InternalStream.of(stream).usage();
     }
 }

@@ -1,17 +1,16 @@
 package dev.starling.peer.http;
 
 import dev.starling.peer.PeerException;
-import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.WebQuestion;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 
-/** Performs HTTP requests within the caller's timeout. The real world's socket driver implements it. */
+/** Performs HTTP requests within the caller's timeout. */
 public interface TimedFetcher {
     /**
-     * Performs a request like {@link LinkDriver#fetch}.
+     * Performs a request like {@link dev.starling.peer.link.LinkDriver#fetch(WebQuestion)}.
      *
      * @param timeout the time for which the server may be silent
      */
@@ -34,10 +33,5 @@ public interface TimedFetcher {
     /** Reads the body of a response. */
     interface BodyReader {
         void read(InputStream body) throws IOException;
-    }
-
-    /** Returns the driver itself, or, if it has no timeouts, an adapter that ignores them. */
-    static TimedFetcher of(LinkDriver driver) {
-        return driver instanceof TimedFetcher fetcher ? fetcher : (request, timeout) -> driver.fetch(request);
     }
 }

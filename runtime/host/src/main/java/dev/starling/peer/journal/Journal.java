@@ -13,11 +13,6 @@ public interface Journal {
     /** The bytes that a store may need for each entry, in addition to its content. */
     int ENTRY_OVERHEAD_BYTES = 12;
 
-    /** Implemented by a {@code ProtocolStore} that offers a journal without size limits. */
-    interface Source {
-        Journal journal();
-    }
-
     /** The receiver of a journal's content. */
     @FunctionalInterface
     interface Reader {
@@ -49,29 +44,20 @@ public interface Journal {
      *
      * @return false if the entry was not accepted; the caller must then {@link #replace} the content
      */
-    boolean append(Bytes entry);
-
-    /**
-     * Atomically replaces all entries by one, or by none if it is empty.
-     *
-     * @return false if the entry is too large for this journal, which is then unchanged
-     */
-    boolean replace(Bytes entry);
-
-    /** Like {@link #append}, for several entries. If the journal {@link #takesGroups}, a crash leaves all or none of them. */
-    default boolean appendGroup(List<Bytes> entries) {
-        return entries.stream().allMatch(this::append);
+    default boolean append(Bytes entry) {
+        return appendGroup(List.of(entry));
     }
 
-    /** Returns whether this journal writes several entries atomically, and without a limit. */
-    default boolean takesGroups() {
-        return false;
+    /** Atomically replaces all entries by one, or by none if it is empty. */
+    default void replace(Bytes entry) {
+        replaceByGroup(entry.isEmpty() ? List.of() : List.of(entry));
     }
 
-    /** Like {@link #replace}, for a journal that {@link #takesGroups}. */
-    default void replaceByGroup(List<Bytes> entries) {
-        throw new UnsupportedOperationException("this journal takes no groups");
-    }
+    /** Like {@link #append}, for several entries. A crash leaves all or none of them. */
+    boolean appendGroup(List<Bytes> entries);
+
+    /** Like {@link #replace}, for several entries. */
+    void replaceByGroup(List<Bytes> entries);
 
     /** Returns the size of the entries that wait in memory for the disk, or 0 if that is unknown. It may be called on any thread. */
     default long queuedBytes() {

@@ -5,6 +5,7 @@ import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
+import dev.starling.peer.host.DefaultPending;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.problems.Subcode;
 import dev.starling.peerstore.PeerBook;
@@ -55,7 +56,7 @@ final class BlockingConnect implements ConnectRequests.Callback {
         this.peer = peer;
         this.to = to;
         this.forceNew = forceNew;
-        result = new Pending<>(host.waitPoint());
+        result = new DefaultPending<>(host.waitPoint());
     }
 
     @Override

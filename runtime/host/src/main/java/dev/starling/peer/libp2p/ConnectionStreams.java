@@ -1,11 +1,10 @@
 package dev.starling.peer.libp2p;
 
 import dev.starling.peer.Pending;
+import dev.starling.peer.faults.SimulatedLoop;
 import dev.starling.peer.faults.StreamFaultFilter;
-import dev.starling.peer.faults.StreamFaults;
 import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.libp2p.PendingStreamOpens.OpenRequest;
-import dev.starling.peer.libp2p.buffer.LazyQueue;
 import dev.starling.peer.libp2p.resources.ConnectionResources;
 import dev.starling.peer.libp2p.resources.HostLimits;
 import dev.starling.peer.libp2p.resources.StreamMemory;
@@ -64,7 +63,7 @@ final class ConnectionStreams {
                 host::reached);
         usage = new UsageReporter(connection.loop(), useChanged);
         idleSinceNs = connection.loop().nowNs();
-        faults = connection.loop() instanceof StreamFaults simulated && simulated.isActive()
+        faults = connection.loop() instanceof SimulatedLoop simulated && simulated.isActive()
                 ? new StreamFaultFilter(simulated, later, connection::out, connection::abort)
                 : null;
     }

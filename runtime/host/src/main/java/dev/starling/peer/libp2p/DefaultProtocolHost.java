@@ -11,17 +11,15 @@ import dev.starling.peer.ConnectionEvent;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerStore;
 import dev.starling.peer.Pending;
-import dev.starling.peer.ProtocolStore;
 import dev.starling.peer.StreamHandler;
 import dev.starling.peer.Subscription;
-import dev.starling.peer.bootstrap.BootstrapStatus;
 import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.flow.ListenIp;
+import dev.starling.peer.host.DefaultPending;
 import dev.starling.peer.host.Mailbox;
 import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.host.WorldDriver;
 import dev.starling.peer.libp2p.stream.ApplicationStream;
-import dev.starling.peer.libp2p.stream.CarrierHost;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkAcceptor;
@@ -29,28 +27,20 @@ import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Listening;
 import dev.starling.peer.link.Resolving;
 import dev.starling.peer.link.TextLink;
-import dev.starling.peer.listen.HiddenProtocols;
-import dev.starling.peer.listen.LiveOptions;
-import dev.starling.peer.listen.ProtocolWithdrawal;
-import dev.starling.peer.names.NameService;
 import dev.starling.peer.names.RepeatedLookup;
 import dev.starling.peer.names.TxtRecords;
-import dev.starling.peer.names.TxtResolver;
 import dev.starling.peer.observe.PeerObservers;
 import dev.starling.peer.problems.ProblemLog;
 import dev.starling.peer.protocol.DatagramDoor;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.Inbox;
-import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.TextStreams;
-import dev.starling.peer.proxy.ProxyDialer;
 import dev.starling.peer.serving.Alarms;
-import dev.starling.peer.serving.HandlerFailures;
-import dev.starling.peer.serving.HandlerInterrupts;
 import dev.starling.peer.serving.InFlight;
 import dev.starling.peer.serving.Linger;
-import dev.starling.peer.serving.WriteBarrier;
+import dev.starling.peer.spi.InternalHost;
+import dev.starling.peer.spi.InternalProtocolStore;
 import dev.starling.peerstore.PeerBook;
 import java.net.URI;
 import java.time.Duration;
@@ -61,7 +51,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
-/** The implementation of {@link ProtocolHost}, which exposes a host to its protocols. */
+/** The implementation of {@link InternalHost}, which exposes a host to its protocols. */
 record DefaultProtocolHost(
         Libp2pHost host,
         Identity identity,
@@ -70,25 +60,7 @@ record DefaultProtocolHost(
         WorldDriver driver,
         SwarmDriver swarm,
         Alarms alarms)
-        implements ProtocolHost,
-                Alarms.Source,
-                ProxyDialer,
-                BootstrapStatus,
-                CarrierHost,
-                NameService,
-                TxtResolver,
-                HandlerFailures,
-                HandlerInterrupts,
-                HeapBudgets.Source,
-                HiddenProtocols,
-                InFlight.Source,
-                Linger.Source,
-                ListenIp.Source,
-                LiveOptions,
-                PeerObservers.Source,
-                ProblemLog.Source,
-                WriteBarrier,
-                ProtocolWithdrawal {
+        implements InternalHost {
     @Override
     public ListenIp listenIp() {
         return links.listenIp();
@@ -116,22 +88,13 @@ record DefaultProtocolHost(
     }
 
     @Override
-    public void afterEarlierWrites(HostConnection connection, Pending<Boolean> passed) {
-        if (connection instanceof HostedConnection hosted) {
-            hosted.loop().execute(() -> hosted.gracefulClose().afterEarlierWrites(passed));
-        } else {
-            passed.complete(true);
-        }
-    }
-
-    @Override
     public Linger linger() {
         return host.options().linger();
     }
 
     @Override
-    public Optional<InFlight> inFlight() {
-        return Optional.of(host.inFlight());
+    public InFlight inFlight() {
+        return host.inFlight();
     }
 
     @Override
@@ -463,14 +426,9 @@ record DefaultProtocolHost(
     }
 
     @Override
-    public boolean hasProxyFor(String host, int port) {
-        return ProxyDialer.of(links).hasProxyFor(host, port);
-    }
-
-    @Override
     public Optional<Dialing> dialThroughProxy(
             String host, int port, Predicate<IpAddress> allowed, LinkAcceptor connected, Dialing.Failure failure) {
-        return ProxyDialer.of(links).dialThroughProxy(host, port, allowed, connected, failure);
+        return links.dialThroughProxy(host, port, allowed, connected, failure);
     }
 
     @Override
@@ -514,7 +472,7 @@ record DefaultProtocolHost(
     }
 
     @Override
-    public ProtocolStore protocolStore(String name) {
+    public InternalProtocolStore protocolStore(String name) {
         return host.protocolStore(name);
     }
 
@@ -530,7 +488,7 @@ record DefaultProtocolHost(
 
     @Override
     public <T> Pending<T> pending() {
-        return new Pending<>(driver.waitPoint());
+        return new DefaultPending<>(driver.waitPoint());
     }
 
     @Override

@@ -101,7 +101,7 @@ final class GracefulClose {
         return takenBytes;
     }
 
-    /** Implements {@link dev.starling.peer.serving.WriteBarrier}, for the confirmations that precede a close. */
+    /** Implements {@link dev.starling.peer.spi.InternalConnection#afterEarlierWrites}, for the confirmations that precede a close. */
     void afterEarlierWrites(Pending<Boolean> passed) {
         pollDelivery(machine.takenBytes() + machine.waitingBytes(), passed);
     }

@@ -4,7 +4,7 @@ import dev.starling.peer.DrainReport.CutOff;
 import dev.starling.peer.Pending;
 import dev.starling.peer.host.Uninterrupted;
 import dev.starling.peer.host.WaitPoint;
-import dev.starling.peer.libp2p.stream.CarrierHost;
+import dev.starling.peer.libp2p.stream.StreamOwner;
 import dev.starling.peer.serving.InFlight;
 import java.time.Duration;
 import java.util.List;
@@ -57,9 +57,9 @@ final class GracefulShutdown {
     /** Performs the shutdown. Returns when all connections have closed or make no more progress. */
     void run(ProtocolRegistry protocols) {
         List<Pending<Boolean>> cleanups = protocols.leave();
-        Optional<CarrierHost.StreamOwner> owner = protocols.joined(CarrierHost.StreamOwner.class);
+        Optional<StreamOwner> owner = protocols.joined(StreamOwner.class);
         connections.all().forEach(HostedConnection::interruptReaders);
-        owner.ifPresent(CarrierHost.StreamOwner::interruptReaders);
+        owner.ifPresent(StreamOwner::interruptReaders);
         Uninterrupted.get(() -> handlers.awaitNone(HANDLER_GRACE));
         owner.ifPresent(this::drain);
         connections.all().forEach(HostedConnection::end);
@@ -99,7 +99,7 @@ final class GracefulShutdown {
     }
 
     /** Streams that outlive connections end first, because they need a connection to tell the other side. */
-    private void drain(CarrierHost.StreamOwner owner) {
+    private void drain(StreamOwner owner) {
         owner.endStreams(changed::signal);
         awaitDelivery(owner::isEmpty, owner::isDelivering, owner::undeliveredBytes);
         owner.abandonStreams();

@@ -4,7 +4,6 @@ import dev.starling.encoding.PeerId;
 import dev.starling.identity.HostCertificates;
 import dev.starling.identity.Identity;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.libp2p.cache.CachingProofVerifier;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.secure.NoiseLimits;
 import dev.starling.secure.NoiseMachine;

@@ -1,10 +1,10 @@
 package dev.starling.peer.libp2p;
 
 import dev.starling.identity.Identity;
-import dev.starling.peer.PeerOptions;
 import dev.starling.peer.problems.ProblemLog;
 import dev.starling.peer.protocol.DatagramDoor;
 import dev.starling.peer.serving.Linger;
+import dev.starling.peer.spi.PeerSettings;
 import java.util.List;
 
 /**
@@ -18,13 +18,13 @@ import java.util.List;
  */
 public record HostOptions(
         Identity identity,
-        PeerOptions peerOptions,
+        PeerSettings peerOptions,
         String agent,
         List<DatagramDoor> mappableSockets,
         ProblemLog problems,
         Linger linger) {
     /** Creates the parameters for a peer that runs only libp2p. */
-    public HostOptions(Identity identity, PeerOptions peerOptions, String agent) {
+    public HostOptions(Identity identity, PeerSettings peerOptions, String agent) {
         this(identity, peerOptions, agent, List.of(), ProblemLog.silent(), Linger.detached());
     }
 }

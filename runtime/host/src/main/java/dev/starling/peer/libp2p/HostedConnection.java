@@ -12,26 +12,22 @@ import dev.starling.peer.RelayLimit;
 import dev.starling.peer.Stream;
 import dev.starling.peer.flow.DatagramFrames;
 import dev.starling.peer.libp2p.PendingStreamOpens.OpenRequest;
-import dev.starling.peer.libp2p.buffer.AdmissionQueue;
-import dev.starling.peer.libp2p.buffer.LazyQueue;
 import dev.starling.peer.libp2p.identify.IdentifyPushState;
 import dev.starling.peer.libp2p.identify.RemoteIdentifyState;
 import dev.starling.peer.libp2p.resources.ConnectionResources;
 import dev.starling.peer.libp2p.stream.ConnectionProgress;
-import dev.starling.peer.libp2p.stream.LinkedConnection;
-import dev.starling.peer.libp2p.stream.Supersedable;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
 import dev.starling.peer.link.SecuredLink;
+import dev.starling.peer.protocol.CircuitLink;
 import dev.starling.peer.protocol.CircuitQuota;
 import dev.starling.peer.protocol.OpenedStream;
-import dev.starling.peer.protocol.StreamLink;
 import dev.starling.peer.protocol.StreamUse;
 import dev.starling.peer.protocol.Traffic;
-import dev.starling.peer.serving.RequestSender;
 import dev.starling.peer.serving.StarlingPeers;
+import dev.starling.peer.spi.InternalConnection;
 import dev.starling.resources.ConnectionScope;
 import dev.starling.resources.Refusal;
 import dev.starling.secure.Secured;
@@ -43,9 +39,11 @@ import dev.starling.swarm.ConnectionStack;
 import dev.starling.util.CloseCode;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  * methods of {@link Connection} may be called from any thread. It reports its lifecycle to the host through
  * {@link ConnectionLifecycleListener}, on the link's event loop.
  */
-final class HostedConnection implements LinkedConnection, LinkHandler, RequestSender, Supersedable {
+final class HostedConnection implements InternalConnection, LinkHandler {
     private final Libp2pHost host;
     private final long number;
     private final Link link;
@@ -100,7 +98,10 @@ final class HostedConnection implements LinkedConnection, LinkHandler, RequestSe
         outbound = setup.dialer();
         relayed = link.remoteAddress().has(MultiaddrProtocol.P2P_CIRCUIT);
         writer = new LinkWriter(link);
-        DatagramFrames.countDrops(link, host::count);
+        DatagramFrames frames = framesOf(link);
+        if (frames != null) {
+            frames.countDrops(host::count);
+        }
         ConnectionSetup own = host.protocols().restrict(setup, this::remote);
         streams = new ConnectionStreams(this, later::add, () -> lifecycle.usageChanged(this));
         machine = link instanceof SecuredLink secure
@@ -112,7 +113,7 @@ final class HostedConnection implements LinkedConnection, LinkHandler, RequestSe
         deadlineTimer = new DeadlineTimer(link.loop(), machine::deadlineNs, () -> feed(new ConnectionInput.Tick()));
         remoteIdentify = new RemoteIdentifyState(host.waitPoint());
         pushState = new IdentifyPushState(host.selfVersion());
-        quota = link instanceof StreamLink<?> carried ? carried.quota() : null;
+        quota = link instanceof CircuitLink circuit ? circuit.quota() : null;
         // Suspend reading until the upgrade begins.
         link.reading(false);
     }
@@ -122,9 +123,28 @@ final class HostedConnection implements LinkedConnection, LinkHandler, RequestSe
         return link.loop();
     }
 
-    @Override
-    public Link link() {
+    Link link() {
         return link;
+    }
+
+    @Override
+    public SortedMap<String, Long> counters() {
+        return link instanceof SecuredLink secured ? secured.counters() : Collections.emptySortedMap();
+    }
+
+    @Override
+    public @Nullable DatagramFrames datagramFrames() {
+        DatagramFrames frames = framesOf(link);
+        return frames != null && frames.isNegotiated() ? frames : null;
+    }
+
+    private static @Nullable DatagramFrames framesOf(Link link) {
+        return link instanceof SecuredLink secured ? secured.datagramFrames() : null;
+    }
+
+    @Override
+    public void afterEarlierWrites(Pending<Boolean> passed) {
+        loop().execute(() -> gracefulClose.afterEarlierWrites(passed));
     }
 
     @Override

@@ -7,14 +7,14 @@ import dev.starling.peer.flow.OutgoingMessage;
 import dev.starling.peer.flow.ReceiveWindow;
 import dev.starling.peer.flow.StreamUsage;
 import dev.starling.peer.host.WaitPoint;
-import dev.starling.peer.libp2p.buffer.InFlightWrites;
-import dev.starling.peer.libp2p.buffer.ReceiveBuffer;
-import dev.starling.peer.libp2p.buffer.SendBuffer;
 import dev.starling.peer.libp2p.resources.ConnectionResources;
 import dev.starling.peer.libp2p.resources.SendCredit;
 import dev.starling.peer.libp2p.resources.StreamMemory;
 import dev.starling.peer.libp2p.resources.UnreadData;
 import dev.starling.peer.libp2p.stream.ApplicationStream;
+import dev.starling.peer.libp2p.stream.InFlightWrites;
+import dev.starling.peer.libp2p.stream.ReceiveBuffer;
+import dev.starling.peer.libp2p.stream.SendBuffer;
 import dev.starling.swarm.ConnectionInput;
 import dev.starling.util.CloseCode;
 import java.nio.ByteBuffer;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * connection's event loop. The receive buffer is bounded by the window that the multiplexer has granted, and the send
  * buffer by the credit that it has given. The methods below are grouped by the thread that runs them.
  */
-final class HostedStream implements ApplicationStream, StreamListener, OutgoingMessage.Source {
+final class HostedStream implements ApplicationStream, StreamListener {
     private static final Duration FOREVER = Duration.ofDays(3650);
     private static final int READ_MAX = 64 << 10;
     /** A blocked reader is woken when this many bytes have arrived, or at the end of the link's current batch. */

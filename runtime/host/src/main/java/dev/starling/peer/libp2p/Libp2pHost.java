@@ -11,38 +11,35 @@ import dev.starling.peer.ConnectionEvent;
 import dev.starling.peer.PathDelay;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerStore;
-import dev.starling.peer.Pending;
-import dev.starling.peer.ProtocolStore;
 import dev.starling.peer.StreamHandler;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.flow.HeapBudgets;
+import dev.starling.peer.host.DefaultPending;
+import dev.starling.peer.host.ObservedDriver;
 import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.host.WorldDriver;
-import dev.starling.peer.libp2p.cache.CachingProofVerifier;
-import dev.starling.peer.libp2p.cache.PeerRecordCache;
-import dev.starling.peer.libp2p.cache.SecurityProtocolCache;
+import dev.starling.peer.journal.MemoryProtocolStore;
 import dev.starling.peer.libp2p.delay.DelayedLinkDriver;
 import dev.starling.peer.libp2p.identify.LocalIdentifyInfo;
+import dev.starling.peer.libp2p.identify.PeerRecordCache;
 import dev.starling.peer.libp2p.resources.StreamShares;
 import dev.starling.peer.libp2p.stream.ApplicationStream;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Listening;
 import dev.starling.peer.link.LocalDiscovery;
-import dev.starling.peer.listen.ListenerEnvironment;
-import dev.starling.peer.listen.ListenerSetup;
 import dev.starling.peer.listen.OptionalListeners;
-import dev.starling.peer.listen.ReachabilityWait;
 import dev.starling.peer.observe.PeerObservers;
-import dev.starling.peer.observe.driver.ObservedDriver;
 import dev.starling.peer.problems.Limit;
 import dev.starling.peer.problems.MemoryLimits;
 import dev.starling.peer.problems.ReportingAcceptor;
 import dev.starling.peer.protocol.DatagramDoor;
 import dev.starling.peer.protocol.HostProtocol;
-import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.serving.Alarms;
 import dev.starling.peer.serving.InFlight;
+import dev.starling.peer.spi.InternalHost;
+import dev.starling.peer.spi.InternalProtocolStore;
+import dev.starling.peer.spi.InternalStore;
 import dev.starling.swarm.ConnectionSetup;
 import dev.starling.swarm.SwarmInput;
 import java.time.Duration;
@@ -75,7 +72,7 @@ public final class Libp2pHost implements AutoCloseable {
     private final DefaultProtocolHost protocolHost;
     private final ConnectionListeners listeners;
     private final Map<String, Long> counts = new ConcurrentHashMap<>();
-    private final Map<String, ProtocolStore> protocolStores = new ConcurrentHashMap<>();
+    private final Map<String, InternalProtocolStore> protocolStores = new ConcurrentHashMap<>();
 
     private final HostAddresses hostAddresses;
     private final LocalIdentifyInfo self;
@@ -109,7 +106,7 @@ public final class Libp2pHost implements AutoCloseable {
         this.driver = ObservedDriver.of(driver);
         PathDelay delay = options.peerOptions().pathDelay();
         LinkDriver world = driver.links();
-        budgets = HeapBudgets.of(world);
+        budgets = world.budgets();
         links = new TransportRegistry(
                 delay == null ? world : new DelayedLinkDriver(world, delay), this::protocolFailed);
         listeners = new ConnectionListeners(links.hostLoop(), this::listenerFailed);
@@ -121,18 +118,18 @@ public final class Libp2pHost implements AutoCloseable {
         changed = driver.waitPoint();
         failures = new FailureReporter(driver, links.hostLoop()::nowNs);
         handlers = new StreamHandlerRunner(driver, this.driver.observers(), failures, this::count);
-        inFlight = new InFlight(() -> new Pending<>(waitPoint()), links.hostLoop()::nowNs);
+        inFlight = new InFlight(() -> new DefaultPending<>(waitPoint()), links.hostLoop()::nowNs);
         swarm = new SwarmDriver(this, links, options);
         links.setSeeds(swarm.bootstrap()::addresses);
         protocols = new ProtocolRegistry(links, links.hostLoop()::execute, this::protocolFailed);
         protocolHost = new DefaultProtocolHost(
                 this, options.identity(), links.hostLoop(), links, driver, swarm, new Alarms(links.hostLoop()));
-        BuiltInProtocols.of(self, records, links.hostLoop(), driver)
-                .forEach(protocol -> protocols.add(protocol, protocolHost));
+        protocols.add(new IdentifyService(self, records), protocolHost);
+        protocols.add(new PingService(links.hostLoop(), driver::waitPoint), protocolHost);
         options.peerOptions().protocols().forEach(protocol -> protocols.add(protocol, protocolHost));
         options.peerOptions().createBuiltInProtocols().forEach(this::addBuiltIn);
         protocolsChanged();
-        PeerStore store = options.peerOptions().store();
+        InternalStore store = options.peerOptions().store();
         if (store != null) {
             swarm.restore(store.loadPeerBook());
             protocolHost.withPeerBook(links::markRestoredContacted);
@@ -174,7 +171,7 @@ public final class Libp2pHost implements AutoCloseable {
     }
 
     /** Returns the interface through which protocols use this host. */
-    public ProtocolHost protocolHost() {
+    public InternalHost protocolHost() {
         return protocolHost;
     }
 
@@ -185,11 +182,7 @@ public final class Libp2pHost implements AutoCloseable {
      */
     public void listen() {
         options.peerOptions().libp2pListenAddresses().forEach(this::bind);
-        if (driver.links() instanceof ListenerEnvironment world) {
-            ListenerSetup.of(options.peerOptions(), world).forEach(optional -> listenIfPossible(optional, world));
-        } else {
-            options.peerOptions().defaultLibp2pListenAddresses().forEach(this::listenIfPossible);
-        }
+        OptionalListeners.of(options.peerOptions(), links).forEach(this::listenIfPossible);
         hostAddresses.bind();
         List<Multiaddr> bound = hostAddresses.bound();
         links.hostLoop().execute(() -> {
@@ -215,20 +208,10 @@ public final class Libp2pHost implements AutoCloseable {
         }
     }
 
-    private void listenIfPossible(OptionalListeners optional, ListenerEnvironment world) {
-        int failed = optional.open(world, this::bind);
+    private void listenIfPossible(OptionalListeners optional) {
+        int failed = optional.open(links, this::bind);
         for (int i = 0; i < failed; i++) {
             count("default-listener-failed");
-        }
-    }
-
-    /** The application has not asked for this listener, so a failure, such as a missing IP family, does not stop the peer. */
-    private void listenIfPossible(Multiaddr address) {
-        try {
-            bind(address);
-        } catch (PeerException e) {
-            count("default-listener-failed");
-            driver.warn("other peers cannot connect at " + address, e);
         }
     }
 
@@ -291,10 +274,10 @@ public final class Libp2pHost implements AutoCloseable {
     }
 
     /** Returns the storage area with the given name, which is the same object each time, even without a store. */
-    ProtocolStore protocolStore(String name) {
-        PeerStore store = options.peerOptions().store();
+    InternalProtocolStore protocolStore(String name) {
+        InternalStore store = options.peerOptions().store();
         return protocolStores.computeIfAbsent(
-                name, key -> store == null ? ProtocolStore.inMemory() : store.protocolStore(key));
+                name, key -> store == null ? new MemoryProtocolStore() : store.protocolStore(key));
     }
 
     Subscription add(HostProtocol protocol) {

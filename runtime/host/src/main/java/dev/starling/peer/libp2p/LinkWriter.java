@@ -1,7 +1,6 @@
 package dev.starling.peer.libp2p;
 
 import dev.starling.core.Env;
-import dev.starling.peer.flow.MeasuredLink;
 import dev.starling.peer.libp2p.stream.ConnectionProgress;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkLoop;
@@ -54,7 +53,7 @@ final class LinkWriter {
                 link.loop(),
                 machine,
                 link instanceof SecuredLink,
-                link instanceof MeasuredLink measured ? measured::backlogBytes : () -> unsent);
+                link instanceof SecuredLink secured ? () -> secured.backlogBytes(unsent) : () -> unsent);
         return progress;
     }
 

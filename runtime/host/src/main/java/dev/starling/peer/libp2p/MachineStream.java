@@ -6,8 +6,7 @@ import dev.starling.core.Machine;
 import dev.starling.peer.flow.ByteBudget;
 import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.libp2p.resources.ConnectionResources;
-import dev.starling.peer.libp2p.stream.BackgroundStream;
-import dev.starling.peer.libp2p.stream.CarrierHost;
+import dev.starling.peer.libp2p.stream.CarrierStream;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LoopEnv;
 import dev.starling.peer.protocol.StreamUse;
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * A stream that is driven by a protocol's state machine, such as identify or ping. Output beyond the stream's credit is
  * buffered here, up to the protocol's limit. If the remote peer lets more accumulate, the stream is reset.
  */
-final class MachineStream<R> implements StreamListener, CarrierHost.CarrierStream {
+final class MachineStream<R> implements StreamListener, CarrierStream {
     private final HostedConnection connection;
     private final Machine<LayerInput, LayerOutput<R>> machine;
     private final StreamUse.Result<R> result;
@@ -237,7 +236,7 @@ final class MachineStream<R> implements StreamListener, CarrierHost.CarrierStrea
     }
 
     boolean isBackground() {
-        return result instanceof BackgroundStream;
+        return result.isBackground();
     }
 
     /** Returns whether this stream carries another connection, which closes on its own. */

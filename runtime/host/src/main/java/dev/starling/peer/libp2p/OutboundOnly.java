@@ -7,7 +7,6 @@ import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.libp2p.stream.Supersedable;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.util.BoundedMap;
 import java.util.Collection;
@@ -137,7 +136,7 @@ final class OutboundOnly {
                 long sinceNs = idleSinceNs.getOrDefault(connection.number(), nowNs);
                 idle.put(connection.number(), sinceNs);
                 if (released && nowNs - sinceNs >= IDLE_NS) {
-                    Supersedable.close(connection);
+                    connection.retire();
                 }
             }
         }

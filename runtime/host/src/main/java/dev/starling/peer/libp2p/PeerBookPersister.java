@@ -2,13 +2,13 @@ package dev.starling.peer.libp2p;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
-import dev.starling.peer.PeerStore;
 import dev.starling.peer.Pending;
+import dev.starling.peer.host.DefaultPending;
 import dev.starling.peer.host.Uninterrupted;
 import dev.starling.peer.host.WaitPoint;
-import dev.starling.peer.journal.LateLoad;
 import dev.starling.peer.link.LinkLoop;
-import dev.starling.peerstore.PeerBook;
+import dev.starling.peer.spi.InternalStore;
+import dev.starling.peerstore.DefaultPeerBook;
 import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -27,14 +27,14 @@ final class PeerBookPersister {
     private static final long DELAY_MAX_NS = 60_000_000_000L;
     private static final int BYTES_MAX = 8 << 20;
 
-    private final PeerBook book;
-    private final @Nullable PeerStore store;
+    private final DefaultPeerBook book;
+    private final @Nullable InternalStore store;
     private final LinkLoop home;
     private final LinkLoop.Timer timer;
     private boolean changed;
     private long writes;
 
-    PeerBookPersister(PeerBook book, @Nullable PeerStore store, LinkLoop home) {
+    PeerBookPersister(DefaultPeerBook book, @Nullable InternalStore store, LinkLoop home) {
         this.book = book;
         this.store = store;
         this.home = home;
@@ -44,8 +44,8 @@ final class PeerBookPersister {
     /** Restores the snapshot of the previous run. */
     void restore(Bytes snapshot) {
         merge(snapshot);
-        if (store instanceof LateLoad.OfPeers late) {
-            late.onLatePeerBook((stored, merged) -> home.execute(() -> {
+        if (store != null) {
+            store.onLatePeerBook((stored, merged) -> home.execute(() -> {
                 merge(stored);
                 changed();
                 write();
@@ -55,7 +55,7 @@ final class PeerBookPersister {
     }
 
     private void merge(Bytes snapshot) {
-        PeerStore from = store;
+        InternalStore from = store;
         if (from == null || snapshot.isEmpty()) {
             return;
         }
@@ -76,7 +76,7 @@ final class PeerBookPersister {
 
     /** Writes a snapshot if the peer store has changed. */
     void write() {
-        PeerStore to = store;
+        InternalStore to = store;
         if (to != null && changed) {
             changed = false;
             timer.at(Env.NEVER);
@@ -96,7 +96,7 @@ final class PeerBookPersister {
 
     /** Writes a snapshot on the event loop, and blocks the calling thread until that is done. */
     void writeAndWait(WaitPoint waitPoint) {
-        Pending<Boolean> done = new Pending<>(waitPoint);
+        Pending<Boolean> done = new DefaultPending<>(waitPoint);
         home.execute(() -> {
             changed();
             write();

@@ -3,6 +3,7 @@ package dev.starling.peer.libp2p;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
+import dev.starling.peer.host.DefaultPending;
 import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.HostProtocol;
@@ -171,7 +172,7 @@ final class PingService implements HostProtocol {
     }
 
     private byte[] randomBytes(int bytes, Duration timeout) {
-        Pending<byte[]> made = new Pending<>(waitPoint.get());
+        Pending<byte[]> made = new DefaultPending<>(waitPoint.get());
         home.execute(() -> {
             byte[] random = new byte[bytes];
             for (int at = 0; at < bytes; at += WORD_BYTES) {

@@ -7,7 +7,6 @@ import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.link.Transport;
-import dev.starling.peer.listen.PartialDisconnectListener;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.PeerSearch;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -242,11 +241,7 @@ final class ProtocolRegistry {
 
     /** Runs on the host's event loop. */
     void partialDisconnect(HostedConnection closed) {
-        each(protocol -> {
-            if (protocol instanceof PartialDisconnectListener listener) {
-                listener.onPartialDisconnect(closed);
-            }
-        });
+        each(protocol -> protocol.onPartialDisconnect(closed));
     }
 
     /** Runs on the host's event loop. */

@@ -3,6 +3,7 @@ package dev.starling.peer.libp2p;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
+import dev.starling.peer.host.DefaultPending;
 import dev.starling.peer.libp2p.PendingStreamOpens.OpenRequest;
 import dev.starling.peer.serving.InFlight;
 import dev.starling.resources.Refusal;
@@ -42,7 +43,7 @@ final class StreamOpener {
         }
     }
 
-    /** Implements {@link dev.starling.peer.serving.RequestSender}. */
+    /** Implements {@link dev.starling.peer.spi.InternalConnection#sendRequest}. */
     static Stream sendRequest(HostedConnection connection, String protocol, byte[] request) {
         connection.beforeWrite(request.length);
         HostedStream stream = new HostedStream(connection, protocol, true);
@@ -77,7 +78,7 @@ final class StreamOpener {
     }
 
     private static Pending<HostedStream> submit(HostedConnection connection, List<String> protocols) {
-        Pending<HostedStream> pending = new Pending<>(connection.host().waitPoint());
+        Pending<HostedStream> pending = new DefaultPending<>(connection.host().waitPoint());
         Thread opener = Thread.currentThread();
         submit(connection, protocols, scope -> new OpenRequest.ForApplication(pending, opener, scope), pending::fail);
         return pending;

@@ -11,15 +11,11 @@ import dev.starling.peer.ConnectionGate;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.bootstrap.RememberedPeers;
-import dev.starling.peer.libp2p.buffer.SerialTasks;
-import dev.starling.peer.libp2p.cache.HandshakeTimeouts;
-import dev.starling.peer.libp2p.cache.SecurityProposal;
-import dev.starling.peer.libp2p.cache.SecurityProtocolCache;
+import dev.starling.peer.host.DefaultPending;
 import dev.starling.peer.libp2p.identify.IdentifyRecorder;
 import dev.starling.peer.libp2p.resources.ConnectionPriorities;
 import dev.starling.peer.libp2p.resources.ConnectionResources;
 import dev.starling.peer.libp2p.resources.UsageReporter;
-import dev.starling.peer.libp2p.stream.CarrierHost;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkHandler;
@@ -27,6 +23,7 @@ import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
 import dev.starling.peer.protocol.PeerSearch;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peerstore.DefaultPeerBook;
 import dev.starling.peerstore.PeerBook;
 import dev.starling.peerstore.PeerBookConfig;
 import dev.starling.resources.ConnectionScope;
@@ -56,7 +53,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
     private final Libp2pHost host;
     private final TransportRegistry links;
     private final LinkLoop home;
-    private final PeerBook book = new PeerBook(PeerBookConfig.DEFAULT);
+    private final DefaultPeerBook book = new DefaultPeerBook(PeerBookConfig.DEFAULT);
     private final SwarmMachine machine;
     private final LoopEnv<SwarmOutput> env;
     private final DeadlineTimer deadlineTimer;
@@ -475,7 +472,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
         retries.submit(token, request, startNs);
     }
 
-    /** Implements {@link CarrierHost#redial}. */
+    /** Implements {@link dev.starling.peer.spi.InternalHost#redial}. */
     Runnable redial(PeerId peer, List<Multiaddr> to, long timeoutNs) {
         long token = tokens.incrementAndGet();
         SwarmInput.Connect connect = new SwarmInput.Connect(token, Optional.of(peer), to, true, timeoutNs);
@@ -570,7 +567,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
 
     /** Collects the counters of the components on the host's event loop, and blocks for the result. */
     SortedMap<String, Long> counters() {
-        Pending<SortedMap<String, Long>> answer = new Pending<>(host.waitPoint());
+        Pending<SortedMap<String, Long>> answer = new DefaultPending<>(host.waitPoint());
         home.execute(() -> {
             SortedMap<String, Long> all = new TreeMap<>();
             machine.counters().forEach((name, value) -> all.put("swarm." + name, value));

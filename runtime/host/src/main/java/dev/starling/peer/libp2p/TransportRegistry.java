@@ -7,8 +7,9 @@ import dev.starling.discovery.MdnsEvent;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
+import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.flow.ListenIp;
-import dev.starling.peer.libp2p.cache.LruCache;
+import dev.starling.peer.host.LruCache;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkDriver;
@@ -20,11 +21,9 @@ import dev.starling.peer.link.TextLink;
 import dev.starling.peer.link.Transport;
 import dev.starling.peer.link.WebQuestion;
 import dev.starling.peer.names.TxtRecords;
-import dev.starling.peer.names.TxtResolver;
-import dev.starling.peer.proxy.ProxiedSeeds;
-import dev.starling.peer.proxy.ProxyDialer;
 import dev.starling.peerstore.PeerBook;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,7 +39,7 @@ import java.util.function.Supplier;
 /**
  * Routes each address to its transport. The transports that protocols provide take precedence over those of the world.
  */
-final class TransportRegistry implements LinkDriver, TxtResolver, ProxyDialer {
+final class TransportRegistry implements LinkDriver {
     /** The choice of the local port for a dial. */
     sealed interface SourcePort {
         SourcePort LISTENING = new ListenPort();
@@ -83,8 +82,24 @@ final class TransportRegistry implements LinkDriver, TxtResolver, ProxyDialer {
         seeds = addresses;
     }
 
-    ListenIp listenIp() {
-        return ListenIp.of(world);
+    @Override
+    public ListenIp listenIp() {
+        return world.listenIp();
+    }
+
+    @Override
+    public HeapBudgets budgets() {
+        return world.budgets();
+    }
+
+    @Override
+    public boolean hasIpv6() {
+        return world.hasIpv6();
+    }
+
+    @Override
+    public void inform(String message) {
+        world.inform(message);
     }
 
     void add(List<Transport> transports) {
@@ -269,13 +284,13 @@ final class TransportRegistry implements LinkDriver, TxtResolver, ProxyDialer {
 
     @Override
     public boolean hasProxyFor(String host, int port) {
-        return ProxyDialer.of(world).hasProxyFor(host, port);
+        return world.hasProxyFor(host, port);
     }
 
     @Override
     public Optional<Dialing> dialThroughProxy(
             String host, int port, Predicate<IpAddress> allowed, LinkAcceptor connected, Dialing.Failure failure) {
-        return ProxyDialer.of(world).dialThroughProxy(host, port, allowed, connected, failure);
+        return world.dialThroughProxy(host, port, allowed, connected, failure);
     }
 
     @Override
@@ -285,8 +300,8 @@ final class TransportRegistry implements LinkDriver, TxtResolver, ProxyDialer {
     }
 
     @Override
-    public byte[] fetch(WebQuestion request) {
-        return world.fetch(request);
+    public byte[] fetch(WebQuestion request, Duration timeout) {
+        return world.fetch(request, timeout);
     }
 
     @Override
@@ -296,7 +311,7 @@ final class TransportRegistry implements LinkDriver, TxtResolver, ProxyDialer {
 
     @Override
     public Resolving resolveTxt(String name, Consumer<TxtRecords> response) {
-        return TxtResolver.of(world).resolveTxt(name, response);
+        return world.resolveTxt(name, response);
     }
 
     @Override

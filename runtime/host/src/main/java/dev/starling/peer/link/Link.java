@@ -2,8 +2,6 @@ package dev.starling.peer.link;
 
 import dev.starling.encoding.Multiaddr;
 import java.nio.ByteBuffer;
-import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * A reliable, ordered, non-blocking byte stream to another host, such as a TCP connection. Use it only on its
@@ -59,15 +57,4 @@ public interface Link {
      * {@link LinkHandler#closed} may be.
      */
     void reading(boolean wanted);
-
-    /**
-     * Detaches the socket from the event loop, for bulk transfer with blocking threads. Afterwards the handler receives
-     * no more data, and the only usable method of this link is {@link #abort()}, which releases the socket.
-     *
-     * @param then called once, on the link's event loop, with the detached link; or with empty if this link does not
-     *     support detaching and is unchanged
-     */
-    default void detach(Consumer<Optional<DetachedLink>> then) {
-        then.accept(Optional.empty());
-    }
 }

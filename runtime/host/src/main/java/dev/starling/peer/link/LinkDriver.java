@@ -1,20 +1,28 @@
 package dev.starling.peer.link;
 
+import dev.starling.core.IpAddress;
 import dev.starling.discovery.DnsaddrOutput;
 import dev.starling.discovery.MdnsEvent;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
-import dev.starling.peer.PeerException;
+import dev.starling.peer.flow.HeapBudgets;
+import dev.starling.peer.flow.ListenIp;
+import dev.starling.peer.http.TimedFetcher;
+import dev.starling.peer.names.TxtRecords;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Provides the byte streams, name resolution and local discovery of a world to one peer. All methods may be called from
  * any thread unless they state otherwise.
  */
-public interface LinkDriver extends Transport, AutoCloseable {
+@SuppressWarnings("exports") // Only Starling's own modules use this interface.
+public interface LinkDriver extends Transport, TimedFetcher, AutoCloseable {
     /** Returns the host's event loop, on which the peer manages its connections and runs its protocols. */
     LinkLoop hostLoop();
 
@@ -75,11 +83,7 @@ public interface LinkDriver extends Transport, AutoCloseable {
      * @throws dev.starling.peer.PeerException with {@code UNSUPPORTED} if the world has no WebSocket servers, or
      *     {@code BAD_ADDRESS}
      */
-    default TextLink openWebSocket(URI server, TextLink.Handler handler) {
-        throw new PeerException(
-                PeerException.Code.UNSUPPORTED,
-                "this world has no WebSocket servers; use RealWorld for this operation");
-    }
+    TextLink openWebSocket(URI server, TextLink.Handler handler);
 
     /**
      * Performs an HTTP GET request and returns the response body. This method blocks, so do not call it on an event
@@ -89,9 +93,7 @@ public interface LinkDriver extends Transport, AutoCloseable {
      *     {@code BAD_ADDRESS}, {@code UNREACHABLE}, {@code PROTOCOL} for an unexpected response, or {@code TOO_LARGE}
      */
     default byte[] fetch(WebQuestion request) {
-        throw new PeerException(
-                PeerException.Code.UNSUPPORTED,
-                "this world does not support HTTP requests; use RealWorld for this operation");
+        return fetch(request, Duration.ofSeconds(15));
     }
 
     /**
@@ -100,11 +102,46 @@ public interface LinkDriver extends Transport, AutoCloseable {
      * @param events receives found and lost peers, which are not authenticated, on the host's event loop
      * @throws dev.starling.peer.PeerException with {@code UNSUPPORTED} if the world has no local networks
      */
-    default LocalDiscovery discover(PeerId self, Consumer<? super MdnsEvent> events) {
-        throw new PeerException(
-                PeerException.Code.UNSUPPORTED,
-                "this world has no local networks, which multicast DNS needs; leave out the option mdns");
+    LocalDiscovery discover(PeerId self, Consumer<? super MdnsEvent> events);
+
+    /**
+     * Starts one query. This method and the cancellation of its result may be called from any thread.
+     *
+     * @param response called at most once, on any thread, and must not block. It receives {@link TxtRecords#NONE} if the name has no such records,
+     *     and is not called if no name server responds, so the caller needs a timeout
+     */
+    Resolving resolveTxt(String name, Consumer<TxtRecords> response);
+
+    /**
+     * Starts to dial through the proxy. The link's remote address is the given host and port.
+     *
+     * @param host a name or an IP address
+     * @param allowed the filter for the addresses of the host
+     * @return empty if no proxy applies to this host, so that the caller must dial directly
+     */
+    default Optional<Dialing> dialThroughProxy(
+            String host, int port, Predicate<IpAddress> allowed, LinkAcceptor connected, Dialing.Failure failure) {
+        return Optional.empty();
     }
+
+    /** Returns whether {@link #dialThroughProxy} would use a proxy. */
+    default boolean hasProxyFor(String host, int port) {
+        return false;
+    }
+
+    /** Returns the one address to which the peer's sockets are bound, if there is one. */
+    default ListenIp listenIp() {
+        return ListenIp.NONE;
+    }
+
+    /** Returns the memory limits of the driver's owner. */
+    HeapBudgets budgets();
+
+    /** Tests whether this machine has an IPv6 address. */
+    boolean hasIpv6();
+
+    /** Writes a message that is not an error to the world's log. */
+    void inform(String message);
 
     /**
      * Returns the world's link counters. Every world provides the gauge {@code links-open}, the totals

@@ -12,7 +12,7 @@ public interface LinkHandler {
     void received(ByteBuffer data);
 
     /**
-     * Called instead of {@link #received} by a {@link SecuredLink} that has events for its connection although nothing has arrived,
+     * Called instead of {@link #received} by a link with its own multiplexer, such as QUIC, that has events for its connection although nothing has arrived,
      * for example after a local write. Unlike received data, it does not show that the path works.
      *
      * @param signal the bytes that make the connection's state machine poll the link

@@ -1,5 +1,8 @@
 package dev.starling.peer.link;
 
+import java.time.Duration;
+import java.util.Optional;
+
 /**
  * A client connection that exchanges text messages with a server, usually over a WebSocket. This type is thread-safe.
  */
@@ -21,6 +24,11 @@ public interface TextLink extends AutoCloseable {
      * event loop, and must not block.
      */
     interface Handler {
+        /** Returns the limit for the TCP connection and for each read of the handshake, or empty for the default. */
+        default Optional<Duration> connectTimeout() {
+            return Optional.empty();
+        }
+
         /** Called when the connection is established and messages can be sent. */
         void opened();
 

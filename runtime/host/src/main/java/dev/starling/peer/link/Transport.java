@@ -6,7 +6,7 @@ import dev.starling.encoding.Multiaddr;
 /**
  * A libp2p transport, which dials and listens on the addresses that it supports. A world provides TCP and WebSockets. A
  * protocol can add more with {@link dev.starling.peer.protocol.HostProtocol#transports}, such as circuit relay over the
- * stream of another connection, or a transport whose links are {@link SecuredLink}s.
+ * stream of another connection.
  *
  * <p>All methods may be called from any thread. A {@link LinkAcceptor} is called on the event loop of the new link, and
  * a {@link Dialing.Failure} on the host's event loop.

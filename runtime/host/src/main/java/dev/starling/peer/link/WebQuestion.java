@@ -7,7 +7,7 @@ import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /**
- * An HTTP GET request for {@link LinkDriver#fetch}.
+ * An HTTP GET request for {@link LinkDriver#fetch(WebQuestion)}.
  *
  * @param address an {@code http://} or {@code https://} URL
  * @param mayBeAsked the filter for the server's IP addresses, which also applies after redirects

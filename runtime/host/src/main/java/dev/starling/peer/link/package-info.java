@@ -4,8 +4,8 @@
  * simulator. Its {@link dev.starling.peer.link.LinkHandler} does not depend on which one it is.
  *
  * <pre>
- *   LinkDriver.dial ──► Dialing ──► LinkAcceptor.accepted(link) ─► LinkHandler: received, sent, ended, closed
- *   LinkDriver.listen ─► Listening ─►        "
+ *   Transport.dial ──► Dialing ──► LinkAcceptor.accepted(link) ─► LinkHandler: received, sent, ended, closed
+ *   Transport.listen ─► Listening ─►        "
  * </pre>
  *
  * <p><b>Threading.</b> Every link belongs to one {@link dev.starling.peer.link.LinkLoop}. Its methods must be called on

@@ -5,8 +5,11 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.protocol.HostProtocol;
+import dev.starling.peer.spi.PeerSettings;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -61,7 +64,7 @@ public record OptionalListeners(List<Multiaddr> addresses, Consumer<String> fail
      *
      * @param listen binds one address
      */
-    public int open(ListenerEnvironment world, Consumer<Multiaddr> listen) {
+    public int open(LinkDriver world, Consumer<Multiaddr> listen) {
         boolean ipv6 = world.hasIpv6();
         boolean quic = true;
         int failed = 0;
@@ -83,5 +86,26 @@ public record OptionalListeners(List<Multiaddr> addresses, Consumer<String> fail
             }
         }
         return failed;
+    }
+
+    /** Returns the default listeners, extended by IPv6 and QUIC, and those of the application. TCP precedes QUIC. */
+    public static List<OptionalListeners> of(PeerSettings options, LinkDriver world) {
+        List<OptionalListeners> all = new ArrayList<>();
+        List<Multiaddr> defaults = new ArrayList<>(options.defaultLibp2pListenAddresses());
+        for (Multiaddr address : List.copyOf(defaults)) {
+            address.endpoint().ifPresent(at -> defaults.addAll(beside(at, 0)));
+        }
+        if (!defaults.isEmpty()) {
+            all.add(new OptionalListeners(
+                    defaults.stream()
+                            .distinct()
+                            .sorted(Comparator.comparing(address -> address.has(MultiaddrProtocol.QUIC_V1)))
+                            .toList(),
+                    world::inform));
+        }
+        options.protocols().stream()
+                .filter(OptionalListeners.class::isInstance)
+                .forEach(protocol -> all.add((OptionalListeners) protocol));
+        return all;
     }
 }

@@ -4,9 +4,9 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identify.IdentifyMessage;
-import dev.starling.peer.libp2p.stream.Supersedable;
 import dev.starling.peer.link.LocalNetwork;
 import dev.starling.peer.protocol.HostConnection;
+import dev.starling.peer.spi.InternalConnection;
 import dev.starling.util.BoundedMap;
 import java.util.List;
 import java.util.Map;
@@ -66,7 +66,7 @@ final class AddressChanges {
     }
 
     private static long createdNs(HostConnection connection) {
-        return ((Supersedable) connection).progress().createdNs();
+        return InternalConnection.of(connection).progress().createdNs();
     }
 
     private static Optional<Endpoint> observed(HostConnection connection) {

@@ -3,9 +3,9 @@ package dev.starling.peer.liveness;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
-import dev.starling.peer.libp2p.stream.Supersedable;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.spi.InternalConnection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -32,7 +32,7 @@ public final class DirectConnections {
         return find(
                         peer,
                         one -> leadsTo(remote, one)
-                                && Supersedable.successorOf(one).isEmpty())
+                                && InternalConnection.of(one).replacement().isEmpty())
                 .reversed()
                 .stream()
                 .findFirst();
@@ -42,7 +42,7 @@ public final class DirectConnections {
         return connection.remote().equals(remote)
                 && !connection.relayed()
                 && connection.isOpen()
-                && !connection.activityMonitor().isSilent();
+                && !InternalConnection.of(connection).activityMonitor().isSilent();
     }
 
     /** Returns the peer's own objects, because a traced peer wraps those of its host. */

@@ -14,13 +14,10 @@ import dev.starling.liveness.Verdict;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
-import dev.starling.peer.bootstrap.BootstrapStatus;
-import dev.starling.peer.libp2p.stream.Supersedable;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LocalNetwork;
 import dev.starling.peer.link.Transport;
-import dev.starling.peer.listen.PartialDisconnectListener;
 import dev.starling.peer.listen.PathChoice;
 import dev.starling.peer.problems.ProblemLog;
 import dev.starling.peer.protocol.HostConnection;
@@ -28,6 +25,8 @@ import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.protocol.StreamUse;
 import dev.starling.peer.serving.StarlingPeers;
+import dev.starling.peer.spi.InternalConnection;
+import dev.starling.peer.spi.InternalHost;
 import dev.starling.relay.RelayCodec;
 import dev.starling.resumableprotocol.CarrierLayer;
 import dev.starling.tables.TokenBucket;
@@ -52,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  * the host's events to a machine for each peer, and draws the conclusions that concern several peers. Runs on the host's event loop unless
  * a method states otherwise.
  */
-public final class Liveness implements PathChoice, PartialDisconnectListener {
+public final class Liveness implements PathChoice {
     private static final long MOVED_NS = Timing.SHORT_OUTAGE_NS;
     private static final long ROUNDS_APART_NS = Timing.SHORT_OUTAGE_NS / 2;
     private static final int BURST = 4;
@@ -163,13 +162,14 @@ public final class Liveness implements PathChoice, PartialDisconnectListener {
 
     @Override
     public void retire(HostConnection connection) {
-        Supersedable.close(connection);
+        InternalConnection.of(connection).retire();
     }
 
     @Override
     public Pending<Connection> verify(HostConnection connection) {
         Pending<Connection> result = host().pending();
-        loop().execute(() -> monitor(connection.remote()).verify(((Supersedable) connection).successor(), result));
+        loop().execute(() -> monitor(connection.remote())
+                .verify(InternalConnection.of(connection).successor(), result));
         return result;
     }
 
@@ -242,9 +242,7 @@ public final class Liveness implements PathChoice, PartialDisconnectListener {
                 .filter(peer -> !peer.claims.isEmpty())
                 .forEach(peer -> peer.connections.values().forEach(one -> one.suspect(/* roundTrip= */ true)));
         resetBackoff(peer -> true);
-        if (host() instanceof BootstrapStatus bootstrap) {
-            bootstrap.onNetworkChange();
-        }
+        InternalHost.of(host()).onNetworkChange();
     }
 
     private void resetBackoff(Predicate<PeerMonitor> which) {
@@ -352,11 +350,13 @@ public final class Liveness implements PathChoice, PartialDisconnectListener {
     /** Runs on the connection's event loop. */
     @Override
     public void opened(HostConnection connection) {
-        ((Supersedable) connection)
+        InternalConnection.of(connection)
                 .progress()
                 .watch(rate -> onBacklog(connection, rate), () -> loop().execute(() -> onFailed(connection)));
         if (isBehindNat(connection)) {
-            connection.activityMonitor().onSilence(() -> loop().execute(() -> onQuiet(connection)));
+            InternalConnection.of(connection)
+                    .activityMonitor()
+                    .onSilence(() -> loop().execute(() -> onQuiet(connection)));
         }
         loop().execute(() -> onOpened(connection));
     }
@@ -372,7 +372,7 @@ public final class Liveness implements PathChoice, PartialDisconnectListener {
                             ? !connection.outbound()
                             : !ip(older.remoteAddress()).equals(ip(connection.remoteAddress())))) {
                 // This replaces the long timeout of a first probe.
-                older.activityMonitor().recordApplicationWrite();
+                InternalConnection.of(older).activityMonitor().recordApplicationWrite();
                 suspect(older);
             }
         }
@@ -392,7 +392,8 @@ public final class Liveness implements PathChoice, PartialDisconnectListener {
         });
         addressChanges.onIdentified(connection).ifPresent(affected -> onAddressGone(connection.remote(), affected));
         // The first probe measures the round trip before a timeout is needed.
-        if (isBehindNat(connection) && !connection.activityMonitor().hasRoundTripTime()) {
+        if (isBehindNat(connection)
+                && !InternalConnection.of(connection).activityMonitor().hasRoundTripTime()) {
             suspect(connection);
         }
         if (isRelay(connection)) {
@@ -550,8 +551,8 @@ public final class Liveness implements PathChoice, PartialDisconnectListener {
     List<Multiaddr> alternativeCircuits(HostConnection slow) {
         List<KnownRoutes.Relay> relays = host().connections().stream()
                 .filter(one -> isRelay(one) && !one.remote().equals(slow.remote()) && !isSuperseded(one))
-                .filter(relay ->
-                        !slow.relayed() || ((Supersedable) relay).progress().whyPreferred() != null)
+                .filter(relay -> !slow.relayed()
+                        || InternalConnection.of(relay).progress().whyPreferred() != null)
                 .map(KnownRoutes.Relay::of)
                 .toList();
         // An outbound-only host has closed its connections to relays.
@@ -582,7 +583,7 @@ public final class Liveness implements PathChoice, PartialDisconnectListener {
         Stream<Multiaddr> circuits = host().connections().stream()
                 .filter(one -> isRelay(one)
                         && !one.remote().equals(silent.remote())
-                        && !one.activityMonitor().isSilent())
+                        && !InternalConnection.of(one).activityMonitor().isSilent())
                 .map(relay -> KnownRoutes.Relay.of(relay).circuitTo(silent.remote()));
         return Stream.concat(Stream.of(silent.remoteAddress()).filter(address -> silent.outbound()), circuits)
                 .toList();

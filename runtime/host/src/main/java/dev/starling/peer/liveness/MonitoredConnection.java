@@ -7,10 +7,10 @@ import dev.starling.liveness.Medium;
 import dev.starling.liveness.Timing;
 import dev.starling.liveness.Verdict;
 import dev.starling.peer.libp2p.stream.ConnectionProgress;
-import dev.starling.peer.libp2p.stream.Supersedable;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.Traffic;
 import dev.starling.peer.serving.StarlingPeers;
+import dev.starling.peer.spi.InternalConnection;
 import dev.starling.util.CloseCode;
 import org.jspecify.annotations.Nullable;
 
@@ -46,9 +46,9 @@ final class MonitoredConnection {
         this.liveness = liveness;
         this.peer = peer;
         this.connection = connection;
-        traffic = connection.activityMonitor();
+        traffic = InternalConnection.of(connection).activityMonitor();
         medium = Alternatives.mediumOf(connection.remoteAddress());
-        progress = ((Supersedable) connection).progress();
+        progress = InternalConnection.of(connection).progress();
         probes = new Probes(connection);
         respondedNs = liveness.loop().nowNs() - Timing.HEARTBEAT_NS;
         timesReceptions = Liveness.isBehindNat(connection);
@@ -179,7 +179,7 @@ final class MonitoredConnection {
         successor = next == null ? null : next.progress;
         superseded = next != null;
         if (connection.isOpen()) {
-            ((Supersedable) connection).setSuperseded(superseded);
+            InternalConnection.of(connection).setSuperseded(superseded);
         }
     }
 
@@ -221,7 +221,7 @@ final class MonitoredConnection {
             watchesRedundancy = false;
             boolean works = yieldsTo(kept) && kept.verdict == Verdict.LIVE && kept.traffic.receiveCount() > keptCount;
             if (works && connection.streamCount() == 0 && progress.receivedBytes() == ownBytes) {
-                Supersedable.close(connection);
+                InternalConnection.of(connection).retire();
             }
             watchRedundancy();
         };

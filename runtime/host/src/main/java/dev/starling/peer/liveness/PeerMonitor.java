@@ -15,7 +15,6 @@ import dev.starling.liveness.Verdict;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
-import dev.starling.peer.libp2p.stream.CarrierHost;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
 import dev.starling.peer.liveness.Claim.Urgency;
@@ -23,6 +22,7 @@ import dev.starling.peer.liveness.KnownRoutes.Relay;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.serving.StarlingPeers;
+import dev.starling.peer.spi.InternalHost;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -306,7 +306,7 @@ final class PeerMonitor {
             expectAlternative(slow.medium);
             host.incrementCounter("path-alternative-dialed");
             // Nothing cancels this dial before its timeout.
-            Runnable unused = ((CarrierHost) host).redial(peer, addresses, Timing.DIAL_NS);
+            Runnable unused = InternalHost.of(host).redial(peer, addresses, Timing.DIAL_NS);
         }
     }
 
@@ -349,7 +349,8 @@ final class PeerMonitor {
                 : liveness.routes.direct(peer).map(List::of).orElseGet(this::claimedAddresses);
         attempts.removeIf(attempt -> attempt.endNs() < env.nowNs());
         if (!addresses.isEmpty()) {
-            attempts.add(new Attempt(env.nowNs() + timeoutNs, ((CarrierHost) host).redial(peer, addresses, timeoutNs)));
+            attempts.add(
+                    new Attempt(env.nowNs() + timeoutNs, InternalHost.of(host).redial(peer, addresses, timeoutNs)));
         }
     }
 

@@ -5,12 +5,12 @@ import static dev.starling.util.Nanos.MS;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.LengthPrefixed;
 import dev.starling.peer.libp2p.stream.BackgroundStream;
-import dev.starling.peer.libp2p.stream.CarrierHost;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.OpenedStream;
 import dev.starling.peer.protocol.StreamUse;
 import dev.starling.peer.serving.StarlingPeers;
+import dev.starling.peer.spi.InternalHost;
 import dev.starling.ping.PingResponder;
 import dev.starling.resumableprotocol.CarrierLayer;
 import dev.starling.util.CloseCode;
@@ -138,7 +138,7 @@ final class Probes {
         Responder(Liveness liveness, HostConnection connection) {
             this.liveness = liveness;
             this.connection = connection;
-            finishing = ((CarrierHost) liveness.host()).yamux().streams().inboundMax() < STREAMS_MIN;
+            finishing = InternalHost.of(liveness.host()).yamux().streams().inboundMax() < STREAMS_MIN;
         }
 
         @Override

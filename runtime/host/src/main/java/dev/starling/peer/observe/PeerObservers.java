@@ -16,11 +16,6 @@ import java.util.Arrays;
 public final class PeerObservers implements PeerObserver {
     private static final PeerObserver[] NONE = {};
 
-    /** A peer or a protocol host that can be observed. */
-    public interface Source {
-        PeerObservers observers();
-    }
-
     private volatile PeerObserver[] all = NONE;
     private volatile DhtObserver dht = DhtObserver.NONE;
     private volatile boolean closed;

@@ -4,17 +4,14 @@ import dev.starling.display.VisibleText;
 import dev.starling.peer.Peer;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.spi.InternalHost;
+import dev.starling.peer.spi.InternalPeer;
 import java.lang.System.Logger.Level;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** The destination of one peer's {@link Problem}s. Thread-safe. */
 public final class ProblemLog {
-    /** A peer or a host that has a log. */
-    public interface Source {
-        ProblemLog problems();
-    }
-
     private final LimitLog limits = new LimitLog(this::alert);
     private volatile BiConsumer<Level, String> output;
     private volatile Consumer<String> alerts = this::warn;
@@ -28,9 +25,9 @@ public final class ProblemLog {
         return new ProblemLog((level, message) -> {});
     }
 
-    /** Returns the log of a host's peer. A host that an application has implemented has none. */
+    /** Returns the log of a host's peer. */
     public static ProblemLog of(ProtocolHost host) {
-        return host instanceof Source source ? source.problems() : silent();
+        return InternalHost.of(host).problems();
     }
 
     /** Returns a protocol for a peer's options that sends the peer's lines to another output, which runs on an event loop. */
@@ -48,14 +45,12 @@ public final class ProblemLog {
      * own words, and discards their lines.
      */
     public static void redirectAlerts(Peer peer, Consumer<String> output) {
-        if (peer instanceof Source source) {
-            ProblemLog log = source.problems();
-            log.alerts = message -> {
-                if (!log.closed) {
-                    output.accept(VisibleText.inline(message));
-                }
-            };
-        }
+        ProblemLog log = InternalPeer.of(peer).problems();
+        log.alerts = message -> {
+            if (!log.closed) {
+                output.accept(VisibleText.inline(message));
+            }
+        };
     }
 
     /** Logs what no operation's result shows, such as a reached limit. */

@@ -94,7 +94,7 @@ public final class CircuitQuota implements RelayLimit {
     }
 
     /** Called on the link's event loop when the link has closed. */
-    void end() {
+    public void end() {
         warning.at(Env.NEVER);
         if (isLimited()) {
             nearlyReached.fail(new PeerException(PeerException.Code.CLOSED, "the connection is closed"));

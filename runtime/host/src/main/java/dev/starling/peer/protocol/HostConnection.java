@@ -7,13 +7,12 @@ import java.util.List;
 /**
  * The non-blocking view of a connection for host protocols. Do not call the blocking methods of {@link Connection} on
  * an event loop.
+ *
+ * <p>Applications do not implement this interface, and it may gain methods.
  */
 public interface HostConnection extends Connection {
     /** Returns the event loop on which this connection and its streams run. May be called from any thread. */
     LinkLoop loop();
-
-    /** Returns the activity monitor of this connection. May be called from any thread. */
-    Traffic activityMonitor();
 
     /**
      * Closes the connection immediately. Its streams end with the given code and reason, unless it has already failed

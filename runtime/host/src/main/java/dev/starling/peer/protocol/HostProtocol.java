@@ -46,6 +46,9 @@ public interface HostProtocol {
     /** Called on the host's event loop when the last connection to a peer has closed. */
     default void disconnected(PeerId peer) {}
 
+    /** Called on the host's event loop when a connection has closed, and another to the same peer remains. It may only set timers. */
+    default void onPartialDisconnect(HostConnection closed) {}
+
     /**
      * Called on the host's event loop when a remote peer has sent or updated its identify information. This happens
      * only between {@link #connected} and {@link #disconnected}. It is not repeated for a protocol that is added later,

@@ -15,9 +15,8 @@ import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Listening;
-import dev.starling.peer.link.TextLink;
+import dev.starling.peer.spi.InternalPeer;
 import dev.starling.peerstore.PeerBook;
-import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +26,8 @@ import java.util.function.ToIntFunction;
 /**
  * The services that a peer's libp2p host offers to its protocols. Methods may be called from any thread and do not
  * block, unless they state otherwise. Each method that takes a callback states on which thread it runs.
+ *
+ * <p>Applications do not implement this interface, and it may gain methods.
  */
 public interface ProtocolHost {
     /**
@@ -35,18 +36,7 @@ public interface ProtocolHost {
      * @throws PeerException with {@code UNSUPPORTED} if the peer was not opened by a world
      */
     static ProtocolHost of(Peer peer) {
-        if (peer instanceof Composable composable) {
-            return composable.protocolHost();
-        }
-        throw new PeerException(
-                PeerException.Code.UNSUPPORTED,
-                "protocols can be added only to a peer that a world has opened, not to " + peer);
-    }
-
-    /** Implemented by peers that have a {@link ProtocolHost}. */
-    interface Composable {
-        /** Returns the peer's libp2p host, starting it if necessary. */
-        ProtocolHost protocolHost();
+        return InternalPeer.of(peer).protocolHost();
     }
 
     /**
@@ -88,9 +78,6 @@ public interface ProtocolHost {
      * @param addresses the addresses without this host's peer id, or an empty list to remove them
      */
     void setExternalAddresses(String source, List<Multiaddr> addresses);
-
-    /** Returns the peer's UDP sockets outside libp2p that can have a port mapping. */
-    List<DatagramDoor> mappableUdpSockets();
 
     /** Sets whether the connections to a peer are exempt from trimming. Each {@code reason} is tracked separately. */
     void protect(PeerId peer, String reason, boolean wanted);
@@ -146,10 +133,7 @@ public interface ProtocolHost {
      *     unknown
      * @param answer called once, on the host's event loop
      */
-    default void connectUntrusted(
-            PeerId peer, List<Multiaddr> addresses, IpAddress source, Duration timeout, Answer answer) {
-        connect(peer, PeerBook.acceptableIpAddresses(addresses, source), timeout, answer);
-    }
+    void connectUntrusted(PeerId peer, List<Multiaddr> addresses, IpAddress source, Duration timeout, Answer answer);
 
     /**
      * Connects to a peer whose addresses may be outdated, such as a provider. If they fail or do not respond within 500 ms, the host also
@@ -158,12 +142,8 @@ public interface ProtocolHost {
      * @param source the peer that supplied the addresses, as for {@link #connectUntrusted}, or empty if the application did
      * @param answer called once, on the host's event loop
      */
-    default void connectOrSearch(
-            PeerId peer, List<Multiaddr> addresses, Optional<IpAddress> source, Duration timeout, Answer answer) {
-        source.ifPresentOrElse(
-                from -> connectUntrusted(peer, addresses, from, timeout, answer),
-                () -> connect(peer, addresses, timeout, answer));
-    }
+    void connectOrSearch(
+            PeerId peer, List<Multiaddr> addresses, Optional<IpAddress> source, Duration timeout, Answer answer);
 
     /**
      * Dials a new connection to these addresses and those in the peer store, even if a relayed connection exists, which
@@ -227,14 +207,6 @@ public interface ProtocolHost {
      * @throws PeerException with the codes of {@link dev.starling.peer.link.Transport#listen}
      */
     Listening listenRaw(Multiaddr address, LinkAcceptor acceptor);
-
-    /**
-     * Opens a text connection to a WebSocket server like {@link dev.starling.peer.link.LinkDriver#openWebSocket}, or to a
-     * peer at a {@link TextStreams#url}.
-     *
-     * @param handler called on any thread, one call at a time; must not block
-     */
-    TextLink openWebSocket(URI server, TextLink.Handler handler);
 
     /**
      * Dials a raw byte stream to a host that is not a libp2p peer, such as a router. The address may start with a DNS

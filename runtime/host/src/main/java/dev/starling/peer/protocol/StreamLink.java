@@ -27,7 +27,6 @@ public final class StreamLink<R> implements Link, StreamUse.Result<R> {
     private final Failure failure;
     private @Nullable OpenedStream stream;
     private @Nullable LinkHandler handler;
-    private @Nullable CircuitQuota quota;
     private int sentBytes;
 
     /**
@@ -51,19 +50,6 @@ public final class StreamLink<R> implements Link, StreamUse.Result<R> {
         this.remote = remote;
         this.acceptor = acceptor;
         this.failure = failure;
-    }
-
-    /**
-     * Counts this link's traffic against a circuit quota, and returns this link. Call this before the stream is opened.
-     */
-    public StreamLink<R> withQuota(CircuitQuota quota) {
-        this.quota = quota;
-        return this;
-    }
-
-    /** Returns the circuit quota, or null if the link has no quota. */
-    public @Nullable CircuitQuota quota() {
-        return quota;
     }
 
     // ---- the stream ----
@@ -96,7 +82,6 @@ public final class StreamLink<R> implements Link, StreamUse.Result<R> {
 
     @Override
     public void received(ByteBuffer data) {
-        count(used -> used.countReceived(data.remaining()));
         LinkHandler user = handler;
         if (user != null) {
             user.received(data);
@@ -127,20 +112,12 @@ public final class StreamLink<R> implements Link, StreamUse.Result<R> {
         loop.execute(() -> {
             LinkHandler user = handler;
             handler = null;
-            count(CircuitQuota::end);
             if (user == null) {
                 failure.failed(code, reason);
             } else {
                 user.closed(code, reason);
             }
         });
-    }
-
-    private void count(Consumer<CircuitQuota> use) {
-        CircuitQuota quota = this.quota;
-        if (quota != null) {
-            use.accept(quota);
-        }
     }
 
     private void notifyHandler(Consumer<LinkHandler> notification) {
@@ -176,7 +153,6 @@ public final class StreamLink<R> implements Link, StreamUse.Result<R> {
 
     @Override
     public void write(ByteBuffer data) {
-        count(used -> used.countSent(data.remaining()));
         use(open -> open.write(data));
     }
 

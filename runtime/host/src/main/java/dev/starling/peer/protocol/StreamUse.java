@@ -28,6 +28,14 @@ public record StreamUse<R>(Machine<LayerInput, LayerOutput<R>> machine, Result<R
      */
     @FunctionalInterface
     public interface Result<R> {
+        /**
+         * Returns whether the stream is part of its connection, like a keep-alive. Up to four such streams on a connection do not count
+         * as use, delay no close, and cause no probe when they write.
+         */
+        default boolean isBackground() {
+            return false;
+        }
+
         /** Called when the stream is open, whichever side opened it, with the handle for writing to it. */
         default void opened(OpenedStream stream) {}
 

@@ -6,7 +6,7 @@ import dev.starling.identity.Hashes;
 import dev.starling.identity.HostCertificates;
 import dev.starling.identity.Identity;
 import dev.starling.identity.ProofVerifier;
-import dev.starling.peer.libp2p.cache.CachingProofVerifier;
+import dev.starling.peer.libp2p.CachingProofVerifier;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.secure.handshake.HandshakeSetup;
 import java.nio.ByteBuffer;

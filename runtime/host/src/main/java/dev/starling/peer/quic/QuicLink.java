@@ -7,7 +7,6 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.PublicKey;
 import dev.starling.mux.YamuxMachine;
 import dev.starling.peer.flow.DatagramFrames;
-import dev.starling.peer.flow.MeasuredLink;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.LinkLoop;
@@ -30,7 +29,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A QUIC connection as a link of the libp2p host. No bytes pass through the link; they only signal a poll. */
-final class QuicLink implements SecuredLink, DatagramFrames.Source, MeasuredLink, QuicSocket.Owner {
+final class QuicLink implements SecuredLink, QuicSocket.Owner {
     /** libp2p has no protocol id for the multiplexing of a transport. */
     private static final String MUXER = "/quic-v1";
 
@@ -103,7 +102,7 @@ final class QuicLink implements SecuredLink, DatagramFrames.Source, MeasuredLink
     }
 
     @Override
-    public int backlogBytes() {
+    public int backlogBytes(int unsentBytes) {
         return connection.hasSendableData() ? Math.clamp(connection.unsentBytes(), 0, Integer.MAX_VALUE) : 0;
     }
 
@@ -218,7 +217,7 @@ final class QuicLink implements SecuredLink, DatagramFrames.Source, MeasuredLink
         private boolean full;
 
         @Override
-        protected boolean isNegotiated() {
+        public boolean isNegotiated() {
             return negotiated;
         }
 

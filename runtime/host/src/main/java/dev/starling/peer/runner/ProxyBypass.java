@@ -3,6 +3,7 @@ package dev.starling.peer.runner;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
 import dev.starling.peer.problems.Subcode;
+import dev.starling.peer.spi.InternalWorld;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -21,7 +22,7 @@ public final class ProxyBypass {
      * @param protocol the name of the protocol, such as "Gnutella"
      */
     public static void refuse(World world, String protocol) {
-        refuse(world.environment(), protocol);
+        refuse(InternalWorld.of(world).environment(), protocol);
     }
 
     static void refuse(Map<String, String> environment, String protocol) {

@@ -2,7 +2,6 @@ package dev.starling.peer.serving;
 
 import dev.starling.core.Env;
 import dev.starling.peer.link.LinkLoop;
-import dev.starling.peer.protocol.ProtocolHost;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
@@ -14,11 +13,6 @@ import org.jspecify.annotations.Nullable;
  * That suits the deadlines of requests, nearly all of which are cancelled. This class is thread-safe.
  */
 public final class Alarms {
-    /** Implemented by the host's {@link ProtocolHost}. */
-    public interface Source {
-        Alarms alarms();
-    }
-
     /** The timer outlasts cancelled alarms. This bounds the time for which it retains a closed host. */
     private static final long SLEEP_MAX_NS = 10_000_000_000L;
 
@@ -38,10 +32,6 @@ public final class Alarms {
 
     public Alarms(LinkLoop loop) {
         this.loop = loop;
-    }
-
-    public static Alarms of(ProtocolHost host) {
-        return ((Source) host).alarms();
     }
 
     /**

@@ -4,12 +4,12 @@ import dev.starling.encoding.PeerId;
 import dev.starling.peer.DrainReport;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.spi.InternalPeer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -27,8 +27,9 @@ public final class Drain {
      */
     public static DrainReport peers(Collection<? extends Peer> peers, Duration timeout, Runnable close) {
         Set<PeerId> ids = peers.stream().map(Peer::peerId).collect(Collectors.toUnmodifiableSet());
-        List<InFlight> all =
-                peers.stream().flatMap(peer -> inFlightOf(peer).stream()).toList();
+        List<InFlight> all = peers.stream()
+                .flatMap(peer -> InternalPeer.of(peer).inFlight().stream())
+                .toList();
         all.forEach(work -> work.drainWith(ids));
         return run(all, peers, timeout, close);
     }
@@ -43,10 +44,6 @@ public final class Drain {
             close.run();
             work.closed();
         });
-    }
-
-    private static Optional<InFlight> inFlightOf(Peer peer) {
-        return peer instanceof InFlight.Source source ? source.inFlight() : Optional.empty();
     }
 
     /** @param close closes the owners of the work, each of which then calls {@link InFlight#closed} */

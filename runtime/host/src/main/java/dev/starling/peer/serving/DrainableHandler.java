@@ -10,12 +10,6 @@ import java.time.Duration;
 
 /** A decorator that counts each stream of a handler as work of both its subscription and its peer. This class is thread-safe. */
 public final class DrainableHandler implements StreamHandler {
-    /** A handler whose protocol can tell a caller that its request was not processed. Other handlers' streams are reset. */
-    public interface Refusing extends StreamHandler {
-        /** Answers a stream that arrives during a drain. */
-        void refuse(Stream stream);
-    }
-
     private final ProtocolHost host;
     private final StreamHandler handler;
     private final InFlight ofPeer;
@@ -46,11 +40,7 @@ public final class DrainableHandler implements StreamHandler {
             }
         }
         host.incrementCounter("drain-refused");
-        if (handler instanceof Refusing refusing) {
-            refusing.refuse(stream);
-        } else {
-            stream.reset();
-        }
+        handler.refuse(stream);
     }
 
     /** Returns the subscription of this handler, which {@code unregister} ends. */

@@ -7,6 +7,8 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
 import dev.starling.peer.flow.OutgoingMessage;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.spi.InternalHost;
+import dev.starling.peer.spi.InternalStream;
 import dev.starling.ping.PingResponder;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,12 +26,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The work in progress of a peer or of one handler, for which a {@link Drain} waits. This class is thread-safe. */
 public final class InFlight {
-    /** Implemented by peers and by the host's {@link ProtocolHost}. */
-    public interface Source {
-        /** Returns the peer's work, or empty if it has not started libp2p. */
-        Optional<InFlight> inFlight();
-    }
-
     /** The interval at which a drain checks for work that has become idle. */
     private static final Duration POLL = Duration.ofMillis(250);
 
@@ -79,7 +75,7 @@ public final class InFlight {
 
     /** Returns the work of a host's peer. */
     public static InFlight of(ProtocolHost host) {
-        return ((Source) host).inFlight().orElseThrow();
+        return InternalHost.of(host).inFlight();
     }
 
     /** One piece of work, which lasts until it is closed. */
@@ -174,7 +170,7 @@ public final class InFlight {
 
     /** Tracks a stream that this peer has opened, until the stream ends or is closed. */
     public Work opened(Stream stream) {
-        OutgoingMessage message = OutgoingMessage.of(stream);
+        OutgoingMessage message = InternalStream.of(stream).outgoing();
         Work work;
         synchronized (this) {
             work = add(new Work(() -> describe(stream, message.protocolOr(stream.protocol()), true), stream::reset));

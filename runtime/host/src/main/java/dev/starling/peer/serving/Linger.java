@@ -6,6 +6,8 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.problems.ProblemLog;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.spi.InternalHost;
+import dev.starling.peer.spi.InternalPeer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,11 +29,6 @@ import org.jspecify.annotations.Nullable;
  * Each feature registers a {@link Backlog} under the object that owns the data, such as a topic. This class is thread-safe.
  */
 public final class Linger {
-    /** Implemented by peers and by the host's {@link ProtocolHost}. */
-    public interface Source {
-        Linger linger();
-    }
-
     /** Data that no other peer is known to hold. Its methods are called on any thread, and must not block. */
     public interface Backlog {
         /** Returns the number of items. */
@@ -98,7 +95,7 @@ public final class Linger {
     }
 
     public static Linger of(ProtocolHost host) {
-        return host instanceof Source source ? source.linger() : detached();
+        return InternalHost.of(host).linger();
     }
 
     /** Makes a peer close without waiting, because its caller confirms deliveries itself or must keep a schedule. Returns the peer. */
@@ -239,10 +236,7 @@ public final class Linger {
     }
 
     private static List<Linger> ofAll(Collection<? extends Peer> peers) {
-        return peers.stream()
-                .filter(Source.class::isInstance)
-                .map(peer -> ((Source) peer).linger())
-                .toList();
+        return peers.stream().map(peer -> InternalPeer.of(peer).linger()).toList();
     }
 
     private synchronized List<Object> owners() {

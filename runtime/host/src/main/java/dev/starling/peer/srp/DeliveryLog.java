@@ -2,7 +2,7 @@ package dev.starling.peer.srp;
 
 import dev.starling.core.Bytes;
 import dev.starling.peer.ProtocolStore;
-import dev.starling.peer.journal.PartialLoad;
+import dev.starling.peer.spi.InternalProtocolStore;
 import dev.starling.srp.SrpEvent;
 import dev.starling.srp.SrpPacket;
 import java.util.HashMap;
@@ -41,7 +41,7 @@ final class DeliveryLog {
         shelf = store;
         departed.addAll(store.records());
         Set<Bytes> unread = addRestored(restored);
-        if (store.readBlob().isEmpty() && !(store instanceof PartialLoad.OfRecords load && load.isIncomplete())) {
+        if (store.readBlob().isEmpty() && !InternalProtocolStore.of(store).isIncomplete()) {
             unread.forEach(this::markRead);
             store.writeBlob(INITIALIZED);
             return Set.of();

@@ -1,6 +1,7 @@
 package dev.starling.peer.srp;
 
 import dev.starling.core.Bytes;
+import dev.starling.identity.Hashes;
 import dev.starling.peer.Answer;
 import dev.starling.peer.Message;
 import dev.starling.peer.PeerException;
@@ -11,6 +12,7 @@ import dev.starling.peer.PublishOptions;
 import dev.starling.peer.Question;
 import dev.starling.peer.StreamMessage;
 import dev.starling.peer.Subscription;
+import dev.starling.peer.host.DefaultPending;
 import dev.starling.peer.host.Mailbox;
 import dev.starling.srp.ClusterKeys;
 import dev.starling.srp.SrpCommand;
@@ -35,7 +37,7 @@ final class JoinedCluster implements PeerGroup {
     private static final int ID_BYTES = 32;
     private static final int FETCHES_MAX = 4096;
     private static final Duration ORDER_TIMEOUT_MIN = Duration.ofMillis(10);
-    private static final Bytes ROTATION = EventNames.hash(KeyRotationCodec.EVENT);
+    private static final Bytes ROTATION = eventHash(KeyRotationCodec.EVENT);
 
     private final SrpHost peer;
     private final ClusterKeys keys;
@@ -81,7 +83,7 @@ final class JoinedCluster implements PeerGroup {
     @Override
     public Subscription subscribe(String event, Consumer<Message> handler) {
         Objects.requireNonNull(handler, "handler");
-        Bytes hash = EventNames.hash(event);
+        Bytes hash = eventHash(event);
         return subscribe(message -> message.eventHash().equals(hash), handler);
     }
 
@@ -140,7 +142,7 @@ final class JoinedCluster implements PeerGroup {
     }
 
     private Pending<Message> newFetch(Bytes packetId) {
-        Pending<Message> wanted = new Pending<>(peer.driver().waitPoint());
+        Pending<Message> wanted = new DefaultPending<>(peer.driver().waitPoint());
         wanted.onCancel(() -> {
             synchronized (fetches) {
                 fetches.remove(packetId, wanted);
@@ -208,7 +210,7 @@ final class JoinedCluster implements PeerGroup {
     public Pending<Boolean> sendUnicast(Bytes peerId, String event, byte[] message) {
         requireCurrent();
         long token = peer.nextToken();
-        Pending<Boolean> sent = new Pending<>(peer.driver().waitPoint());
+        Pending<Boolean> sent = new DefaultPending<>(peer.driver().waitPoint());
         peer.requests().stream(token, sent);
         try {
             peer.command(
@@ -336,5 +338,10 @@ final class JoinedCluster implements PeerGroup {
                 event.verified(),
                 event.hops(),
                 event.message());
+    }
+
+    /** Returns the SHA-256 hash of the name in UTF-8. */
+    private static Bytes eventHash(String name) {
+        return Bytes.wrap(Hashes.sha256(Bytes.utf8(name).backingArray()));
     }
 }

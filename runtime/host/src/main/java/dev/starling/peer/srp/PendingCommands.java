@@ -5,6 +5,7 @@ import dev.starling.peer.Answer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Publication;
+import dev.starling.peer.host.DefaultPending;
 import dev.starling.peer.host.WaitPoint;
 import dev.starling.srp.ClusterKeys;
 import dev.starling.srp.SrpCommand;
@@ -45,7 +46,7 @@ final class PendingCommands {
             this.keys = keys;
             this.confirming = confirming;
             waitPoint = peer.driver().waitPoint();
-            stored = new Pending<>(peer.driver().waitPoint());
+            stored = new DefaultPending<>(peer.driver().waitPoint());
         }
 
         @Override

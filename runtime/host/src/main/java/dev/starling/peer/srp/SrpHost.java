@@ -10,27 +10,26 @@ import dev.starling.identity.Identity;
 import dev.starling.peer.DatagramTap;
 import dev.starling.peer.Message;
 import dev.starling.peer.PathDelay;
-import dev.starling.peer.Peer.Publish;
 import dev.starling.peer.Peer.Reachability;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerGroup;
-import dev.starling.peer.PeerOptions;
 import dev.starling.peer.PeerStatus;
-import dev.starling.peer.PeerStore;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Publication;
 import dev.starling.peer.PublishOptions;
 import dev.starling.peer.Subscription;
+import dev.starling.peer.host.DefaultPending;
+import dev.starling.peer.host.ObservedDriver;
 import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.host.WorldDriver;
-import dev.starling.peer.journal.PartialLoad;
 import dev.starling.peer.link.DatagramJob;
 import dev.starling.peer.link.DatagramRun;
 import dev.starling.peer.link.LocalNetwork;
-import dev.starling.peer.observe.driver.ObservedDriver;
 import dev.starling.peer.problems.ProblemLog;
 import dev.starling.peer.protocol.DatagramDoor;
 import dev.starling.peer.serving.Linger;
+import dev.starling.peer.spi.InternalStore;
+import dev.starling.peer.spi.PeerSettings;
 import dev.starling.srp.ClusterKeys;
 import dev.starling.srp.NatType;
 import dev.starling.srp.SrpCommand;
@@ -61,13 +60,13 @@ public final class SrpHost {
 
     private final Identity identity;
     private final String label;
-    private final PeerOptions options;
+    private final PeerSettings options;
     private final ObservedDriver driver;
     private final ProblemLog problems;
     private final BooleanSupplier usesLibp2p;
     private final Linger linger;
     private final PublicationBacklog backlog;
-    private final @Nullable PeerStore store;
+    private final @Nullable InternalStore store;
     private final SrpStatePersister persister;
     private final DeliveryLog deliveryLog = new DeliveryLog();
     private final @Nullable PacketTracer spans;
@@ -108,7 +107,7 @@ public final class SrpHost {
     public SrpHost(
             Identity identity,
             String label,
-            PeerOptions options,
+            PeerSettings options,
             ObservedDriver driver,
             ProblemLog problems,
             Linger linger,
@@ -128,7 +127,7 @@ public final class SrpHost {
         linger.add(backlog, "group message", "", backlog);
         persister = new SrpStatePersister(this::srp, store);
         spans = options.tracing().on() ? new PacketTracer(options.tracing(), label, identity.srpId()) : null;
-        ready = new Pending<>(driver.waitPoint());
+        ready = new DefaultPending<>(driver.waitPoint());
         linksChanged = driver.waitPoint();
     }
 
@@ -284,8 +283,8 @@ public final class SrpHost {
                 });
             }
             run().command(new SrpCommand.Restore(state));
-            if (store instanceof PartialLoad.OfPackets partial) {
-                partial.onLaterLoad(this::restoreLate);
+            if (store != null) {
+                store.onLaterLoad(this::restoreLate);
             }
             persister.mergeLatePeers(run()::command, this::onLoop);
         }
@@ -481,18 +480,6 @@ public final class SrpHost {
                 handler);
     }
 
-    /** Publishes to the joined group that has the request's cluster id. */
-    public Publication publish(Publish request) {
-        for (JoinedCluster cluster : joined()) {
-            if (cluster.keys().clusterId().equals(request.clusterId())) {
-                return cluster.publish(PublishOptions.DEFAULT, request.message());
-            }
-        }
-        throw new PeerException(
-                PeerException.Code.UNSUPPORTED,
-                "no group of cluster " + request.clusterId() + " was joined; call joinGroup first");
-    }
-
     /** Reads the machine's state on its event loop and blocks for the result. Returns empty after a timeout. */
     <T> Optional<T> inspect(Function<SrpMachine, T> reader) {
         if (deferred) {
@@ -505,7 +492,7 @@ public final class SrpHost {
                 openLock.unlock();
             }
         }
-        Pending<T> answer = new Pending<>(driver.waitPoint());
+        Pending<T> answer = new DefaultPending<>(driver.waitPoint());
         run().onLoop(() -> answer.complete(reader.apply(srp())));
         return answer.await(STATUS_WAIT);
     }

@@ -1,8 +1,7 @@
 package dev.starling.peer.srp;
 
 import dev.starling.core.Bytes;
-import dev.starling.peer.PeerStore;
-import dev.starling.peer.journal.LateLoad;
+import dev.starling.peer.spi.InternalStore;
 import dev.starling.srp.SrpCommand;
 import dev.starling.srp.SrpEvent;
 import dev.starling.srp.SrpMachine;
@@ -24,10 +23,10 @@ final class SrpStatePersister {
     private static final int PEERS_EVERY = 64;
 
     private final Supplier<SrpMachine> machine;
-    private final @Nullable PeerStore store;
+    private final @Nullable InternalStore store;
     private int connections;
 
-    SrpStatePersister(Supplier<SrpMachine> machine, @Nullable PeerStore store) {
+    SrpStatePersister(Supplier<SrpMachine> machine, @Nullable InternalStore store) {
         this.machine = machine;
         this.store = store;
     }
@@ -49,8 +48,8 @@ final class SrpStatePersister {
 
     /** Restores the known peers that the store reads after the start, and stores them together with the current ones. */
     void mergeLatePeers(Consumer<SrpCommand> commands, Executor loop) {
-        if (store instanceof LateLoad.OfPeers late) {
-            late.onLatePeers((earlier, merged) -> {
+        if (store != null) {
+            store.onLatePeers((earlier, merged) -> {
                 commands.accept(new SrpCommand.Restore(earlier));
                 loop.execute(() -> {
                     storeWith(earlier);

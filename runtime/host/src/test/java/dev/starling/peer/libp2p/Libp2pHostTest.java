@@ -9,6 +9,7 @@ import dev.starling.peer.ConnectionEvent;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
+import dev.starling.peer.host.DefaultPending;
 import dev.starling.testing.Eventually;
 import java.time.Duration;
 import java.util.Arrays;
@@ -147,7 +148,7 @@ class Libp2pHostTest {
     @Test
     void a_stream_that_both_have_finished_and_read_to_the_end_is_over_although_nobody_closes_it() {
         two.handle("/echo/1.0.0", Libp2pHostTest::echo);
-        Pending<String> over = new Pending<>(one.waitPoint());
+        Pending<String> over = new DefaultPending<>(one.waitPoint());
         one.onEvent(event -> {
             if (event instanceof ConnectionEvent.StreamClosed closed) {
                 over.complete(closed.code());

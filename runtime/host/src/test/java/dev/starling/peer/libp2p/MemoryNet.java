@@ -1,6 +1,8 @@
 package dev.starling.peer.libp2p;
 
+import dev.starling.discovery.MdnsEvent;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.mux.YamuxConfig;
 import dev.starling.peer.PeerOptions;
@@ -14,7 +16,14 @@ import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Listening;
+import dev.starling.peer.link.LocalDiscovery;
+import dev.starling.peer.link.Resolving;
+import dev.starling.peer.link.TextLink;
+import dev.starling.peer.link.WebQuestion;
+import dev.starling.peer.names.TxtRecords;
+import dev.starling.peer.spi.PeerSettings;
 import dev.starling.swarm.SwarmConfig;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,6 +39,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -60,8 +70,8 @@ final class MemoryNet implements AutoCloseable {
     }
 
     Libp2pHost host(int seed, UnaryOperator<PeerOptions> change) {
-        PeerOptions set =
-                change.apply(new PeerOptions().security(List.of("noise")).listen("/ip4/127.0.0.1/tcp/" + ++ports));
+        PeerSettings set = PeerSettings.of(
+                change.apply(new PeerSettings().security(List.of("noise")).listen("/ip4/127.0.0.1/tcp/" + ++ports)));
         HostOptions options = new HostOptions(Identity.generate(new SplittableRandom(seed)), set, "test/1");
         Libp2pHost host = new Libp2pHost(options, new Driver());
         host.listen();
@@ -235,7 +245,35 @@ final class MemoryNet implements AutoCloseable {
         public void reading(boolean wanted) {}
     }
 
-    private final class Links implements LinkDriver, HeapBudgets.Source {
+    private final class Links implements LinkDriver {
+        @Override
+        public byte[] fetch(WebQuestion request, Duration timeout) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public TextLink openWebSocket(URI server, TextLink.Handler handler) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public LocalDiscovery discover(PeerId self, Consumer<? super MdnsEvent> events) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Resolving resolveTxt(String name, Consumer<TxtRecords> response) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public boolean hasIpv6() {
+            return false;
+        }
+
+        @Override
+        public void inform(String message) {}
+
         @Override
         public HeapBudgets budgets() {
             return budgets;

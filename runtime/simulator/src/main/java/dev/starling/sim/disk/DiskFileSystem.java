@@ -1,7 +1,7 @@
 package dev.starling.sim.disk;
 
 import dev.starling.peer.World;
-import dev.starling.peer.disk.VirtualDisk;
+import dev.starling.peer.spi.VirtualDisk;
 import dev.starling.sim.time.SimProcess;
 import java.nio.file.FileStore;
 import java.nio.file.FileSystem;

@@ -66,7 +66,7 @@ public interface LinkEnvironment {
             Consumer<List<Multiaddr>> early,
             Consumer<? super DnsaddrOutput.Done> answer);
 
-    /** See {@link dev.starling.peer.names.TxtResolver}. */
+    /** See {@link dev.starling.peer.link.LinkDriver#resolveTxt}. */
     Resolving resolveTxt(String name, LinkLoop loop, Consumer<TxtRecords> response);
 
     /** Returns the simulated text servers. */

@@ -9,6 +9,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkDriver;
@@ -19,11 +20,10 @@ import dev.starling.peer.link.Resolving;
 import dev.starling.peer.link.TextLink;
 import dev.starling.peer.link.TextServer;
 import dev.starling.peer.link.Transport;
-import dev.starling.peer.listen.ListenerEnvironment;
+import dev.starling.peer.link.WebQuestion;
 import dev.starling.peer.listen.VirtualHost;
 import dev.starling.peer.mdns.MdnsDiscovery;
 import dev.starling.peer.names.TxtRecords;
-import dev.starling.peer.names.TxtResolver;
 import dev.starling.peer.quic.QuicAddress;
 import dev.starling.sim.step.Step;
 import dev.starling.sim.tcp.TcpStack;
@@ -31,6 +31,7 @@ import dev.starling.sim.time.SimProcess;
 import dev.starling.sim.time.VirtualTime;
 import dev.starling.util.CloseCode;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -45,7 +46,7 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The link driver of one simulated node. */
-public final class SimLinkDriver implements LinkDriver, TxtResolver, ListenerEnvironment, VirtualHost {
+public final class SimLinkDriver implements LinkDriver, VirtualHost {
     private static final int LOOPS = 3;
     private static final int MDNS_PORT = 5353;
 
@@ -58,6 +59,7 @@ public final class SimLinkDriver implements LinkDriver, TxtResolver, ListenerEnv
 
     private int links;
     private int lags;
+    private final HeapBudgets budgets = new HeapBudgets(HeapBudgets.SIMULATED_HEAP_BYTES);
     private final LinkCounters counts = new LinkCounters();
     private final Set<SimListener> listening = new LinkedHashSet<>(2);
     private final Set<SimDial> dialing = new LinkedHashSet<>(2);
@@ -173,6 +175,18 @@ public final class SimLinkDriver implements LinkDriver, TxtResolver, ListenerEnv
         return listen(
                 new TransportAddress(local, TransportAddress.Kind.WEB_SOCKET).multiaddr(),
                 link -> SimTextConnection.serve(link, server));
+    }
+
+    @Override
+    public HeapBudgets budgets() {
+        return budgets;
+    }
+
+    @Override
+    public byte[] fetch(WebQuestion request, Duration timeout) {
+        throw new PeerException(
+                PeerException.Code.UNSUPPORTED,
+                "this world does not support HTTP requests; use RealWorld for this operation");
     }
 
     @Override

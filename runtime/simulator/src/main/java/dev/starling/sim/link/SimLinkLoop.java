@@ -1,10 +1,8 @@
 package dev.starling.sim.link;
 
 import dev.starling.core.Env;
-import dev.starling.identity.simulation.SimulationScope;
-import dev.starling.peer.faults.StreamFaults;
+import dev.starling.peer.faults.SimulatedLoop;
 import dev.starling.peer.link.LinkHandler;
-import dev.starling.peer.link.LinkLoop;
 import dev.starling.sim.handler.SimHandler;
 import dev.starling.sim.step.Step;
 import dev.starling.sim.time.HostClock;
@@ -21,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * One event loop of a simulated peer, which runs on the simulator's queue and has its own random stream. If a peer has
  * several loops, tasks submitted from one to another get a random delay.
  */
-public final class SimLinkLoop implements LinkLoop, SimulationScope.Simulated, StreamFaults {
+public final class SimLinkLoop implements SimulatedLoop {
     private final VirtualTime time;
     private final @Nullable SimProcess process;
     private final RandomGenerator random;

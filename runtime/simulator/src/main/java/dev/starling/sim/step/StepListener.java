@@ -1,6 +1,6 @@
 package dev.starling.sim.step;
 
-import dev.starling.peer.faults.StreamFaults.Outcome;
+import dev.starling.peer.faults.SimulatedLoop.Outcome;
 
 /** Follows one process. It does not change the run unless it causes a fault. */
 public interface StepListener {

@@ -1,6 +1,6 @@
 package dev.starling.sim.time;
 
-import dev.starling.peer.faults.StreamFaults.Outcome;
+import dev.starling.peer.faults.SimulatedLoop.Outcome;
 import dev.starling.sim.step.Step;
 import dev.starling.sim.step.StepListener;
 import java.util.ArrayList;

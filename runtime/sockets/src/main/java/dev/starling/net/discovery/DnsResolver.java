@@ -8,7 +8,6 @@ import dev.starling.net.socket.Uninterruptibly;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.Resolving;
 import dev.starling.peer.names.TxtRecords;
-import dev.starling.peer.names.TxtResolver;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -81,7 +80,7 @@ public final class DnsResolver implements AutoCloseable {
         return result;
     }
 
-    /** Queries the TXT records of a name, as {@link TxtResolver#resolveTxt} describes. */
+    /** Queries the TXT records of a name, as {@link dev.starling.peer.link.LinkDriver#resolveTxt} describes. */
     public Resolving resolveTxt(String name, Consumer<TxtRecords> response) {
         DnsaddrOutput.Lookup lookup = new DnsaddrOutput.Lookup(0, DnsaddrOutput.Kind.TXT, name);
         CompletableFuture<Future<?>> query = new CompletableFuture<>();

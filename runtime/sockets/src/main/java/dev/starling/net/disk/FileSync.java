@@ -1,6 +1,6 @@
 package dev.starling.net.disk;
 
-import dev.starling.peer.disk.VirtualDisk;
+import dev.starling.peer.spi.VirtualDisk;
 import dev.starling.platform.Platform;
 import java.io.FileInputStream;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.starling.net.disk;
 
 import dev.starling.peer.World;
-import dev.starling.peer.disk.VirtualDisk;
+import dev.starling.peer.spi.VirtualDisk;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -31,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  * it fail without being sent. Thread-safe; every call blocks.
  */
 public final class HttpFetcher implements AutoCloseable {
-    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(15);
     private static final int REDIRECTS_MAX = 10;
     private static final int REMEMBERED_REDIRECTS_MAX = 256;
     private static final int ERROR_BODY_BYTES_MAX = 16 << 10;
@@ -50,11 +49,6 @@ public final class HttpFetcher implements AutoCloseable {
     /** Opens no connection yet. */
     public HttpFetcher(ProxySettings proxies) {
         this.proxies = proxies;
-    }
-
-    /** Implements {@link dev.starling.peer.link.LinkDriver#fetch}. */
-    public byte[] fetch(WebQuestion question) {
-        return fetch(question, DEFAULT_TIMEOUT);
     }
 
     /** Implements {@link dev.starling.peer.http.TimedFetcher#fetch}. */

@@ -2,7 +2,7 @@ package dev.starling.net.store;
 
 import dev.starling.net.disk.FileSync;
 import dev.starling.net.disk.OwnerOnly;
-import dev.starling.peer.disk.VirtualDisk;
+import dev.starling.peer.spi.VirtualDisk;
 import dev.starling.platform.Platform;
 import dev.starling.platform.Renames;
 import java.io.IOException;

@@ -207,16 +207,6 @@ final class FileJournal implements Journal {
     }
 
     @Override
-    public boolean takesGroups() {
-        return true;
-    }
-
-    @Override
-    public boolean append(Bytes entry) {
-        return appendGroup(List.of(entry));
-    }
-
-    @Override
     public boolean appendGroup(List<Bytes> entries) {
         lock.lock();
         try {
@@ -238,12 +228,6 @@ final class FileJournal implements Journal {
             queued.add(frame);
             queuedBytes += frame.bytes();
         }
-    }
-
-    @Override
-    public boolean replace(Bytes entry) {
-        replaceByGroup(entry.isEmpty() ? List.of() : List.of(entry));
-        return true;
     }
 
     @Override

@@ -3,7 +3,7 @@ package dev.starling.net.store;
 import dev.starling.net.disk.FileTrees;
 import dev.starling.net.disk.OwnerOnly;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.disk.VirtualDisk;
+import dev.starling.peer.spi.VirtualDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

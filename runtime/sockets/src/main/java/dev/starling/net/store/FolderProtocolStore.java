@@ -2,10 +2,9 @@ package dev.starling.net.store;
 
 import dev.starling.core.Bytes;
 import dev.starling.identity.Hashes;
-import dev.starling.peer.ProtocolStore;
 import dev.starling.peer.journal.Journal;
 import dev.starling.peer.journal.LateLoad;
-import dev.starling.peer.journal.PartialLoad;
+import dev.starling.peer.spi.InternalProtocolStore;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The persistent store of one protocol, in its own folder: a snapshot file {@code whole}, records in a
  * {@link SegmentLog}, and a {@link FileJournal}. Any thread may change it, and the store's thread writes it.
  */
-final class FolderProtocolStore implements ProtocolStore, Journal.Source, PartialLoad.OfRecords, LateLoad.OfProtocol {
+final class FolderProtocolStore implements InternalProtocolStore {
     private static final String WHOLE = "whole";
     private static final byte[] HEAD = "starling shelf 1\n".getBytes(StandardCharsets.US_ASCII);
     /** The limit on pending changes while the folder is not writable. Beyond it, the oldest are dropped. */
@@ -174,7 +173,7 @@ final class FolderProtocolStore implements ProtocolStore, Journal.Source, Partia
 
     @Override
     public void add(Bytes record) {
-        change(ProtocolStore.requireValidRecord(record), true);
+        change(InternalProtocolStore.requireValidRecord(record), true);
     }
 
     @Override
@@ -209,7 +208,7 @@ final class FolderProtocolStore implements ProtocolStore, Journal.Source, Partia
     public void writeBlob(Bytes content) {
         lock.lock();
         try {
-            pendingSnapshot = ProtocolStore.requireValidBlob(content);
+            pendingSnapshot = InternalProtocolStore.requireValidBlob(content);
             snapshot = content;
         } finally {
             lock.unlock();

@@ -2,10 +2,9 @@ package dev.starling.net.store;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
-import dev.starling.peer.PeerStore;
-import dev.starling.peer.ProtocolStore;
 import dev.starling.peer.journal.LateLoad;
-import dev.starling.peer.journal.PartialLoad;
+import dev.starling.peer.spi.InternalProtocolStore;
+import dev.starling.peer.spi.InternalStore;
 import dev.starling.srp.SrpPacket;
 import dev.starling.srp.SrpState;
 import java.util.ArrayList;
@@ -25,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Stores a peer's state in a folder without blocking the peer's event loop. Changes enter a bounded queue, and the
  * store's thread commits them in groups: after 64 packets or 50 ms, or immediately when a caller waits for durability.
  */
-public final class FolderStore implements PeerStore, PartialLoad.OfPackets, LateLoad.OfPeers {
+public final class FolderStore implements InternalStore {
     private static final Pattern SHELF = Pattern.compile("[a-z0-9-]{1,32}");
 
     private final StateWriter writer;
@@ -89,11 +88,6 @@ public final class FolderStore implements PeerStore, PartialLoad.OfPackets, Late
     @Override
     public SrpState load() {
         return opened.join();
-    }
-
-    @Override
-    public boolean hasLoadFailed() {
-        return loadFailed;
     }
 
     @Override
@@ -208,7 +202,7 @@ public final class FolderStore implements PeerStore, PartialLoad.OfPackets, Late
     }
 
     @Override
-    public ProtocolStore protocolStore(String name) {
+    public InternalProtocolStore protocolStore(String name) {
         if (!SHELF.matcher(name).matches()) {
             throw new IllegalArgumentException(
                     "a store's name must be 1 to 32 lower-case letters, digits and dashes, such as kad, not \"" + name

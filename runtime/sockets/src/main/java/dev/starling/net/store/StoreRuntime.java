@@ -4,7 +4,7 @@ import dev.starling.identity.Identity;
 import dev.starling.net.socket.Uninterruptibly;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;
-import dev.starling.peer.disk.VirtualDisk;
+import dev.starling.peer.spi.VirtualDisk;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.temporal.ChronoUnit;

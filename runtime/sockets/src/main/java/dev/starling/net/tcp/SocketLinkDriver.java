@@ -14,19 +14,20 @@ import dev.starling.net.loop.DriverLoop;
 import dev.starling.net.loop.EventLoops;
 import dev.starling.net.loop.NettyTransport;
 import dev.starling.net.loop.SocketBuffers;
+import dev.starling.net.socket.InterfaceAddresses;
 import dev.starling.net.tls.WebSocketTls;
+import dev.starling.net.websocket.WebSocketTextLink;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.flow.HeapBudgets;
-import dev.starling.peer.http.TimedFetcher;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.Listening;
 import dev.starling.peer.link.LocalDiscovery;
 import dev.starling.peer.link.Resolving;
+import dev.starling.peer.link.TextLink;
 import dev.starling.peer.link.WebQuestion;
 import dev.starling.peer.names.TxtRecords;
-import dev.starling.peer.names.TxtResolver;
 import dev.starling.platform.Variables;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
@@ -35,6 +36,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.SocketChannel;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,8 +59,7 @@ import org.jspecify.annotations.Nullable;
  * The {@link LinkDriver} of one peer on the real network. It runs TCP and WebSocket links on the event loops that the
  * world shares.
  */
-public final class SocketLinkDriver
-        implements LinkDriver, TxtResolver, TimedFetcher, DriverLoop.Owner, ChannelFutureListener, HeapBudgets.Source {
+public final class SocketLinkDriver implements LinkDriver, DriverLoop.Owner, ChannelFutureListener {
     /**
      * The limit on data that waits in the kernel and is not yet in flight. Without it, a bulk stream fills megabytes of
      * the send buffer, and every other stream of the connection queues behind them. The JDK's sockets lack this option.
@@ -264,7 +265,7 @@ public final class SocketLinkDriver
         return ProxyTunnel.to(host, port, proxies).isPresent();
     }
 
-    /** Implements {@link dev.starling.peer.proxy.ProxyDialer} with the given settings. */
+    /** Dials through the proxy of the given settings. */
     public Optional<Dialing> dialThroughProxy(
             ProxySettings proxies,
             String host,
@@ -423,11 +424,6 @@ public final class SocketLinkDriver
     }
 
     @Override
-    public byte[] fetch(WebQuestion question) {
-        return CallerThread.call(() -> http().fetch(question));
-    }
-
-    @Override
     public byte[] fetch(WebQuestion question, Duration timeout) {
         return CallerThread.call(() -> http().fetch(question, timeout));
     }
@@ -452,6 +448,21 @@ public final class SocketLinkDriver
         if (http != null) {
             CallerThread.run(http::close);
         }
+    }
+
+    @Override
+    public boolean hasIpv6() {
+        return InterfaceAddresses.own().stream().anyMatch(ip -> !ip.v4());
+    }
+
+    @Override
+    public void inform(String message) {
+        System.getLogger("dev.starling.net").log(System.Logger.Level.INFO, message);
+    }
+
+    @Override
+    public TextLink openWebSocket(URI server, TextLink.Handler handler) {
+        return WebSocketTextLink.open(server, handler);
     }
 
     @Override

@@ -2,8 +2,8 @@ package dev.starling.net.tcp;
 
 import dev.starling.encoding.Multiaddr;
 import dev.starling.net.loop.DriverLoop;
+import dev.starling.peer.link.DetachableLink;
 import dev.starling.peer.link.DetachedLink;
-import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.LinkLoop;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Netty closes a channel asynchronously, and {@link LinkHandler#closed} is called when it has done so. From the
  * moment of the request, {@code ending} is set and the handler receives only reports of sent bytes.
  */
-class TcpLink extends ChannelInboundHandlerAdapter implements Link {
+class TcpLink extends ChannelInboundHandlerAdapter implements DetachableLink {
     /** Marks a channel that was detached from its loop, as opposed to one that is not registered yet. */
     static final AttributeKey<Boolean> DETACHED = AttributeKey.valueOf("starling.detached");
 

@@ -5,7 +5,6 @@ import dev.starling.net.http.HttpUrl;
 import dev.starling.net.http.ProxySettings;
 import dev.starling.net.http.TcpConnector;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.http.TimedHandler;
 import dev.starling.peer.link.TextLink;
 import dev.starling.platform.Variables;
 import java.io.IOException;
@@ -52,9 +51,7 @@ public final class WebSocketTextLink implements TextLink {
     static WebSocketTextLink open(URI server, Handler handler, ProxySettings proxies, Supplier<SSLSocketFactory> tls) {
         HttpUrl url = parse(server);
         boolean loopback = url.host().matches("localhost|127(\\.[0-9]+){3}|::1");
-        Duration timeout = handler instanceof TimedHandler timed
-                ? timed.connectTimeout().orElse(CONNECT_TIMEOUT)
-                : CONNECT_TIMEOUT;
+        Duration timeout = handler.connectTimeout().orElse(CONNECT_TIMEOUT);
         TcpConnector connector =
                 new TcpConnector(loopback ? ProxySettings.NONE : proxies, ip -> true, Optional.empty(), timeout);
         WebSocketTextLink client = new WebSocketTextLink(handler);

@@ -103,7 +103,7 @@ class HttpFetcherTest {
     }
 
     private void assertFails(WebQuestion question, PeerException.Code code) {
-        assertThatThrownBy(() -> client.fetch(question))
+        assertThatThrownBy(() -> client.fetch(question, Duration.ofSeconds(15)))
                 .isInstanceOfSatisfying(
                         PeerException.class, e -> assertThat(e.code()).isEqualTo(code));
     }
@@ -115,8 +115,12 @@ class HttpFetcherTest {
                 response("206 Partial", "Content-Range: bytes 7-11/100", "hello"),
                 response("206 Partial", "Content-Range: bytes 12-16/100", "world"));
 
-        assertThat(client.fetch(film.withRange(7, 5))).asString().isEqualTo("hello");
-        assertThat(client.fetch(film.withRange(12, 5))).asString().isEqualTo("world");
+        assertThat(client.fetch(film.withRange(7, 5), Duration.ofSeconds(15)))
+                .asString()
+                .isEqualTo("hello");
+        assertThat(client.fetch(film.withRange(12, 5), Duration.ofSeconds(15)))
+                .asString()
+                .isEqualTo("world");
         assertThat(requests.getLast()).startsWith("GET /my%20film ").contains("\nRange: bytes=12-16\n");
         assertThat(connections).hasValue(1);
     }
@@ -125,8 +129,12 @@ class HttpFetcherTest {
     void a_server_that_ignores_ranges_is_asked_once() {
         serve(response("200 OK", "Server: plain", "0123456789"));
 
-        assertThat(client.fetch(film.withRange(2, 3))).asString().isEqualTo("234");
-        assertThat(client.fetch(film.withRange(6, 4))).asString().isEqualTo("6789");
+        assertThat(client.fetch(film.withRange(2, 3), Duration.ofSeconds(15)))
+                .asString()
+                .isEqualTo("234");
+        assertThat(client.fetch(film.withRange(6, 4), Duration.ofSeconds(15)))
+                .asString()
+                .isEqualTo("6789");
         assertThat(requests).hasSize(1);
     }
 
@@ -150,7 +158,7 @@ class HttpFetcherTest {
             })
     void a_body_may_end_with_the_connection_or_come_in_chunks(String response) {
         serve(response);
-        assertThat(client.fetch(film)).asString().isEqualTo("hello");
+        assertThat(client.fetch(film, Duration.ofSeconds(15))).asString().isEqualTo("hello");
     }
 
     @ParameterizedTest
@@ -166,7 +174,7 @@ class HttpFetcherTest {
                 response("200 OK", "Content-Encoding: gzip", gzip("hello")),
                 response("200 OK", "Content-Encoding: gzip", gzip("x".repeat(101))));
 
-        assertThat(client.fetch(film)).asString().isEqualTo("hello");
+        assertThat(client.fetch(film, Duration.ofSeconds(15))).asString().isEqualTo("hello");
         assertFails(film, PeerException.Code.TOO_LARGE);
     }
 
@@ -175,7 +183,7 @@ class HttpFetcherTest {
         serve(
                 "HTTP/1.0 302 Found\r\nLocation: http://localhost:" + server.getLocalPort() + "/\r\n\r\n",
                 response("200 OK", "Server: other", ""));
-        client.fetch(question("http://ann:pw@" + authority));
+        client.fetch(question("http://ann:pw@" + authority), Duration.ofSeconds(15));
 
         assertThat(requests.getFirst()).contains("\nAuthorization: Basic YW5uOnB3\n");
         assertThat(requests.getLast()).doesNotContain("Authorization");
@@ -196,8 +204,9 @@ class HttpFetcherTest {
         serve(response("200 OK", "Via: proxy", "hello"));
         try (HttpFetcher proxied = new HttpFetcher(new ProxySettings(Map.of("http_proxy", "ann:pw@" + authority)))) {
             WebQuestion filtered = new WebQuestion(film.address(), ip -> !ip.isLoopback(), 100, Optional.empty());
-            assertThatThrownBy(() -> proxied.fetch(filtered)).hasMessageContaining("a private address");
-            assertThat(proxied.fetch(question("http://mirror.test/a")))
+            assertThatThrownBy(() -> proxied.fetch(filtered, Duration.ofSeconds(15)))
+                    .hasMessageContaining("a private address");
+            assertThat(proxied.fetch(question("http://mirror.test/a"), Duration.ofSeconds(15)))
                     .asString()
                     .isEqualTo("hello");
         }
@@ -261,7 +270,7 @@ class HttpFetcherTest {
     void no_request_reaches_a_server_before_its_retry_after(String header) {
         serve(response("429 Too Many Requests", header, ""), response("200 OK", "Server: x", "early"));
         for (WebQuestion request : List.of(film, question("http://" + authority + "/other"))) {
-            assertThatThrownBy(() -> client.fetch(request))
+            assertThatThrownBy(() -> client.fetch(request, Duration.ofSeconds(15)))
                     .hasMessageContaining("status 429: the HTTP server is busy; try again in ")
                     .isInstanceOfSatisfying(
                             PeerException.class,
@@ -275,8 +284,10 @@ class HttpFetcherTest {
     @ValueSource(strings = {"504 Gateway Timeout\r\nRetry-After: 60", "503 Unavailable\r\nRetry-After: soon"})
     void other_failures_do_not_pause_a_server(String head) {
         serve(response(head, "Server: x", ""), response("200 OK", "Server: x", "next"));
-        assertThatThrownBy(() -> client.fetch(film)).hasMessageContaining("status 50");
-        assertThat(client.fetch(film)).asString(ISO_8859_1).isEqualTo("next");
+        assertThatThrownBy(() -> client.fetch(film, Duration.ofSeconds(15))).hasMessageContaining("status 50");
+        assertThat(client.fetch(film, Duration.ofSeconds(15)))
+                .asString(ISO_8859_1)
+                .isEqualTo("next");
     }
 
     @Test

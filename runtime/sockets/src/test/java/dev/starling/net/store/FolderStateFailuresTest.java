@@ -10,6 +10,7 @@ import dev.starling.core.Bytes;
 import dev.starling.net.disk.FileTrees;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.journal.Journal;
+import dev.starling.peer.spi.InternalProtocolStore;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -99,7 +100,8 @@ class FolderStateFailuresTest {
     void a_journal_in_an_intact_folder_accepts_entries_after_each_commit() throws Exception {
         try (FolderState state = open()) {
             FolderStore store = state.store(warnings::add);
-            Journal journal = ((Journal.Source) store.protocolStore("notes")).journal();
+            Journal journal =
+                    InternalProtocolStore.of(store.protocolStore("notes")).journal();
             for (int entry = 0; entry < 3; entry++) {
                 assertThat(journal.append(Bytes.utf8("entry " + entry))).isTrue();
                 assertThat(commit(store)).isTrue();

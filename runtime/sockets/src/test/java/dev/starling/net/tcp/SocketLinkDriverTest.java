@@ -9,6 +9,7 @@ import dev.starling.linktesting.Recorder;
 import dev.starling.net.HostAddresses;
 import dev.starling.net.loop.NettyTransport;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.link.DetachableLink;
 import dev.starling.peer.link.DetachedLink;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.Listening;
@@ -106,7 +107,7 @@ class SocketLinkDriverTest {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             await(listener::isLinked);
             CompletableFuture<Optional<DetachedLink>> detached = new CompletableFuture<>();
-            listener.run(link -> link.detach(detached::complete));
+            listener.run(link -> ((DetachableLink) link).detach(detached::complete));
             DetachedLink link = detached.get().orElseThrow();
             byte[] got = new byte[9];
             assertThatExceptionOfType(PeerException.class)

@@ -4,6 +4,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;
 import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.spi.InternalWorld;
 import dev.starling.sim.SimulatedWorld;
 import java.time.Duration;
 import java.util.Optional;
@@ -47,7 +48,7 @@ public final class JobClock implements AutoCloseable {
     public synchronized void start() {
         if (real && !running) {
             // The driver opens no socket, and ends with the world.
-            LinkLoop loop = world.newLinkDriver().hostLoop();
+            LinkLoop loop = InternalWorld.of(world).newLinkDriver().hostLoop();
             start(() -> {
                 Pending<Boolean> reached = world.pending();
                 loop.execute(() -> reached.complete(true));

@@ -9,25 +9,33 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;
+import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.LinkDriver;
+import dev.starling.peer.spi.InternalWorld;
+import dev.starling.peer.spi.PeerSettings;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 
 /**
  * A world on one machine that emulates the latencies of {@link PairDelays}: each peer delays the data that it receives
  * from another. Peers are numbered in the order in which they are opened.
  */
-final class DelayedWorld implements World {
-    private final World world;
+final class DelayedWorld implements InternalWorld {
+    private final InternalWorld world;
     private final PairDelays delays;
     private final Map<Endpoint, Integer> numbers = new ConcurrentHashMap<>();
     private final AtomicInteger peers = new AtomicInteger();
 
     DelayedWorld(World world, PairDelays delays) {
-        this.world = world;
+        this.world = InternalWorld.of(world);
         this.delays = delays;
     }
 
@@ -57,8 +65,8 @@ final class DelayedWorld implements World {
         boolean[] datagrams = new boolean[1];
         Peer peer = world.peer(identity, set -> {
             options.accept(set);
-            set.pathDelay(new Path(number));
-            datagrams[0] = set.isSrpEnabled();
+            PeerSettings.of(set).pathDelay(new Path(number));
+            datagrams[0] = PeerSettings.of(set).isSrpEnabled();
         });
         if (datagrams[0]) {
             numbers.put(peer.srpEndpoint(), number);
@@ -99,6 +107,46 @@ final class DelayedWorld implements World {
     @Override
     public <T> Pending<T> pending() {
         return world.pending();
+    }
+
+    @Override
+    public DatagramDriver newDatagramDriver() {
+        return world.newDatagramDriver();
+    }
+
+    @Override
+    public Map<String, String> environment() {
+        return world.environment();
+    }
+
+    @Override
+    public Clock clock() {
+        return world.clock();
+    }
+
+    @Override
+    public RandomGenerator random() {
+        return world.random();
+    }
+
+    @Override
+    public ScheduledExecutorService newScheduledExecutor(int threads) {
+        return world.newScheduledExecutor(threads);
+    }
+
+    @Override
+    public Lock newLock() {
+        return world.newLock();
+    }
+
+    @Override
+    public <T> BlockingQueue<T> newQueue(int capacity) {
+        return world.newQueue(capacity);
+    }
+
+    @Override
+    public void awaitClose() {
+        world.awaitClose();
     }
 
     @Override

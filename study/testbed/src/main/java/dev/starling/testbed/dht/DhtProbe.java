@@ -8,7 +8,7 @@ import dev.starling.kad.wire.KadPeer;
 import dev.starling.peer.Peer;
 import dev.starling.peer.World;
 import dev.starling.peer.observe.DhtObserver;
-import dev.starling.peer.observe.PeerObservers;
+import dev.starling.peer.spi.InternalPeer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +25,7 @@ public final class DhtProbe implements DhtObserver {
     /** Starts to observe a peer. */
     public static DhtProbe on(World world, Peer peer) {
         DhtProbe probe = new DhtProbe(world);
-        ((PeerObservers.Source) peer).observers().observeDht(probe);
+        InternalPeer.of(peer).observers().observeDht(probe);
         return probe;
     }
 

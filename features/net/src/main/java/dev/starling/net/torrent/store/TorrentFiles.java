@@ -10,6 +10,7 @@ import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.WebQuestion;
 import dev.starling.peer.problems.Subcode;
 import dev.starling.peer.runner.HostLookup;
+import dev.starling.peer.spi.InternalWorld;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -73,7 +74,7 @@ public final class TorrentFiles {
      */
     public static Metainfo fetch(World world, URI url, boolean allowPrivate) {
         String name = UrlText.redact(url.toString());
-        try (LinkDriver links = world.newLinkDriver()) {
+        try (LinkDriver links = InternalWorld.of(world).newLinkDriver()) {
             String host = String.valueOf(url.getAuthority()).replaceAll("^.*@|:[0-9]*$|[\\[\\]]", "");
             boolean publicOnly = !allowPrivate
                     && HostLookup.start(world, links, host, 0).await(HostLookup.TIMEOUT).orElse(List.of()).stream()

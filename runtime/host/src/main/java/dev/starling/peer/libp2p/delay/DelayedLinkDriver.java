@@ -6,6 +6,8 @@ import dev.starling.discovery.MdnsEvent;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.PathDelay;
+import dev.starling.peer.flow.HeapBudgets;
+import dev.starling.peer.flow.ListenIp;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkAcceptor;
@@ -18,9 +20,8 @@ import dev.starling.peer.link.Resolving;
 import dev.starling.peer.link.TextLink;
 import dev.starling.peer.link.WebQuestion;
 import dev.starling.peer.names.TxtRecords;
-import dev.starling.peer.names.TxtResolver;
-import dev.starling.peer.proxy.ProxyDialer;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -28,7 +29,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** A link driver decorator that delays the inbound bytes of its links. Connection setup is not delayed. */
-public record DelayedLinkDriver(LinkDriver links, PathDelay delay) implements LinkDriver, TxtResolver, ProxyDialer {
+public record DelayedLinkDriver(LinkDriver links, PathDelay delay) implements LinkDriver {
     @Override
     public LinkLoop hostLoop() {
         return links.hostLoop();
@@ -91,14 +92,34 @@ public record DelayedLinkDriver(LinkDriver links, PathDelay delay) implements Li
     }
 
     @Override
+    public ListenIp listenIp() {
+        return links.listenIp();
+    }
+
+    @Override
+    public HeapBudgets budgets() {
+        return links.budgets();
+    }
+
+    @Override
+    public boolean hasIpv6() {
+        return links.hasIpv6();
+    }
+
+    @Override
+    public void inform(String message) {
+        links.inform(message);
+    }
+
+    @Override
     public boolean hasProxyFor(String host, int port) {
-        return ProxyDialer.of(links).hasProxyFor(host, port);
+        return links.hasProxyFor(host, port);
     }
 
     @Override
     public Optional<Dialing> dialThroughProxy(
             String host, int port, Predicate<IpAddress> allowed, LinkAcceptor connected, Dialing.Failure failure) {
-        return ProxyDialer.of(links).dialThroughProxy(host, port, allowed, connected, failure);
+        return links.dialThroughProxy(host, port, allowed, connected, failure);
     }
 
     @Override
@@ -108,8 +129,8 @@ public record DelayedLinkDriver(LinkDriver links, PathDelay delay) implements Li
     }
 
     @Override
-    public byte[] fetch(WebQuestion request) {
-        return links.fetch(request);
+    public byte[] fetch(WebQuestion request, Duration timeout) {
+        return links.fetch(request, timeout);
     }
 
     @Override
@@ -119,7 +140,7 @@ public record DelayedLinkDriver(LinkDriver links, PathDelay delay) implements Li
 
     @Override
     public Resolving resolveTxt(String name, Consumer<TxtRecords> response) {
-        return TxtResolver.of(links).resolveTxt(name, response);
+        return links.resolveTxt(name, response);
     }
 
     @Override

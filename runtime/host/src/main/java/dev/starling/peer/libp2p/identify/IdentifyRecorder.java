@@ -4,8 +4,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.PeerId;
 import dev.starling.identify.IdentifyMessage;
 import dev.starling.peer.Connection.Identified;
-import dev.starling.peer.libp2p.cache.PeerRecordCache;
-import dev.starling.peerstore.PeerBook;
+import dev.starling.peerstore.DefaultPeerBook;
 import java.util.Optional;
 
 /** Adds a remote peer's identify information to the peer store. */
@@ -16,7 +15,7 @@ public final class IdentifyRecorder {
             PeerId peer,
             Optional<IpAddress> source,
             Identified identified,
-            PeerBook book,
+            DefaultPeerBook book,
             PeerRecordCache records,
             long nowNs) {
         IdentifyMessage message = identified.message();

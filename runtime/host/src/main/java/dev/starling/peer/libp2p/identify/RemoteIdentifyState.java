@@ -4,6 +4,7 @@ import dev.starling.identify.IdentifyMessage;
 import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
+import dev.starling.peer.host.DefaultPending;
 import dev.starling.peer.host.WaitPoint;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,7 @@ public final class RemoteIdentifyState {
 
     public RemoteIdentifyState(WaitPoint waitPoint) {
         this.waitPoint = waitPoint;
-        latest = new Pending<>(waitPoint);
+        latest = new DefaultPending<>(waitPoint);
     }
 
     /** Returns the newest identify message, or a result that completes with the first one. */
@@ -34,7 +35,7 @@ public final class RemoteIdentifyState {
         current = now;
         if (latest.isDone()) {
             // A protocol that joins the host later must see the pushed state, because it has missed the push itself.
-            Pending<Identified> replacement = new Pending<>(waitPoint);
+            Pending<Identified> replacement = new DefaultPending<>(waitPoint);
             replacement.complete(now);
             latest = replacement;
         } else {

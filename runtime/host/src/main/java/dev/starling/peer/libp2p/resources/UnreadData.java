@@ -1,7 +1,7 @@
 package dev.starling.peer.libp2p.resources;
 
 import dev.starling.peer.flow.ByteBudget;
-import dev.starling.peer.libp2p.buffer.ReceiveBuffer;
+import dev.starling.peer.libp2p.stream.ReceiveBuffer;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -1,12 +1,11 @@
 package dev.starling.peer.libp2p.stream;
 
-import dev.starling.peer.Stream;
-import dev.starling.peer.flow.StreamUsage;
+import dev.starling.peer.spi.InternalStream;
 import java.io.InputStream;
 import java.io.OutputStream;
 
 /** A stream that the host can pass to an application's handler, and end when the peer closes. */
-public interface ApplicationStream extends Stream, StreamUsage.Source {
+public interface ApplicationStream extends InternalStream {
     /** Returns the multiplexer's number for the stream on {@link #connection}. */
     long number();
 

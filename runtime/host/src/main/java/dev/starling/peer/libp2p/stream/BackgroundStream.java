@@ -11,4 +11,9 @@ public interface BackgroundStream extends StreamUse.Result<Boolean> {
     default int waitingBytesMax() {
         return 256;
     }
+
+    @Override
+    default boolean isBackground() {
+        return true;
+    }
 }

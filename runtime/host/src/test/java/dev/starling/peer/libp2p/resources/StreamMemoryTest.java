@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Identity;
 import dev.starling.mux.YamuxConfig;
-import dev.starling.peer.PeerOptions;
 import dev.starling.peer.flow.ByteBudget;
 import dev.starling.peer.flow.DefaultResourceLimits;
 import dev.starling.peer.problems.Limit;
+import dev.starling.peer.spi.PeerSettings;
 import dev.starling.resources.ConnectionScope;
 import dev.starling.resources.Resources;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 final class StreamMemoryTest {
     private static final int FIRST = YamuxConfig.Windows.FIRST_BYTES;
 
-    private final PeerOptions options = new PeerOptions();
+    private final PeerSettings options = new PeerSettings();
     private final Resources resources =
             new Resources(DefaultResourceLimits.of(options.swarm(), options.yamux(), 1L << 30));
     private final List<Limit> reached = new ArrayList<>();
