@@ -36,6 +36,12 @@ final class DialRace extends TimerQueue.Timer {
      */
     private static final long FAILURE_LIFETIME_NS = 5_000_000_000L;
 
+    /**
+     * The time after which a dial without any response fails, as a TCP connect does on Linux. Its retransmissions become ever rarer, and
+     * overlapping requests would otherwise keep waiting for them after the path has recovered.
+     */
+    private static final long SILENCE_MAX_NS = 127_000_000_000L;
+
     /** One dial in flight. */
     final class Dial {
         final long link;
@@ -44,7 +50,7 @@ final class DialRace extends TimerQueue.Timer {
         final long slotNs;
         /**
          * The time after which the dial may lose its slot to another address. If no address is waiting, it continues as
-         * long as a request is pending.
+         * long as a request is pending, but without any response only for {@link #SILENCE_MAX_NS}.
          */
         long deadlineNs;
 
@@ -371,7 +377,8 @@ final class DialRace extends TimerQueue.Timer {
         for (Dial dial : List.copyOf(running.values())) {
             boolean unresponsive = waiters.isEmpty() && nowNs - dial.startedNs >= UNRESPONSIVE_NS;
             boolean late = dial.deadlineNs <= nowNs;
-            if (late && !waiters.isEmpty() && !dialer.hasWaitingRaces()) {
+            boolean hopeless = !dial.transportConnected && nowNs - dial.startedNs >= SILENCE_MAX_NS;
+            if (late && !hopeless && !waiters.isEmpty() && !dialer.hasWaitingRaces()) {
                 dial.deadlineNs = nowNs + dial.slotNs;
             } else if (late || unresponsive) {
                 env.out(new SwarmOutput.Drop(dial.link, CloseCode.TIMEOUT.code, "no connection in time"));

@@ -81,8 +81,12 @@ class DhtSimulationTest {
     /** No node has a store, and the provider announces only at its start, so only republishing keeps a record alive. */
     @SimulationTest(
             seeds = 2,
-            regressions = "4,one-way-partition:server1/provider@9492+20508,silent-dns:provider@9492+20508,"
-                    + "partition:server1/provider@41608+18392,connection-reset:server1@41608")
+            regressions = {
+                "4,one-way-partition:server1/provider@9492+20508,silent-dns:provider@9492+20508,"
+                        + "partition:server1/provider@41608+18392,connection-reset:server1@41608",
+                "20270108032,suspension:server1@90182+700,suspension:server1@98333+51000,"
+                        + "one-way-partition:server2/provider@469107+125000"
+            })
     void a_record_is_renewed_until_it_is_withdrawn_and_then_expires_on_every_server(Simulation simulation) {
         Variety variety = new Variety(simulation);
         Duration life = variety.oneOf("lifetime", List.of(ofSeconds(30), ofMinutes(1)));
