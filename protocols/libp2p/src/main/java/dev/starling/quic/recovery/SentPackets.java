@@ -62,8 +62,9 @@ final class SentPackets {
         return packet;
     }
 
+    /** A ring that is not worth trimming is part of a connection's fixed cost. */
     long memoryBytes() {
-        return (long) ring.length * RECORD_BYTES + frames * FRAME_BYTES;
+        return (long) Math.max(0, ring.length - SMALL_RING) * RECORD_BYTES + frames * FRAME_BYTES;
     }
 
     void keepDraft() {
