@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 public final class Cli {
     private Map<String, String> environment = Map.of();
     private InputStream in = InputStream.nullInputStream();
+    private Optional<List<IpAddress>> addresses = Optional.empty();
     private boolean terminal;
     private boolean interactive;
     private Optional<World> world = Optional.empty();
@@ -88,6 +89,12 @@ public final class Cli {
     /** In place of the real one, for a command that opens no host. */
     public Cli in(World other) {
         world = Optional.of(other);
+        return this;
+    }
+
+    /** Replaces the addresses that a command finds for this machine. */
+    public Cli ownAddresses(String... values) {
+        addresses = Optional.of(List.of(values).stream().map(IpAddress::parse).toList());
         return this;
     }
 
@@ -280,7 +287,7 @@ public final class Cli {
 
             @Override
             public List<IpAddress> ownAddresses() {
-                return real.ownAddresses();
+                return addresses.orElseGet(real::ownAddresses);
             }
 
             @Override

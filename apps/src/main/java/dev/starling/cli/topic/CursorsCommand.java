@@ -307,7 +307,11 @@ public final class CursorsCommand extends CliCommand {
         String fragment =
                 local.admission().secret().map(secret -> "#" + encoded(secret)).orElse("");
         String url = origin + path + fragment;
-        console.note(Invitation.of("cursors", local, peer));
+        // With the QR code, the output has to fit into 24 rows of 80 columns.
+        boolean brief = shell().outIsTerminal() && !console.json();
+        boolean remote = publicUrl == null && !IpAddress.parse(host).isLoopback();
+        boolean selfSigned = remote && !local.admission().isOpen();
+        console.note(brief ? Invitation.brief("cursors", local, peer) : Invitation.of("cursors", local, peer));
         console.result(
                 () -> JsonLine.event("page")
                         .with("room", room)
@@ -315,21 +319,26 @@ public final class CursorsCommand extends CliCommand {
                         .with("port", boundPort)
                         .with("peer", Invitation.address(peer).toString())
                         .with("invitation", Invitation.command("cursors", local, peer)),
-                () -> (shell().outIsTerminal() ? QrCodeRenderer.lines(url) : "")
-                        + console.paint().strong(url));
+                () -> (brief ? qrCode(url, selfSigned) : "") + console.paint().strong(url));
         // A log must not contain a secret that the user may use elsewhere. The page asks for it.
         String rest = shell().errIsTerminal() || local.admission().source() != Admission.Source.CHOSEN
                 ? path + fragment
                 : path;
         if (host.equals(PageHost.EVERYWHERE)) {
-            console.note("on this machine, open http://localhost:" + boundPort + rest);
+            console.note((brief ? "here: " : "on this machine, open ") + "http://localhost:" + boundPort + rest);
         }
-        if (publicUrl == null && !IpAddress.parse(host).isLoopback()) {
+        if (remote && !selfSigned) {
+            console.note("other devices call at " + origin.replaceFirst("^http", "https") + rest);
+        } else if (selfSigned && !brief) {
             console.note(
-                    local.admission().isOpen()
-                            ? "other devices call at " + origin.replaceFirst("^http", "https") + rest
-                            : "other devices ask once whether to accept this machine's own certificate, which encrypts the room");
+                    "other devices ask once whether to accept this machine's own certificate, which encrypts the room");
         }
+    }
+
+    /** The advice stands beside the last row, where a narrow terminal can wrap it without breaking the code. */
+    private static String qrCode(String url, boolean selfSigned) {
+        return QrCodeRenderer.lines(url).stripTrailing()
+                + (selfSigned ? " Accept the self-signed certificate once.\n" : "\n");
     }
 
     /** Prints the numbers of people and browsers if they have changed, ignoring other presence updates. */

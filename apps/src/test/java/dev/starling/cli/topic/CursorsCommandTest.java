@@ -15,6 +15,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -145,5 +147,36 @@ class CursorsCommandTest {
         assertThat(get("http://127.0.0.1:" + page.get("port") + "/-/invite.json"))
                 .isEqualTo("{\"address\":\"https://example.org\"}");
         running.stop();
+    }
+
+    @Test
+    @Tag("system")
+    void the_output_fits_a_terminal_of_80_by_24_and_its_invitation_works(@TempDir Path home) throws Exception {
+        Running running = new Cli()
+                .variable("STARLING_HOME", home.resolve("ann").toString())
+                .ownAddresses("192.168.178.123")
+                .onTerminal()
+                .start("cursors", "kitchen", "--port", "0");
+        running.until("localhost");
+        Matcher invitation = Pattern.compile("STARLING_SECRET=(\\w+) starling cursors kitchen --bootstrap (\\S+)")
+                .matcher(running.notes());
+        assertThat(invitation.find()).isTrue();
+        Result guest = new Cli()
+                .variables(
+                        Map.of("STARLING_HOME", home.resolve("ben").toString(), "STARLING_SECRET", invitation.group(1)))
+                .reads("hello\n")
+                .call("chat", "kitchen", "--bootstrap", invitation.group(2), "--timeout", "30s");
+        Result ended = running.stop();
+
+        assertThat(guest.exitCode()).as(guest.err()).isZero();
+        // The default port has one digit less than a free one.
+        String screen =
+                (ended.out() + ended.err()).replaceAll("\\e\\[[0-9;]*m", "").replaceAll(":[0-9]+/", ":8800/");
+        assertThat(screen).contains("https://192.168.178.123:8800/kitchen#", "localhost:8800/kitchen#", "certificate");
+        assertThat(screen.lines()
+                        .mapToInt(line -> Math.ceilDiv(line.length(), 80))
+                        .sum())
+                .as(screen)
+                .isLessThan(24);
     }
 }
