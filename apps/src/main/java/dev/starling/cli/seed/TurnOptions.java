@@ -59,7 +59,7 @@ final class TurnOptions {
             paramLabel = "IP",
             order = 25,
             description =
-                    "The public IP address of the TURN server. Default: the address given to --announce, or else to --listen.")
+                    "The public IP address of the TURN server. Default: the address given to --announce or --listen, or else this machine's only public one.")
     private @Nullable String address;
 
     @Option(
@@ -184,6 +184,10 @@ final class TurnOptions {
         List<IpAddress> outer = all.stream()
                 .filter(ip -> !hasFamily || ip.v4() == listen.ip().v4())
                 .toList();
+        List<IpAddress> global = outer.stream().filter(ip -> !ip.isPrivate()).toList();
+        if (global.size() == 1) {
+            return global.getFirst();
+        }
         if (outer.size() != 1) {
             throw command.usage("--turn needs exactly one address, but this machine has " + outer.size()
                     + (outer.isEmpty() ? "" : " " + outer) + "; choose one with --turn-address IP");

@@ -134,4 +134,21 @@ class TurnCommandsTest {
         assertThat(result.out()).as(result.err()).contains("\"turn\":{\"works\":true");
         seed.stop();
     }
+
+    @Test
+    @Tag("system")
+    void a_seed_prefers_its_only_public_address_to_its_private_ones() throws Exception {
+        String[] command = {
+            "seed", "--listen", "0.0.0.0:0", "--stun-listen", "0.0.0.0:0", "--turn", "--ephemeral", "--json"
+        };
+        Running seed = new Cli().ownAddresses("10.0.0.7", "192.0.2.7").start(command);
+        assertThat(seed.firstLine()).contains("turn:192.0.2.7:");
+        seed.stop();
+
+        assertThat(new Cli()
+                        .ownAddresses("192.0.2.7", "192.0.2.8")
+                        .call(command)
+                        .err())
+                .contains("--turn-address");
+    }
 }
