@@ -148,6 +148,7 @@ final class CompanyRows {
                                 row("rooms extra", "extra")),
                         Stream.of(
                                 row("groups --delete " + EMPTY, "--delete"),
+                                row("groups --id 12345678", "--id"),
                                 row("groups --state " + EMPTY, "--state"),
                                 row("groups extra", "extra")),
                         inCompany("volunteer"),

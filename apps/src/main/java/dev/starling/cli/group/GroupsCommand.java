@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
             "'publish' and 'subscribe' store the generated secret of each group in your profile. To replace one, delete it on"
                     + " every member, and send those who stay the invitation that the next 'subscribe' prints.",
             "",
-            "With --json {\"event\":\"group\",\"group\",\"folder\"} for each name, or {\"event\":\"deleted\",\"group\"}."
+            "With --json {\"event\":\"group\",\"group\",\"id\",\"folder\"} for each group, or {\"event\":\"deleted\",\"group\"}."
         },
         footer = {"  starling groups", "  starling groups --delete birds"})
 public final class GroupsCommand extends CliCommand {
@@ -39,9 +39,17 @@ public final class GroupsCommand extends CliCommand {
 
     @OptionTraits({})
     @Option(
+            names = "--id",
+            paramLabel = "ID",
+            order = 2,
+            description = "Which group to delete if several have that name. The list shows the id after the name.")
+    private @Nullable String id;
+
+    @OptionTraits({})
+    @Option(
             names = "--state",
             paramLabel = "DIR",
-            order = 2,
+            order = 3,
             description = "Use the secrets in this state folder. Deleting one also deletes its copy in your profile.")
     private @Nullable Path state;
 
@@ -53,6 +61,9 @@ public final class GroupsCommand extends CliCommand {
     public void checkValues() {
         if (delete != null && delete.isEmpty()) {
             throw usage("--delete needs the name of a group; 'starling groups' lists them");
+        }
+        if (id != null && (delete == null || id.isEmpty())) {
+            throw usage("--id needs the id of a group, and --delete with its name; 'starling groups' lists both");
         }
     }
 
@@ -77,18 +88,38 @@ public final class GroupsCommand extends CliCommand {
                 .findFirst()
                 .orElseThrow(() ->
                         new CommandFailed("no group named \"" + name + "\" is stored; 'starling groups' lists them"));
+        List<Path> files = group.secretFiles().stream()
+                .filter(file -> id == null || group.idOf(file).equals(id))
+                .toList();
+        if (id != null && files.isEmpty()) {
+            throw new CommandFailed(
+                    "no group named \"" + name + "\" has the id " + id + "; 'starling groups' lists them");
+        }
+        if (id == null && files.size() > 1) {
+            throw new CommandFailed("there are " + files.size()
+                    + " groups of this name, so none was deleted; add --id with one of "
+                    + String.join(", ", files.stream().map(group::idOf).toList())
+                    + ", of which the first is the oldest");
+        }
+        Optional<Path> file = files.stream().findFirst();
         Optional<UserFolders> profile = state == null ? Optional.empty() : UserFolders.of(shell().environment());
         profile.ifPresentOrElse(
-                folders -> GroupSecrets.deleteWithCopy(group, folders.owned()), () -> GroupSecrets.delete(group));
+                folders -> GroupSecrets.deleteWithCopy(group, file, folders.owned()),
+                () -> GroupSecrets.delete(group, file));
         console.result(
                 () -> JsonLine.event("deleted").with("group", name), () -> "deleted " + TerminalText.inline(name));
     }
 
+    /** Prints the groups of a name, oldest first. One whose secret is lost has no id. */
     private static void print(NameFolder group, Console console) {
-        console.result(
-                () -> JsonLine.event("group")
-                        .with("group", group.name())
-                        .with("folder", group.path().toString()),
-                () -> TerminalText.inline(group.name() + "  " + group.path()));
+        List<String> ids = group.secretFiles().stream().map(group::idOf).toList();
+        for (String id : ids.isEmpty() ? List.of("") : ids) {
+            console.result(
+                    () -> JsonLine.event("group")
+                            .with("group", group.name())
+                            .with("id", id)
+                            .with("folder", group.path().toString()),
+                    () -> TerminalText.inline(group.name() + "  " + (id.isEmpty() ? "-" : id) + "  " + group.path()));
+        }
     }
 }

@@ -1,11 +1,13 @@
 package dev.starling.cli.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.cli.Cli;
 import dev.starling.node.profile.NameFolder;
 import dev.starling.node.profile.UserFolders;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -59,5 +61,32 @@ class GroupsCommandTest {
         birds(home).remember(OLD);
         assertThat(call("groups", "--delete", "birds").err()).contains("2 groups of this name");
         assertThat(birds(home).secretFiles()).hasSize(2);
+    }
+
+    @Test
+    void two_groups_of_one_name_are_listed_and_deleted_by_their_ids() {
+        birds(home).secretOr(OLD);
+        birds(home).remember(NEW);
+        List<String> ids = idsOf(call("groups"));
+        assertThat(ids).hasSize(2).doesNotHaveDuplicates();
+        assertThatThrownBy(() -> birds(home).secretOr(NEW)).hasMessageContainingAll(ids.get(0), ids.get(1), "--id");
+
+        assertThat(call("groups", "--delete", "birds", "--id", "0").exitCode()).isOne();
+        assertThat(call("groups", "--delete", "birds", "--id", ids.getFirst()).exitCode())
+                .isZero();
+        assertThat(birds(home).secretOr(OLD)).isEqualTo(NEW);
+    }
+
+    @Test
+    void the_error_for_two_rooms_of_one_name_has_the_ids_of_their_list() {
+        NameFolder room = new NameFolder(new UserFolders(home, home), NameFolder.Kind.ROOM, "kitchen");
+        room.secretOr(OLD);
+        room.remember(NEW);
+        List<String> ids = idsOf(call("rooms"));
+        assertThatThrownBy(() -> room.secretOr(NEW)).hasMessageContainingAll(ids.get(0), ids.get(1));
+    }
+
+    private static List<String> idsOf(Cli.Result listed) {
+        return listed.lines().stream().map(line -> line.split(" +", -1)[1]).toList();
     }
 }

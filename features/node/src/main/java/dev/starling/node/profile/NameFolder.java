@@ -49,6 +49,7 @@ public record NameFolder(UserFolders profile, Kind kind, String name) {
     private static final Pattern SECRET_FILE = Pattern.compile("secret(-[0-9a-f]+)?");
     private static final int READABLE_CHARS_MAX = 24;
     private static final int HASH_BYTES = 12;
+    static final int ID_CHARS = 8;
 
     /** Returns a new secret of 128 bits, which needs no quoting in a URL or a shell. */
     public static String newSecret(RandomGenerator random) {
@@ -151,13 +152,24 @@ public record NameFolder(UserFolders profile, Kind kind, String name) {
             throw refusal("the secret in " + path() + " is missing; restore it, join with an invitation, or delete that"
                     + " folder to start a new " + kind.noun());
         } else if (files.size() > 1) {
-            throw refusal("there are " + files.size() + " " + kind.noun()
-                    + "s of this name, whose secrets are, from the" + " oldest to the newest, in " + files + "; delete "
-                    + (kind == Kind.ROOM
-                            ? "those that you have left, which 'starling rooms' lists"
-                            : "the files of those that you have left"));
+            String start = "there are " + files.size() + " " + kind.noun() + "s of this name, whose ";
+            throw refusal(
+                    kind == Kind.JOB
+                            ? start + "secrets are, from the oldest to the newest, in " + files
+                                    + "; delete the files of those that you have left"
+                            : start + "ids and secrets are, from the oldest to the newest, "
+                                    + files.stream()
+                                            .map(file -> idOf(file) + " in " + file)
+                                            .toList()
+                                    + "; delete those that you have left with 'starling " + kind.noun()
+                                    + "s --delete NAME --id ID'");
         }
         return read(files.getFirst());
+    }
+
+    /** Returns the id that tells a secret from the others of this name, and does not help to guess it. */
+    public String idOf(Path secretFile) {
+        return secretName(name, content(secretFile)).substring(0, ID_CHARS);
     }
 
     public boolean hasHadSecret() {

@@ -23,8 +23,6 @@ import java.util.stream.Stream;
  * @param secretFiles the files that hold its generated secret
  */
 public record StoredRoom(NameFolder named, Path folder, List<Path> secretFiles) {
-    private static final int ID_CHARS = 8;
-
     /** Where a room's secret comes from. */
     public enum Access {
         /** The profile has its generated secret. */
@@ -69,7 +67,7 @@ public record StoredRoom(NameFolder named, Path folder, List<Path> secretFiles) 
     /** Returns a text that tells the room from others of its name, and does not help to guess its secret. */
     public String id() {
         String hash = String.valueOf(folder.getFileName());
-        return hash.substring(0, Math.min(hash.length(), ID_CHARS));
+        return hash.substring(0, Math.min(hash.length(), NameFolder.ID_CHARS));
     }
 
     public Access access() {
