@@ -125,8 +125,11 @@ public final class PeerSession implements AutoCloseable {
                 identity = ProfileIdentity.stored(shell)
                         .map(own -> serves ? ProfileIdentity.derive(own, "seed") : own)
                         .orElseGet(world::newIdentity);
-            } else if (inProfile != null && network.key == null) {
-                identity = seedIdentity(shell, console, inProfile);
+                if (inProfile != null) {
+                    inProfile.continueAs(identity.peerId());
+                }
+            } else if (inProfile != null) {
+                identity = seedIdentity(shell, console, inProfile, network.key, world);
             } else {
                 identity = shell.worlds().identity(network.key, state, world);
             }
@@ -153,6 +156,16 @@ public final class PeerSession implements AutoCloseable {
             }
             throw e;
         }
+    }
+
+    private static Identity seedIdentity(
+            Shell shell, Console console, SeedFolder folder, @Nullable Path key, World world) {
+        if (key == null) {
+            return seedIdentity(shell, console, folder);
+        }
+        Identity identity = shell.worlds().identity(key, null, world);
+        folder.recordExternalIdentity(identity.peerId());
+        return identity;
     }
 
     /** Returns the identity in a seed's folder. An earlier run without one may have had the identity that derives from the profile's. */

@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.cli.Cli;
 import dev.starling.cli.Json;
+import dev.starling.node.profile.UserFolders;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A seed without {@code --state} stores its state in the profile. */
 @Tag("system")
@@ -90,5 +94,32 @@ class SeedStateTest {
         Cli.Result result = Cli.run("seed", "--listen", "127.0.0.1:0");
         assertThat(result.exitCode()).isOne();
         assertThat(result.err()).contains("--state DIR", "--ephemeral");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_seed_whose_key_is_elsewhere_does_not_start_under_another_peer_id(boolean hadKeyOption) throws Exception {
+        String address = freeAddress();
+        cli().call("init", address, "--timeout", "100ms");
+        Path profileKey = new UserFolders(home, home).identityFile();
+        Cli.Running first = hadKeyOption
+                ? cli().start("seed", "--listen", address, "--json", "--key", profileKey.toString())
+                : seed(address);
+        String id = field(first, "peerId");
+        first.stop();
+        if (!hadKeyOption) {
+            Files.delete(profileKey);
+            cli().call("init", address, "--new-identity", "--timeout", "100ms");
+        }
+
+        Path record = home.resolve("seeds.d/" + address.substring(address.indexOf(':') + 1) + "/external-peer-id");
+        Cli.Result refused = seed(address).end();
+        assertThat(refused.exitCode()).isOne();
+        assertThat(refused.err()).contains(Files.readString(record).strip(), "--key", "external-peer-id");
+
+        Files.delete(record);
+        Cli.Running renewed = seed(address);
+        assertThat(field(renewed, "peerId")).isNotEqualTo(id);
+        renewed.stop();
     }
 }
