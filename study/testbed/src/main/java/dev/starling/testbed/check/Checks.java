@@ -25,7 +25,7 @@ public final class Checks {
                     "peers", text -> exactly("peers", ending -> ending.peers().size(), text),
                     "links", text -> exactly("links", ending -> ending.links().size(), text),
                     "pings-answered", text -> new RangeChecker("pings answered", Checks::answered, share(text), 1),
-                    "degree-at-most", text -> new RangeChecker("highest degree", Checks::degree, 0, number(text)))));
+                    "degree-at-most", text -> degreeAtMost(number(text)))));
 
     private Checks() {}
 
@@ -62,6 +62,11 @@ public final class Checks {
     private static Checker exactly(String what, ToDoubleFunction<Ending> figure, String text) {
         double number = number(text);
         return new RangeChecker(what, figure, number, number);
+    }
+
+    private static Checker degreeAtMost(double most) {
+        Checker range = new RangeChecker("highest degree", Checks::degree, 0, most);
+        return ending -> ending.links().isEmpty() ? Verdict.broken("there are no links") : range.verdict(ending);
     }
 
     private static double number(String text) {

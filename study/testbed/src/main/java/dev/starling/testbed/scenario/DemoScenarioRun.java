@@ -48,6 +48,9 @@ public final class DemoScenarioRun {
                         report(session.frames(), answer)));
             }
         }
+        if (scenario.events().stream().allMatch(event -> event.expect().isEmpty())) {
+            verdicts.put("checks", new Verdict(false, "the scenario has no expect; add one"));
+        }
         return verdicts;
     }
 

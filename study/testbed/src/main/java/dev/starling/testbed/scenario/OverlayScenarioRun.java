@@ -54,6 +54,9 @@ public final class OverlayScenarioRun {
                 listener.round(round);
             }
             Map<String, Verdict> verdicts = verdicts(scenario, rounds);
+            if (verdicts.isEmpty()) {
+                verdicts.put("checks", new Verdict(false, "the scenario has no check; add one"));
+            }
             verdicts.putAll(refusals);
             return new Result(started, rounds, verdicts);
         }

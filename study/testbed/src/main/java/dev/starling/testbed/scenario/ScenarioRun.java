@@ -118,8 +118,9 @@ public final class ScenarioRun {
     private static Result result(
             Scenario scenario, World world, MainJob job, boolean started, List<Step> steps, ScenarioWatch watch) {
         Map<String, Verdict> verdicts = new LinkedHashMap<>(watch.verdicts(world.elapsed(), job));
-        if (verdicts.isEmpty() && steps.isEmpty()) {
-            verdicts.put("checks", new Verdict(false, "the scenario has neither a check nor an event; add one"));
+        if (verdicts.isEmpty()
+                && scenario.events().stream().allMatch(event -> event.expect().isEmpty())) {
+            verdicts.put("checks", new Verdict(false, "the scenario has neither a check nor an expect; add one"));
         }
         String hash = world instanceof SimulatedWorld simulated ? simulated.traceHash() : "";
         return new Result(scenario, started, steps, verdicts, job.summary(), world.elapsed(), hash);

@@ -172,4 +172,10 @@ class CheckersTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(why);
     }
+
+    @Test
+    void a_limit_of_the_degree_fails_without_links() {
+        Ending unlinked = new Ending(100, List.of(0, 1), List.of(), ending().summary());
+        assertThat(Checks.of("degree-at-most", "3").verdict(unlinked).held()).isFalse();
+    }
 }

@@ -8,6 +8,7 @@ import dev.starling.testbed.Progress;
 import dev.starling.testbed.check.Verdict;
 import dev.starling.testbed.overlay.OverlayRound;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** A scenario does what its file says, and fails if a check had nothing to check. */
@@ -85,5 +86,32 @@ class EmptyScenariosTest {
     @Test
     void an_overlay_has_not_healed_if_nothing_happened_to_it() {
         assertThat(runOverlay("checks: {healed-within: 5}").held()).isFalse();
+    }
+
+    @Test
+    void a_scenario_fails_if_it_has_only_events() {
+        Scenario scenario = ScenarioFile.parse("name: a\nworld: simulated\npeers: 3\nevent:\n  - {at: 1s, do: kill 1}");
+        try (World world = ScenarioRun.world(scenario)) {
+            ScenarioRun.Result result =
+                    ScenarioRun.run(scenario, world, Progress.NONE, () -> {}, (_, _) -> {}, _ -> {});
+            assertThat(result.verdicts().values()).singleElement().returns(false, Verdict::held);
+        }
+    }
+
+    @Test
+    void an_overlay_or_a_demonstration_fails_if_it_has_only_events() {
+        assertThat(runOverlay("event:\n  - {round: 2, do: kill 5}").held()).isFalse();
+        DemoScenario demo = new DemoScenario(
+                "a", "", "tree", 1, List.of(new DemoScenario.Event("settle", Map.of(), "", "", "", "")));
+        assertThat(DemoScenarioRun.run(demo, _ -> {}).get("checks")).returns(false, Verdict::held);
+    }
+
+    @Test
+    void an_overlay_has_not_healed_if_there_was_nothing_to_reach() {
+        OverlayScenario scenario = OverlayScenario.parse("name: a\noverlay: gossip\nchecks: {healed-within: 5}");
+        OverlayRound empty = new OverlayRound(1, 0, "kill 90%", 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
+        assertThat(OverlayScenarioRun.verdicts(scenario, List.of(empty)).values())
+                .singleElement()
+                .returns(false, Verdict::held);
     }
 }
