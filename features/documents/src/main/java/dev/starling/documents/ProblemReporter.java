@@ -78,10 +78,7 @@ final class ProblemReporter {
                         "1,000,000 unread messages",
                         "read them sooner (History.readNew)")),
         REPAIRED("was damaged in the store, and has been repaired without a loss. Check the disk", null),
-        DAMAGED(
-                "was damaged in the store, so some changes are missing until a peer that has them connects. The state folder"
-                        + " keeps a copy of the damaged file",
-                null);
+        DAMAGED("was damaged in the store, so some changes are missing until a peer that has them connects", null);
 
         /** The report for the application, or null if nothing is lost. */
         private final @Nullable String text;

@@ -19,7 +19,7 @@ public interface Journal {
         void onEntry(Bytes entry);
 
         /**
-         * Called before the entries if the stored data is damaged. The store keeps a copy of it.
+         * Called before the entries if the stored data is damaged or has been removed. The store keeps a copy of what is left.
          *
          * @param repaired whether all entries could be restored
          */

@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class FileJournal implements Journal {
     private static final String NAME = "journal";
+    /** An empty file that marks a loss of entries, which is reported at each opening until the user deletes it. */
+    private static final String INCOMPLETE = NAME + ".incomplete";
+
     private static final long UNKNOWN = -1;
 
     private final LogFolder folder;
@@ -28,7 +31,7 @@ final class FileJournal implements Journal {
     private final Runnable changed;
     private final Consumer<? super String> warnings;
 
-    /** Guards the file and the next five fields. It is taken before {@link #lock}. */
+    /** Guards the file and the next six fields. It is taken before {@link #lock}. */
     private final ReentrantLock fileLock = new ReentrantLock();
     /** The file offset of the next frame. */
     private long length = UNKNOWN;
@@ -40,6 +43,8 @@ final class FileJournal implements Journal {
     private @Nullable Map<Long, byte[]> damage;
     /** Whether the damaged file has been copied aside. */
     private boolean preserved;
+    /** Whether the user has missed entries for good, and that is not marked yet. */
+    private boolean unmarkedLoss;
 
     /** Guards the remaining fields. It is never held during I/O. */
     private final ReentrantLock lock = new ReentrantLock();
@@ -86,6 +91,7 @@ final class FileJournal implements Journal {
             try {
                 if (!replaced) {
                     readFile(reader);
+                    warnOfEarlierLoss();
                 }
             } catch (IOException e) {
                 readable = false;
@@ -101,6 +107,17 @@ final class FileJournal implements Journal {
             unwritten.forEach(frame -> reader.onEntry(frame.entry()));
         } finally {
             fileLock.unlock();
+        }
+    }
+
+    private void warnOfEarlierLoss() {
+        try {
+            if (!unmarkedLoss && folder.names().contains(INCOMPLETE)) {
+                warnings.accept(path() + " has lost entries in an earlier run. Once another peer has supplied them, or"
+                        + " if you can do without them, delete " + folder.path() + "/" + INCOMPLETE);
+            }
+        } catch (IOException nextTime) {
+            // The entries have been read, and the next opening looks again.
         }
     }
 
@@ -150,6 +167,7 @@ final class FileJournal implements Journal {
             covered = 0;
             if (proven > 0 && reader != null) {
                 warnings.accept(path() + " has been removed, so its entries are missing.");
+                unmarkedLoss = true;
                 reader.onDamage(/* repaired= */ false);
             }
             return;
@@ -169,6 +187,7 @@ final class FileJournal implements Journal {
             }
             damage = file.repairs();
             if (reader != null) {
+                unmarkedLoss |= layout.damaged();
                 reader.onDamage(!layout.damaged());
             }
         }
@@ -398,6 +417,11 @@ final class FileJournal implements Journal {
     }
 
     private void preserveDamage() throws IOException {
+        if (unmarkedLoss) {
+            folder.open(INCOMPLETE).close();
+            folder.force();
+            unmarkedLoss = false;
+        }
         if (damage == null || preserved || !folder.names().contains(NAME)) {
             return;
         }
@@ -423,6 +447,7 @@ final class FileJournal implements Journal {
         covered = 0;
         if (frames.isEmpty()) {
             deleteFiles();
+            unmarkedLoss = false;
         } else {
             new AtomicFile(folder, NAME).replace(file -> JournalFormat.write(frames, file, 0));
         }

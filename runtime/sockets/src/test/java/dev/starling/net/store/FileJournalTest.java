@@ -11,6 +11,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class FileJournalTest {
     private static final Bytes FIRST = Bytes.utf8("the first update");
@@ -285,5 +287,28 @@ class FileJournalTest {
         next.write();
         folder.powerFailure();
         assertThat(open(folder).entries()).containsExactly(FIRST, SECOND, THIRD);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_loss_is_reported_at_each_opening_until_its_marker_is_deleted(boolean removed) throws IOException {
+        fill(10_000);
+        if (removed) {
+            folder.delete("journal");
+        } else {
+            folder.plant("journal", folder.read("journal", 100));
+        }
+        FileJournal damaged = open(folder);
+        damaged.entries();
+        damaged.replace(SNAPSHOT);
+        damaged.write();
+        folder.powerFailure();
+        warnings.clear();
+
+        assertThat(open(folder).entries()).containsExactly(SNAPSHOT);
+        assertThat(warnings).singleElement().asString().contains("has lost entries", "journal.incomplete");
+        folder.delete("journal.incomplete");
+        open(folder).entries();
+        assertThat(warnings).hasSize(1);
     }
 }
