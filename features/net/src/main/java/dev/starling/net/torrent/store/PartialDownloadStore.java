@@ -4,6 +4,8 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import dev.starling.bittorrent.Metainfo;
 import dev.starling.bittorrent.PieceHash;
+import dev.starling.core.Bytes;
+import dev.starling.identity.Hashes;
 import dev.starling.net.FileProblems;
 import dev.starling.net.disk.FileSync;
 import dev.starling.peer.PeerException;
@@ -13,6 +15,8 @@ import dev.starling.transfer.Store;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -36,6 +40,8 @@ import java.util.stream.IntStream;
 public final class PartialDownloadStore implements Store.Part {
     /** A piece with this many zeros in a row may be unfinished. */
     private static final int GAP_BYTES = 16;
+
+    private static final int MARKER_HASH_BYTES = 8;
 
     private final Metainfo torrent;
     private final Path target;
@@ -72,8 +78,11 @@ public final class PartialDownloadStore implements Store.Part {
         map = new PieceMap(torrent);
     }
 
-    /** Returns whether a file is missing or short, or an invalid piece has a gap. Pieces without a gap are not hashed. */
+    /** Returns whether a sync has failed, a file is missing or short, or an invalid piece has a gap. Pieces without a gap are not hashed. */
     public boolean isUnfinished() {
+        if (Files.exists(syncMarker())) {
+            return true;
+        }
         for (int entry : stored) {
             if (size(entry) < listing.entries().get(entry).bytes()) {
                 return true;
@@ -346,10 +355,34 @@ public final class PartialDownloadStore implements Store.Part {
             }
         }
         try {
+            beginSync();
             FileSync.all(all);
+            Files.deleteIfExists(syncMarker());
         } catch (IOException e) {
             throw failure("write", target, e);
         }
+    }
+
+    /** The marker outlasts a sync that fails or is interrupted, after which only writing the data again lets it reach the disk. */
+    private void beginSync() throws IOException {
+        try {
+            Files.createFile(syncMarker());
+        } catch (FileAlreadyExistsException begunBefore) {
+            for (int entry : stored) {
+                if (!listing.entries().get(entry).folder()) {
+                    FileSync.rewrite(paths.get(entry));
+                }
+            }
+        } catch (AccessDeniedException readOnlyParent) {
+            // The files themselves can still be synced.
+        }
+    }
+
+    private Path syncMarker() {
+        byte[] hash =
+                Hashes.sha256(Bytes.utf8(String.valueOf(target.getFileName())).toArray());
+        return target.resolveSibling(
+                ".starling-syncing-" + Bytes.of(hash, 0, MARKER_HASH_BYTES).hex());
     }
 
     @Override
