@@ -12,8 +12,11 @@ import dev.starling.node.profile.FleetFile;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.reach.Ticket;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -132,6 +135,25 @@ final class FleetCommandTest {
         assertThat(text.out()).contains("stored at the seeds: none", "the others still admit laptop", "starling up");
         assertThat(call("fleet remove laptop --timeout 2s --json").out())
                 .contains("\"unconfirmed\":[\"nas\"],\"confirmed\":[\"desktop\"],\"seeds\":[]");
+    }
+
+    @Test
+    @Tag("system")
+    void a_removal_ends_at_its_timeout_although_a_member_never_responds() throws IOException {
+        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            Identity key = KeyFile.read(fleet.keyPath(), false);
+            Ticket nas = Ticket.of(
+                    Identity.generate(new SplittableRandom(2)).peerId(),
+                    List.of(Multiaddr.parse("/ip4/127.0.0.1/tcp/" + silent.getLocalPort())),
+                    List.of());
+            fleet.update(state -> state.add(key, "laptop", otherMachine()).add(key, "nas", nas));
+            long beganNs = System.nanoTime();
+
+            Cli.Result result = call("fleet remove laptop --timeout 1s --bootstrap 127.0.0.1:" + silent.getLocalPort());
+
+            assertThat(result.out()).contains("not confirmed yet: nas");
+            assertThat(Duration.ofNanos(System.nanoTime() - beganNs)).isLessThan(Duration.ofSeconds(10));
+        }
     }
 
     @Test

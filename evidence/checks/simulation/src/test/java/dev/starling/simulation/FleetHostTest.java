@@ -365,6 +365,19 @@ final class FleetHostTest {
     }
 
     @Test
+    void a_new_machine_can_log_in_at_once_where_its_admission_is_not_known_yet() {
+        world.crash(desktop.peer);
+        Machine next = new Machine(world.newIdentity());
+        add("next", next);
+        next.service.poll();
+        String address = nas.peer.addresses().getFirst().toString();
+
+        next.host.check(new ServiceRequest(address, "ssh", ofSeconds(10)));
+
+        assertThat(nas.host.refresh().memberIds()).contains(next.peer.peerId());
+    }
+
+    @Test
     void a_removed_machine_learns_nothing_under_a_new_identity() {
         Peer thief = world.peer(_ -> {});
         Membership stolen = laptop.fleet();

@@ -6,6 +6,7 @@ import dev.starling.node.fleet.Member;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.bootstrap.NoticeBoard;
+import dev.starling.peer.liveness.DirectConnections;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -43,6 +45,7 @@ final class DialGuard {
     private final Predicate<Connection> readNotices;
     private final Predicate<Member> decisive;
     private final Set<String> silent = ConcurrentHashMap.newKeySet();
+    private final Set<PeerId> introduced = ConcurrentHashMap.newKeySet();
     private final Map<PeerId, Started> byTarget = new TreeMap<>();
 
     /**
@@ -101,13 +104,37 @@ final class DialGuard {
         }
         FleetInquiry inquiry = inquiryFor(target, state);
         try {
-            dial.run();
+            dialAsMember(target, dial);
         } catch (PeerException e) {
             requireNotRemoved(target);
             throw e;
         }
         inquiry.await(wait);
         requireNotRemoved(target);
+    }
+
+    /** A member that was off when this machine joined refuses it until it has the list, which this machine can bring. */
+    private void dialAsMember(PeerId target, Runnable dial) {
+        try {
+            dial.run();
+        } catch (PeerException e) {
+            if (!e.subcode().equals(Optional.of(PeerException.ACCESS_DENIED)) || !introduceTo(target)) {
+                throw e;
+            }
+            dial.run();
+        }
+    }
+
+    /** Exchanges the state with a member unless this method has already done so, and returns whether that has succeeded now. */
+    private boolean introduceTo(PeerId target) {
+        return !introduced.contains(target)
+                && DirectConnections.preferred(profile.peer(), target)
+                        .or(() -> profile.peer().connections().stream()
+                                .filter(one -> one.remote().equals(target))
+                                .findFirst())
+                        .filter(exchange)
+                        .map(_ -> introduced.add(target))
+                        .orElse(false);
     }
 
     private FleetState requireNotRemoved(PeerId target) {
