@@ -77,9 +77,9 @@ final class RoomStateTest extends RoomFixture {
                 {
                   const { Outbox } = await import('/-/outbox.js');
                   const visit = (invitation, room) => {
-                    const outbox = new Outbox(() => Uint8Array.of(7), () => {}), updates = [];
-                    outbox.open(invitation, 1, update => updates.push(...update));
-                    outbox.adopt(room, update => updates.push(...update));
+                    const outbox = new Outbox(() => [Uint8Array.of(7)], () => {}), updates = [];
+                    outbox.open(invitation, 1, record => updates.push(...record[0]));
+                    outbox.adopt(room, record => updates.push(...record[0]));
                     return { outbox, updates };
                   };
                   visit('first link', 'desk secret').outbox.add(Uint8Array.of(7), ['text']);
@@ -87,6 +87,24 @@ final class RoomStateTest extends RoomFixture {
                   return [visit('second link', 'desk other').updates, visit('third link', 'desk secret').updates];
                 }""");
         assertThat(restored).isEqualTo(List.of(List.of(), List.of(7)));
+    }
+
+    @Test
+    void a_restored_edit_whose_predecessor_is_missing_deletes_nothing() {
+        Object shown = js(open(peer.url()), """
+                {
+                  const { applyWhole } = await import('/-/outbox.js'), Y = await import('/-/yjs.js');
+                  const author = new Y.Doc(), page = new Y.Doc(), text = author.getText('text'), updates = [];
+                  author.on('update', update => updates.push(update));
+                  text.insert(0, 'tea');
+                  text.insert(3, ' and');
+                  author.transact(() => { text.delete(0, 3); text.insert(4, ' milk'); });
+                  const held = applyWhole(Y, page, [updates[0], updates[2]], null);
+                  const before = page.getText('text').toString();
+                  applyWhole(Y, page, [updates[1], ...held], null);
+                  return [before, page.getText('text').toString()];
+                }""");
+        assertThat(shown).isEqualTo(List.of("tea", " and milk"));
     }
 
     @Test

@@ -19,6 +19,25 @@ const fromBase64 = text => Uint8Array.from(atob(text), letter => letter.charCode
 /** FNV-1a, which separates rooms without putting their secrets into storage. A page without TLS has no WebCrypto. */
 const hash = text => new TextEncoder().encode(text).reduce((sum, byte) => Math.imul(sum ^ byte, 0x01000193), 0x811c9dc5) >>> 0
 
+/**
+ * Applies updates up to the first one that depends on missing content, because Yjs would apply its deletions without its insertions.
+ * Returns a list that is empty, or has the rest as one update.
+ */
+export function applyWhole(Y, doc, updates, origin) {
+  const trial = new Y.Doc()
+  Y.applyUpdate(trial, Y.encodeStateAsUpdate(doc))
+  for (const [index, update] of updates.entries()) {
+    Y.applyUpdate(trial, update)
+    if (trial.store.pendingStructs || trial.store.pendingDs) {
+      const rest = new Y.Doc()
+      for (const later of updates.slice(index)) Y.applyUpdate(rest, later)
+      return [Y.encodeStateAsUpdate(rest)]
+    }
+    Y.applyUpdate(doc, update, origin)
+  }
+  return []
+}
+
 export class Outbox {
   /** The sequence number of the latest edit. */
   sequence = 0
@@ -36,7 +55,7 @@ export class Outbox {
   #onChange
 
   /**
-   * @param snapshot returns the whole document as one update
+   * @param snapshot returns the whole document as a list of updates
    * @param describe returns the unsent text in readable form, given that of the restored records
    */
   constructor(snapshot, onChange, describe = () => '') {
@@ -58,7 +77,7 @@ export class Outbox {
     return new Set(this.#edits.filter(edit => edit.atMs <= latestMs).flatMap(edit => edit.labels))
   }
 
-  /** Selects the room, and calls `apply` with the updates that other pages have stored for it. Each page writes its own record. */
+  /** Selects the room, and calls `apply` with the updates of each record that other pages have stored for it. Each page writes its own record. */
   open(room, client, apply) {
     const prefix = `${KEY_PREFIX}${hash(room)}-`
     if (this.#key) browserStorage.remove(this.#key)
@@ -81,7 +100,7 @@ export class Outbox {
       try {
         const { identity, labels, text, updates } = JSON.parse(value)
         this.#identity ??= identity
-        for (const update of updates) apply(fromBase64(update))
+        apply(updates.map(fromBase64))
         this.#push({ labels, record: { key, value, text }, atMs: -Infinity })
       } catch (error) {
         browserStorage.remove(key)
@@ -161,7 +180,7 @@ export class Outbox {
       const record = { identity: this.#identity, labels: [...this.labels(0)], updates: updates.map(toBase64) }
       return [{ ...record, text }, record].some(fields => browserStorage.set(this.#key, JSON.stringify(fields)))
     }
-    const whole = write([this.#snapshot()])
+    const whole = write(this.#snapshot())
     if (whole) this.#removeRecords(this.#edits)
     // Restored edits whose record is gone exist only in this page's record, which a partial one must not replace.
     const mayReplace = this.#edits.every(({ record }) => !record || browserStorage.get(record.key) !== null)

@@ -15,7 +15,7 @@
 // - `muted`, `cameraOff`, `screen`: whether the participant sends no sound, no picture, or a screen in place of the camera
 //
 // A page ignores the fields that it does not know, so pages of different releases can share a room.
-import { Outbox } from './outbox.js'
+import { Outbox, applyWhole } from './outbox.js'
 import { PIECE, concatenate, isUsable, joining, protectsPassword } from './way.js'
 
 const SYNC = 0, AWARENESS = 1, QUERY = 3, GLIMPSE = 64, DOORS = 65
@@ -417,7 +417,9 @@ export class Room extends EventTarget {
   // ---- the document
 
   #opening = null
-  #outbox = new Outbox(() => this.#doc.Y.encodeStateAsUpdate(this.#doc.doc), () => this.#tell('unsent'), restored => this.#unsentText(restored))
+  #outbox = new Outbox(() => [this.#doc.Y.encodeStateAsUpdate(this.#doc.doc), ...this.#held], () => this.#tell('unsent'), restored => this.#unsentText(restored))
+  /** The restored edits that depend on missing content. They go only to the peer, which returns each once it can apply all of it. */
+  #held = []
   /** The shared text at the last time when all edits were acknowledged. */
   #acknowledgedText = ''
   /** The state of the sync protocol on the current connection. */
@@ -454,7 +456,7 @@ export class Room extends EventTarget {
     const shared = labels.has('text') ? this.#sharedText() : ''
     const lines = (doc.share.get('chat')?.toArray?.() ?? []).filter(line => labels.has(line?.id)).map(line => line.text)
     // Restored edits are not part of the document while the content that they refer to is missing.
-    const parts = [...(doc.store.pendingStructs ? restored : []), shared.length > WHOLE_TEXT_CHARS_MAX ? changedPart(shared, this.#acknowledgedText) : shared, ...lines]
+    const parts = [...(this.#held.length > 0 ? restored : []), shared.length > WHOLE_TEXT_CHARS_MAX ? changedPart(shared, this.#acknowledgedText) : shared, ...lines]
     return parts.filter(Boolean).join('\n\n')
   }
 
@@ -478,10 +480,13 @@ export class Room extends EventTarget {
     }))
   }
 
+  #applyRestored(updates) {
+    this.#held.push(...applyWhole(this.#doc.Y, this.#doc.doc, updates, this))
+  }
+
   #restore() {
-    const { doc, Y } = this.#doc
     const room = JSON.stringify([this.#first, this.name, this.#link?.invitation ?? this.password])
-    this.#outbox.open(room, this.id, update => Y.applyUpdate(doc, update, this))
+    this.#outbox.open(room, this.id, updates => this.#applyRestored(updates))
   }
 
   #sendSync(kind, content) {
@@ -493,14 +498,14 @@ export class Room extends EventTarget {
     if (!this.#doc || !this.#exchange.vector) return
     const { doc, Y } = this.#doc
     // An invited page learns the room's password only from the peer.
-    if (this.#link) this.#outbox.adopt(JSON.stringify([this.name, this.password]), update => Y.applyUpdate(doc, update, this))
+    if (this.#link) this.#outbox.adopt(JSON.stringify([this.name, this.password]), updates => this.#applyRestored(updates))
     // A peer holds back all of a message with a missing dependency, so restored edits that lack one follow separately.
     const { store } = doc, { pendingStructs, pendingDs } = store
     store.pendingStructs = store.pendingDs = null
     const integrated = Y.encodeStateAsUpdate(doc, this.#exchange.vector)
     Object.assign(store, { pendingStructs, pendingDs })
     this.#sendSync(STEP_2, integrated)
-    if (pendingStructs || pendingDs) this.#sendSync(UPDATE, Y.encodeStateAsUpdate(doc, this.#exchange.vector))
+    for (const update of this.#held) this.#sendSync(UPDATE, update)
     this.#exchange.answered = true
     this.#requestAcknowledgement()
   }
@@ -522,7 +527,10 @@ export class Room extends EventTarget {
     this.#doc.Y.applyUpdate(this.#doc.doc, content, this)
     if (kind !== STEP_2 || !exchange.request) return
     this.#outbox.acknowledge(exchange.request.sequence)
-    if (!this.unsent) this.#acknowledgedText = this.#sharedText()
+    if (!this.unsent) {
+      this.#acknowledgedText = this.#sharedText()
+      this.#held = []
+    }
     if (!exchange.synced) this.#tell('synced')
     exchange.synced = true
     setTimeout(() => {
