@@ -327,4 +327,32 @@ class RollbackTest {
         reader.apply(first);
         assertThat(reader.map("m").toMap()).containsOnlyKeys("a", "b");
     }
+
+    @Test
+    void a_held_update_is_offered_for_storage_again_when_another_origin_repeats_it() {
+        Document author = new Document(1);
+        author.map("m").set("a", 1);
+        byte[] vector = author.stateVector();
+        author.map("m").set("b", 2);
+        List<Object> origins = new ArrayList<>();
+        Document reader = new Document(2);
+        reader.provider(new Document.Provider() {
+            @Override
+            public void updated(List<byte[]> parts, Object origin) {}
+
+            @Override
+            public void held(byte[] update, Object origin) {
+                origins.add(origin);
+            }
+
+            @Override
+            public long memoryBytesMax(Object origin) {
+                return Long.MAX_VALUE;
+            }
+        });
+
+        reader.apply(author.encodeDiff(vector), "topic");
+        reader.apply(author.encodeDiff(vector), "group");
+        assertThat(origins).containsExactly("topic", "group");
+    }
 }

@@ -20,6 +20,7 @@ import dev.starling.documents.Visit;
 import dev.starling.net.StateFolder;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.PeerOptions;
 import dev.starling.peer.Pending;
 import dev.starling.peer.serving.Succession;
 import dev.starling.sim.SimulatedHost;
@@ -34,6 +35,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -371,5 +373,50 @@ class DurableDocumentsTest {
         notes.edit(document -> document.array("notes").push("bread"));
 
         assertThat(notes.awaitSynced(ofSeconds(10))).isFalse();
+    }
+
+    private Peer startInGroup(Consumer<PeerOptions> more) {
+        host.crash();
+        return onHost(() -> {
+            StateFolder folder = StateFolder.open(host.folder(), warning -> {});
+            Peer peer = world.peer(more.andThen(options -> options.store(folder.store())));
+            Documents.on(peer).onProblem(problems::add);
+            return peer;
+        });
+    }
+
+    @Test
+    void closing_a_peer_fails_if_a_full_disk_has_lost_an_unsent_group_message() {
+        Peer peer = startInGroup(options -> {});
+        host.fillDisk(ofMinutes(2));
+        peer.joinGroup("notes", "secret").publish(new byte[10_000]);
+        world.run(ofSeconds(5));
+
+        assertThatThrownBy(peer::close).hasMessageContaining("1 group message");
+    }
+
+    @Test
+    void an_outbox_that_cannot_be_read_at_first_is_published_later_in_the_same_run() {
+        Peer first = startInGroup(options -> {});
+        addNotes(onHost(() -> open(first).replicateThrough(first.joinGroup("notes", "secret"))), 3);
+        // The first run's message expires, so only the outbox has the edits.
+        host.crash();
+        world.run(ofHours(13));
+        Peer seed = world.peer(options -> options.srpBootstrapNode(true).listen("0.0.0.0:9000"));
+        Consumer<PeerOptions> atSeed =
+                options -> options.bootstrap(seed.srpEndpoint().toString());
+        Peer second = startInGroup(atSeed);
+        OpenDocument notes = open(second);
+        host.failDisk(1, ofSeconds(3));
+        onHost(() -> notes.replicateThrough(second.joinGroup("notes", "secret")));
+        world.run(ofMinutes(1));
+        assertThat(problems).anyMatch(problem -> problem.contains("cannot be read"));
+        host.crash();
+
+        Peer reader = world.peer(atSeed);
+        OpenDocument copy =
+                Documents.on(reader).open("notes", "secret").replicateThrough(reader.joinGroup("notes", "secret"));
+        world.run(ofMinutes(1));
+        assertThat(count(copy)).isEqualTo(3);
     }
 }
