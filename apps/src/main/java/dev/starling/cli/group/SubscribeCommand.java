@@ -132,7 +132,8 @@ public final class SubscribeCommand extends CliCommand {
             try {
                 session.sleepUntil(until);
             } catch (StopSignal.Stopped stopped) {
-                throw reachedGap.get() ? lost(subscription) : stopped;
+                // A withheld message no longer counts once it has arrived.
+                throw reachedGap.get() && subscription.dropped() > 0 ? lost(subscription) : stopped;
             }
             return count == null ? finish(subscription) : notEnough(count);
         }

@@ -9,6 +9,7 @@ import dev.starling.peer.PeerStore;
 import dev.starling.peer.Publication;
 import dev.starling.peer.journal.Journal;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.serving.Linger;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -235,7 +236,9 @@ final class GroupOutbox {
             byte[] merged = Updates.merge(all.stream().map(Queued::update).toList());
             try {
                 Batch batch = new Batch(
-                        merged, publish.apply(merged), host.eventLoop().epochMs());
+                        merged,
+                        Linger.exempt(publish.apply(merged)),
+                        host.eventLoop().epochMs());
                 dequeue(all, Optional.of(batch));
                 all.forEach(each -> document.backlog().onSent(each.firstEdit, each.lastEdit));
             } catch (PeerException refused) {

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 public interface Subscription extends AutoCloseable {
     /**
      * Returns the number of messages that were dropped because the handler's queue was full or draining, or whose loss
-     * {@link #onFailure} reports. This is always 0 for registrations without a queue.
+     * {@link #onFailure} reports. One that arrives after all no longer counts. This is always 0 for registrations without a queue.
      */
     long dropped();
 
@@ -27,6 +27,8 @@ public interface Subscription extends AutoCloseable {
      *   <li>{@code TIMEOUT}: a group's message has expired by this machine's clock, so it could be a replay. It still arrives if
      *       that clock is set back in time. The listener is told at once, and the world when the message leaves the cache.
      * </ul>
+     *
+     * <p>Unicasts, queries and their responses are unreliable, so only a listener is told if their queue overflows, with {@code BUSY}.
      */
     default void onFailure(Consumer<PeerException> listener) {}
 

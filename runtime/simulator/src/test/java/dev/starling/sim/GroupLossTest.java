@@ -530,4 +530,41 @@ class GroupLossTest {
         world.run(MOMENT);
         assertThat(read).containsExactly("before");
     }
+
+    @Test
+    void a_withheld_message_that_arrives_after_a_clock_correction_no_longer_counts_as_dropped() {
+        Peer reader = peer();
+        world.run(MOMENT);
+        world.host(reader).shiftClock(ofDays(1));
+        Subscription orders = reader.joinGroup(KEYS).subscribe(message -> read.add(message.text()));
+        peer().joinGroup(KEYS).publish("tea");
+        world.run(MOMENT);
+        assertThat(orders.dropped()).isOne();
+
+        world.host(reader).shiftClock(ofDays(-1));
+        world.run(MOMENT);
+        assertThat(read).containsExactly("tea");
+        assertThat(orders.dropped()).isZero();
+    }
+
+    @Test
+    @Tag("large")
+    void a_listener_is_told_of_the_unicasts_that_overflow_their_queue() {
+        Peer office = peer();
+        Pending<Boolean> resumed = world.pending();
+        Subscription calls = office.joinGroup(KEYS).onUnicast(message -> resumed.await(ofDays(1)));
+        List<PeerException> failures = new ArrayList<>();
+        calls.onFailure(failures::add);
+        PeerGroup shop = peer().joinGroup(KEYS);
+        world.run(MOMENT);
+        for (int i = 0; i < 4200; i++) {
+            shop.sendUnicast(office.srpId(), "call", new byte[1]);
+            world.run(ofMillis(5));
+        }
+        resumed.complete(true);
+        world.run(MOMENT);
+
+        assertThat(calls.dropped()).isPositive();
+        assertThat(failures).extracting(PeerException::code).containsExactly(PeerException.Code.BUSY);
+    }
 }

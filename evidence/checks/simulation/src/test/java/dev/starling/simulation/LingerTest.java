@@ -11,6 +11,8 @@ import dev.starling.documents.OpenDocument;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerGroup;
+import dev.starling.peer.Publication;
+import dev.starling.peer.PublishOptions;
 import dev.starling.seed.Seed;
 import dev.starling.sim.MemoryStore;
 import dev.starling.sim.NatKind;
@@ -134,6 +136,26 @@ class LingerTest {
                 .isThrownBy(() -> group.publish("late"))
                 .returns(PeerException.Code.CLOSED, PeerException::code);
         writer.close();
+    }
+
+    @Test
+    void a_close_fails_for_a_group_message_that_has_expired_unsent_unless_it_was_meant_to_or_is_sent_again() {
+        Peer writer = world.peer(options -> options.store(new MemoryStore()));
+        PeerGroup group = writer.joinGroup("birds", "nest");
+        group.publish("forgotten");
+        Publication checkedLater = group.publish("checked later");
+        group.publish(PublishOptions.DEFAULT.ttl(ofMinutes(1)), new byte[1]);
+        OpenDocument notes = Documents.on(writer).open("notes", "secret").replicateThrough(group);
+        for (int i = 0; i < 3; i++) {
+            notes.edit(open -> open.text("text").insert(0, "hello"));
+            world.sleep(ofSeconds(2));
+        }
+        world.sleep(Duration.ofHours(14));
+        assertThat(checkedLater.holders()).isZero();
+
+        assertThatExceptionOfType(PeerException.class)
+                .isThrownBy(writer::close)
+                .withMessageContaining("closed with 1 group message");
     }
 
     @Test

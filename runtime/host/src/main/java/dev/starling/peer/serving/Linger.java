@@ -58,6 +58,11 @@ public final class Linger {
         }
     }
 
+    /** An item whose expiry the close of its peer would otherwise report. */
+    public interface Exemptible {
+        void exempt();
+    }
+
     private record Entry(String item, String place, Backlog backlog) {}
 
     /** The longest wait without progress. It includes joining the network from behind a NAT. */
@@ -102,6 +107,14 @@ public final class Linger {
     public static Peer disable(Peer peer) {
         ofAll(List.of(peer)).forEach(Linger::disable);
         return peer;
+    }
+
+    /** Keeps the expiry of an item from failing a close, because the caller sends its content again. Returns the item. */
+    public static <T> T exempt(T item) {
+        if (item instanceof Exemptible exemptible) {
+            exemptible.exempt();
+        }
+        return item;
     }
 
     /** Returns whether the calling thread may wait for a backlog, which an event loop must not. */

@@ -247,7 +247,7 @@ final class JoinedCluster implements PeerGroup {
             peer.requests().removeQuery(token);
         });
         answers.add(mailbox);
-        peer.requests().addQuery(token, mailbox::put);
+        peer.requests().addQuery(token, answer -> offer(mailbox, answer));
         try {
             peer.command(new SrpCommand.Query(token, keys, question));
         } catch (PeerException refused) {
@@ -295,7 +295,18 @@ final class JoinedCluster implements PeerGroup {
                 SrpPacket.isSet(event.signer()) ? event.signer() : Bytes.EMPTY,
                 event.verified(),
                 event.message());
-        streams.forEach(mailbox -> mailbox.putOrElse(message, peer::handlerIsSlow));
+        streams.forEach(mailbox -> offer(mailbox, message));
+    }
+
+    /** The network loses such messages too, so a program without a listener must already tolerate their loss. */
+    private <T> void offer(Mailbox<T> mailbox, T message) {
+        mailbox.putOrElse(message, () -> {
+            peer.handlerIsSlow();
+            mailbox.reportPossibleLoss(() -> new PeerException(
+                    PeerException.Code.BUSY,
+                    "a unicast, a query or a response was dropped, because its handler has fallen " + Mailbox.QUEUED_MAX
+                            + " messages behind; handle them faster"));
+        });
     }
 
     void queryReceived(SrpEvent.Asked event) {
@@ -305,7 +316,7 @@ final class JoinedCluster implements PeerGroup {
                 && isFor(event.clusterId(), keys.clusterId())
                 && isFor(event.subclusterId(), keys.subclusterId())) {
             Question question = new Question(event.queryId(), event.json());
-            questions.forEach(mailbox -> mailbox.putOrElse(question, peer::handlerIsSlow));
+            questions.forEach(mailbox -> offer(mailbox, question));
         }
     }
 

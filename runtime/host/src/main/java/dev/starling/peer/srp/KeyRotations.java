@@ -9,6 +9,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.ProtocolStore;
 import dev.starling.peer.Publication;
 import dev.starling.peer.PublishOptions;
+import dev.starling.peer.serving.Linger;
 import dev.starling.srp.ClusterKeys;
 import dev.starling.srp.SrpMachine;
 import java.nio.ByteBuffer;
@@ -152,7 +153,7 @@ final class KeyRotations {
 
     private Publication publish(Own rotation) {
         long token = peer.nextToken();
-        Publication publication = peer.publish(token, rotation.retired, OPTIONS, rotation.message);
+        Publication publication = Linger.exempt(peer.publish(token, rotation.retired, OPTIONS, rotation.message));
         rotation.token = token;
         return publication;
     }

@@ -167,7 +167,10 @@ final class MessageDispatcher {
             return;
         }
         synchronized (this) {
-            withheld.remove(message.packetId());
+            Message released = withheld.remove(message.packetId());
+            if (released != null) {
+                queuesFor(released).forEach(MessageQueue::released);
+            }
             if (cached) {
                 unread.put(message.packetId(), message);
             } else {

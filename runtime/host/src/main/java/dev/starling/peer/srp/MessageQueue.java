@@ -85,6 +85,11 @@ final class MessageQueue implements Subscription {
         tasks.reportPossibleLoss(() -> expired(message));
     }
 
+    /** Reports that a {@linkplain #withheld withheld} message is delivered after all. */
+    synchronized void released() {
+        missed--;
+    }
+
     /** Reports that a {@linkplain #withheld withheld} message will not be delivered. */
     void abandoned(Message message) {
         tasks.reportLoss(() -> expired(message));

@@ -7,6 +7,7 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.Publication;
 import dev.starling.peer.host.DefaultPending;
 import dev.starling.peer.host.WaitPoint;
+import dev.starling.peer.serving.Linger;
 import dev.starling.srp.ClusterKeys;
 import dev.starling.srp.SrpCommand;
 import dev.starling.srp.SrpEvent;
@@ -28,7 +29,7 @@ final class PendingCommands {
     private static final int STREAMS_MAX = 65_536;
 
     /** The implementation of {@link Publication}. */
-    static final class TrackedPublication implements Publication {
+    static final class TrackedPublication implements Publication, Linger.Exemptible {
         private final SrpHost peer;
         private final long token;
         private final ClusterKeys keys;
@@ -37,6 +38,11 @@ final class PendingCommands {
         private volatile boolean confirming;
         private volatile boolean accepted;
         private volatile boolean inspected;
+        /** Whether it is counted in {@link PendingCommands#unnoticedLosses}. That object's monitor guards this field. */
+        private boolean unnoticed;
+
+        private volatile boolean exempt;
+
         private volatile int holders;
         private volatile @Nullable PeerException failure;
 
@@ -69,6 +75,7 @@ final class PendingCommands {
 
         private synchronized void confirm() {
             inspected = true;
+            peer.requests().notice(this);
             if (!confirming && failure == null) {
                 peer.requests().track(this);
                 peer.command(new SrpCommand.Confirm(token));
@@ -85,6 +92,11 @@ final class PendingCommands {
                 throw cause;
             }
             return holders >= count;
+        }
+
+        @Override
+        public void exempt() {
+            exempt = true;
         }
 
         ClusterKeys keys() {
@@ -122,6 +134,19 @@ final class PendingCommands {
     private final Map<Long, Pending<Boolean>> streams = new LinkedHashMap<>();
 
     private volatile boolean lastWriteFailed;
+    private long unnoticedLosses;
+
+    /** Returns the number of accepted publications that have expired without being sent, and whose holders the application has not asked for. */
+    synchronized long unnoticedLosses() {
+        return unnoticedLosses;
+    }
+
+    private synchronized void notice(TrackedPublication publication) {
+        if (publication.unnoticed) {
+            publication.unnoticed = false;
+            unnoticedLosses--;
+        }
+    }
 
     /** Returns whether the peer's store has failed to write the latest publication. */
     boolean lastWriteFailed() {
@@ -217,7 +242,15 @@ final class PendingCommands {
         }
     }
 
-    void failed(SrpEvent.Failed event) {
+    private synchronized void countUnnoticed(TrackedPublication lost) {
+        if (lost.accepted && !lost.inspected && !lost.exempt && lost.holders == 0) {
+            lost.unnoticed = true;
+            unnoticedLosses++;
+        }
+    }
+
+    /** @param stalled whether publications wait to be sent, so that one which expires now has reached nobody */
+    void failed(SrpEvent.Failed event, boolean stalled) {
         TrackedPublication publishing;
         Pending<Boolean> sent;
         synchronized (this) {
@@ -228,6 +261,9 @@ final class PendingCommands {
             PeerException.Code code =
                     publishing.accepted ? PeerException.Code.UNREACHABLE : PeerException.Code.TOO_LARGE;
             boolean rotated = publishing.peer.rotations().isRetired(publishing.keys);
+            if (stalled && !rotated) {
+                countUnnoticed(publishing);
+            }
             publishing.fail(new PeerException(rotated ? PeerException.Code.CLOSED : code, event.reason()));
         }
         if (sent != null) {

@@ -87,6 +87,15 @@ final class PublicationBacklog implements Linger.Backlog {
         }
     }
 
+    boolean hasUnsent() {
+        return unsentPackets > 0;
+    }
+
+    @Override
+    public long unstoredSize() {
+        return size() + commands.unnoticedLosses();
+    }
+
     @Override
     public long size() {
         return (long) queued.get() + unconfirmed;
@@ -99,9 +108,10 @@ final class PublicationBacklog implements Linger.Backlog {
     @Override
     public Optional<PeerException> loss() {
         long unsent = (long) queued.get() + unsentPackets;
-        long lost =
+        long pending =
                 stored && !commands.lastWriteFailed() ? 0 : Math.min(unsent, size() - commands.knownWithoutHolders());
-        return lost <= 0
+        long lost = Math.max(0, pending) + commands.unnoticedLosses();
+        return lost == 0
                 ? Optional.empty()
                 : Optional.of(Subcode.INCOMPLETE.exception(
                         PeerException.Code.UNREACHABLE,

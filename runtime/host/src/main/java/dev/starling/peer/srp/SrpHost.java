@@ -377,6 +377,10 @@ public final class SrpHost {
         backlog.admit(command);
         PendingCommands.TrackedPublication publication =
                 new PendingCommands.TrackedPublication(this, token, keys, how.confirm());
+        if (how.ttl().compareTo(PublishOptions.DEFAULT.ttl()) < 0) {
+            // The application has chosen that the message soon loses its value.
+            publication.exempt();
+        }
         requests.track(publication);
         try {
             command(command);
@@ -548,7 +552,7 @@ public final class SrpHost {
             case SrpEvent.Published published -> published(published);
             case SrpEvent.Holders holders -> requests.holders(holders);
             case SrpEvent.Sent sent -> requests.streamed(sent.token());
-            case SrpEvent.Failed failed -> requests.failed(failed);
+            case SrpEvent.Failed failed -> requests.failed(failed, backlog.hasUnsent());
             case SrpEvent.Stored stored -> traced(stored);
             case SrpEvent.Renewed renewed -> {}
             case SrpEvent.Removed removed -> dispatcher.removed(removed.packetIds(), removed.evicted());
