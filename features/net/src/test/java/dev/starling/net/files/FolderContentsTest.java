@@ -126,7 +126,6 @@ class FolderContentsTest {
             assertThat(all(contents)).isNotEmpty().isEqualTo(content);
             assertThat(contents.changed()).isEmpty();
         }
-        assertThat(IpfsFiles.file(virtual).bytes()).isEqualTo(content.length());
     }
 
     @Test

@@ -205,4 +205,11 @@ class IpfsFilesTest {
         assertThat(ipfs.add(IpfsFiles.source(target))).isEqualTo(root);
         assertThat(target.resolve("link")).hasContent("a");
     }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "Only Linux has /proc.")
+    void a_virtual_file_has_the_size_of_its_content() throws IOException {
+        Path virtual = Path.of("/proc/version");
+        assertThat(IpfsFiles.file(virtual).bytes()).isEqualTo(Files.readAllBytes(virtual).length);
+    }
 }
