@@ -120,7 +120,7 @@ public final class VolunteerCommand extends CliCommand {
     public int run(Console console) {
         checkValues();
         int parallelism = parallelism();
-        VolunteerOptions options = new VolunteerOptions(parallelism, memory, VolunteerOptions.DEFAULT.time());
+        VolunteerOptions options = VolunteerOptions.DEFAULT.cores(parallelism).memoryBytes(memory);
         JobPrinter printer = new JobPrinter(console);
         Optional<Admission> given = secrets.given(this);
         Admission admission =

@@ -302,7 +302,9 @@ public final class RealEnvironment implements CommandEnvironment {
         try {
             RoomServer server = RoomServer.openWithHttps(
                     rooms,
-                    new RoomServer.Settings(plan.host(), plan.port(), plan.origins(), plan.refused()),
+                    RoomServer.Settings.of(plan.host(), plan.port())
+                            .origins(plan.origins())
+                            .refused(plan.refused()),
                     new RoomPage(address, room -> plan.picture().apply(address.get() + "/" + room), plan.ice()),
                     plan.identity());
             port.set(server.port());

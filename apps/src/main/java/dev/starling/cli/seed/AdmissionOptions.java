@@ -239,19 +239,16 @@ final class AdmissionOptions {
         }
         RelayLimits usual = SeedOptions.RELAY_LIMITS;
         int reservations = check.count("-max-reservations", relayReservations, RelayOptions.PEERS, RESERVATIONS_MAX);
-        RelayLimits limits = new RelayLimits(
-                usual.reservationSeconds(),
-                reservations,
-                check.count(
+        RelayLimits limits = usual.reservations(reservations)
+                .reservationsOfIp(check.count(
                         "-max-reservations-per-ip",
                         relayReservationsOfIp,
                         Math.max(reservations, usual.reservationsOfIp()),
-                        RESERVATIONS_MAX),
-                check.count("-max-circuits", relayCircuits, usual.circuits(), CIRCUITS_MAX),
-                check.count(
-                        "-max-circuits-per-peer", relayCircuitsOfPeer, usual.circuitsOfPeer(), CIRCUITS_OF_PEER_MAX),
-                usual.circuit(),
-                userRate);
+                        RESERVATIONS_MAX))
+                .circuits(check.count("-max-circuits", relayCircuits, usual.circuits(), CIRCUITS_MAX))
+                .circuitsOfPeer(check.count(
+                        "-max-circuits-per-peer", relayCircuitsOfPeer, usual.circuitsOfPeer(), CIRCUITS_OF_PEER_MAX))
+                .bytesPerSecond(userRate);
         List<String> entries = relayAllow.stream()
                 .map(entry -> Contacts.isName(entry) ? entry : check.resolve(entry))
                 .toList();
@@ -275,11 +272,8 @@ final class AdmissionOptions {
             return Optional.empty();
         }
         MailboxLimits most = MailboxLimits.DEFAULT;
-        MailboxLimits limits = new MailboxLimits(
-                check.count("-max-mailboxes", mailboxes, most.mailboxes(), MAILBOXES_MAX),
-                most.mailboxBytes(),
-                check.bytes("-max-storage", mailboxStorage, most.bytes(), most.bytes()),
-                most.idle());
+        MailboxLimits limits = most.mailboxes(check.count("-max-mailboxes", mailboxes, most.mailboxes(), MAILBOXES_MAX))
+                .bytes(check.bytes("-max-storage", mailboxStorage, most.bytes(), most.bytes()));
         return Optional.of(new ServiceSettings.Mailbox(
                 limits,
                 check.count(
@@ -296,11 +290,14 @@ final class AdmissionOptions {
         if (!check.isEnabled(enabled, hasTransitOption())) {
             return Optional.empty();
         }
-        return Optional.of(new TransitRelay.Settings(
-                check.count(
-                        "-max-connections", transitConnections, TransitRelay.Settings.CONNECTIONS_DEFAULT, SOCKETS_MAX),
-                userRate,
-                check.policy(check.networks(transitAllow), transitRate, totalRate(userRate))));
+        return Optional.of(TransitRelay.Settings.DEFAULT
+                .connections(check.count(
+                        "-max-connections",
+                        transitConnections,
+                        TransitRelay.Settings.DEFAULT.connections(),
+                        SOCKETS_MAX))
+                .bytesPerSecond(userRate)
+                .policy(check.policy(check.networks(transitAllow), transitRate, totalRate(userRate))));
     }
 
     /** Validates the TURN server's options, and returns its settings if it is enabled. */
@@ -311,13 +308,10 @@ final class AdmissionOptions {
             return Optional.empty();
         }
         TurnLimits usual = TurnLimits.DEFAULT;
-        TurnLimits limits = new TurnLimits(
-                check.count("-max-allocations", turnAllocations, usual.allocations(), SOCKETS_MAX),
-                check.count("-max-allocations-per-user", turnAllocationsOfUser, usual.ofUser(), SOCKETS_MAX),
-                usual.peers(),
-                userRate,
-                usual.secondsMax(),
-                usual.requestsPerSecond());
+        TurnLimits limits = usual.allocations(
+                        check.count("-max-allocations", turnAllocations, usual.allocations(), SOCKETS_MAX))
+                .ofUser(check.count("-max-allocations-per-user", turnAllocationsOfUser, usual.ofUser(), SOCKETS_MAX))
+                .bytesPerSecond(userRate);
         return Optional.of(new ServiceSettings.Turn(
                 limits, check.policy(check.networks(turnAllow), turnRate, totalRate(userRate)), accounts));
     }
@@ -366,8 +360,10 @@ final class AdmissionOptions {
         }
 
         ServicePolicy policy(AllowList allowed, @Nullable Long rate, long fallback) {
-            return new ServicePolicy(
-                    allowed, bytes("-total-rate", rate, fallback, ServicePolicy.TOTAL_BYTES_PER_SECOND_MAX));
+            return ServicePolicy.OPEN
+                    .allowed(allowed)
+                    .totalBytesPerSecond(
+                            bytes("-total-rate", rate, fallback, ServicePolicy.TOTAL_BYTES_PER_SECOND_MAX));
         }
 
         AllowList peers(List<String> entries) {

@@ -46,7 +46,7 @@ record ServiceSettings(
                             : Stream.of(entry))
                     .toList();
             AllowList allowed = resolved.isEmpty() ? AllowList.CLOSED : AllowList.parse(resolved);
-            return new Relay(limits, new ServicePolicy(allowed, policy.totalBytesPerSecond()), entries);
+            return new Relay(limits, policy.allowed(allowed), entries);
         }
     }
 
@@ -112,16 +112,15 @@ record ServiceSettings(
 
     /** Returns these settings without the clients that further allow-lists, given by their keys, exclude. */
     ServiceSettings within(Map<String, AllowList> lists) {
-        BiFunction<String, ServicePolicy, ServicePolicy> narrow = (key, policy) -> new ServicePolicy(
-                policy.allowed().intersect(lists.getOrDefault(key, AllowList.OPEN)), policy.totalBytesPerSecond());
+        BiFunction<String, ServicePolicy, ServicePolicy> narrow =
+                (key, policy) -> policy.allowed(policy.allowed().intersect(lists.getOrDefault(key, AllowList.OPEN)));
         return new ServiceSettings(
                 logLevel,
                 logFormat,
                 relay.map(one -> new Relay(one.limits(), narrow.apply("relay-allow", one.policy()), one.entries())),
                 mailbox.map(one ->
                         new Mailbox(one.limits(), one.connections(), narrow.apply("mailbox-allow", one.policy()))),
-                transit.map(one -> new TransitRelay.Settings(
-                        one.connections(), one.bytesPerSecond(), narrow.apply("transit-allow", one.policy()))),
+                transit.map(one -> one.policy(narrow.apply("transit-allow", one.policy()))),
                 turn.map(one -> new Turn(one.limits(), narrow.apply("turn-allow", one.policy()), one.accounts())));
     }
 }

@@ -1,7 +1,9 @@
 package dev.starling.document;
 
+import dev.starling.core.ImmutableSettings;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,23 +21,45 @@ import org.jspecify.annotations.Nullable;
  * transaction is part of that, and if the transaction fails, the history is as before too. This class is not thread-safe.
  */
 public final class UndoHistory {
-    /**
-     * Determines which edits are tracked and how they are grouped.
-     *
-     * @param joinMs edits that follow each other within this many milliseconds form one step
-     * @param overOthers whether an undo restores a map entry even if another client has set it since
-     * @param origins the origins of the transactions to track; null stands for edits without an origin
-     */
-    public record Options(long joinMs, boolean overOthers, Set<@Nullable Object> origins) {
+    /** Determines which edits are tracked and how they are grouped. */
+    public static final class Options extends ImmutableSettings<Options> {
         /** Tracks edits without an origin, and groups those within 500 ms. */
-        public Options() {
-            this(500, false, onlyNull());
+        public static final Options DEFAULT = new Options();
+
+        private long captureTimeoutMs = 500;
+        private boolean overwritesRemoteEntries = false;
+        private Set<@Nullable Object> origins = Collections.singleton(null);
+
+        private Options() {}
+
+        /** Returns the time in milliseconds within which consecutive edits form one step. */
+        public long captureTimeoutMs() {
+            return captureTimeoutMs;
         }
 
-        private static Set<@Nullable Object> onlyNull() {
-            Set<@Nullable Object> none = new HashSet<>();
-            none.add(null);
-            return none;
+        /** Returns a copy with another value for {@link #captureTimeoutMs()}. */
+        public Options captureTimeoutMs(long value) {
+            return with(copy -> copy.captureTimeoutMs = value);
+        }
+
+        /** Returns whether an undo restores a map entry even if another client has set it since. */
+        public boolean overwritesRemoteEntries() {
+            return overwritesRemoteEntries;
+        }
+
+        /** Returns a copy with another value for {@link #overwritesRemoteEntries()}. */
+        public Options overwritesRemoteEntries(boolean value) {
+            return with(copy -> copy.overwritesRemoteEntries = value);
+        }
+
+        /** Returns the origins of the transactions to track; null stands for edits without an origin. */
+        public Set<@Nullable Object> origins() {
+            return origins;
+        }
+
+        /** Returns a copy with another value for {@link #origins()}. */
+        public Options origins(Set<@Nullable Object> value) {
+            return with(copy -> copy.origins = Collections.unmodifiableSet(new HashSet<>(value)));
         }
     }
 
@@ -140,8 +164,10 @@ public final class UndoHistory {
         Deque<Step> stack = target == null ? done : target;
         long now = nowMs.getAsLong();
         long before = lastMs;
-        boolean joins =
-                target == null && !stack.isEmpty() && before != Long.MIN_VALUE && now - before < options.joinMs();
+        boolean joins = target == null
+                && !stack.isEmpty()
+                && before != Long.MIN_VALUE
+                && now - before < options.captureTimeoutMs();
         if (!joins || !transaction.isFinished()) {
             // An open transaction joins a copy of the last step, so that a failure can put that back.
             Step step = new Step(new DeleteSet(), new DeleteSet());
@@ -297,7 +323,7 @@ public final class UndoHistory {
         if (gone.key == null) {
             left = neighbour(gone.left, false, holder, transaction);
             right = neighbour(gone, true, holder, transaction);
-        } else if (gone.right != null && !options.overOthers()) {
+        } else if (gone.right != null && !options.overwritesRemoteEntries()) {
             left = gone;
             while (left.right != null && isOurs(left.right, toDelete)) {
                 left = latest(left.right, transaction);

@@ -112,9 +112,9 @@ final class RoomLimits {
                         new Limit(
                                 "room-state",
                                 "ignored a browser's presence",
-                                config.stateBytesMax() + " bytes for a state and " + config.glimpseBytesMax()
+                                config.stateBytesMax() + " bytes for a state and " + config.ephemeralBytesMax()
                                         + " for a cursor",
-                                "raise the limits (RoomConfig.stateBytesMax, RoomConfig.glimpseBytesMax)");
+                                "raise the limits (RoomConfig.stateBytesMax, RoomConfig.ephemeralBytesMax)");
                     case TOO_MANY ->
                         new Limit(
                                 "room-clients",

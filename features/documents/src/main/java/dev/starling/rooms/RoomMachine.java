@@ -89,7 +89,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     public RoomMachine(Document document, RoomConfig config) {
         this.document = document;
         this.config = config;
-        reports = new ReportSchedule(config.wordNs());
+        reports = new ReportSchedule(config.reportPeriodNs());
         presences = new PresenceTable(config.clientsMax());
         limit = new DocumentSizeLimit(document, config.documentBytesMax());
         document.onUpdate((update, origin) -> {
@@ -332,7 +332,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     }
 
     private void onEphemeral(Visitor from, Bytes glimpse, Env<? super RoomOutput> env) {
-        if (glimpse.length() > config.glimpseBytesMax()) {
+        if (glimpse.length() > config.ephemeralBytesMax()) {
             refuse(RoomRefusal.STATE_TOO_LONG, env);
             return;
         }
@@ -445,7 +445,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
 
     private void onPeerEphemeral(Member by, Map<Long, Bytes> glimpses) {
         glimpses.forEach((client, glimpse) -> {
-            if (glimpse.length() <= config.glimpseBytesMax()) {
+            if (glimpse.length() <= config.ephemeralBytesMax()) {
                 presences.setEphemeral(client, by, glimpse);
             }
         });

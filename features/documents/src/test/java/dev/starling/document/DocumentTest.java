@@ -188,7 +188,7 @@ class DocumentTest {
 
     @Test
     void what_is_taken_back_comes_again_beside_what_others_wrote() {
-        UndoHistory history = new UndoHistory(ann, List.of(ann.text("t")), new UndoHistory.Options(), () -> 0);
+        UndoHistory history = new UndoHistory(ann, List.of(ann.text("t")), UndoHistory.Options.DEFAULT, () -> 0);
         ann.text("t").insert(0, "hello");
         history.startNewStep();
         ann.text("t").delete(1, 3);
@@ -232,7 +232,7 @@ class DocumentTest {
 
     @Test
     void an_undo_within_a_transaction_or_an_observer_is_no_new_edit() {
-        UndoHistory history = new UndoHistory(ann, List.of(ann.text("t")), new UndoHistory.Options(), () -> 0);
+        UndoHistory history = new UndoHistory(ann, List.of(ann.text("t")), UndoHistory.Options.DEFAULT, () -> 0);
         ann.transact(() -> {
             ann.text("t").insert(0, "hello");
             history.undo();

@@ -204,7 +204,7 @@ class RollbackTest {
         return new UndoHistory(
                 document,
                 List.of(document.text("t"), document.map("m"), document.array("a")),
-                new UndoHistory.Options(),
+                UndoHistory.Options.DEFAULT,
                 () -> 0);
     }
 

@@ -128,7 +128,12 @@ class UntrustedDagTest extends SimulatedPeers {
         assertFails(
                 TOO_LARGE,
                 "has 13 blocks",
-                () -> holder(new DagLimits(1 << 20, 5, 2, 100)).pin(path));
+                () -> holder(DagLimits.DEFAULT
+                                .bytesMax(1 << 20)
+                                .entriesMax(5)
+                                .depthMax(2)
+                                .linksMax(100))
+                        .pin(path));
         assertThat(holder(DagLimits.DEFAULT.entriesMax(20)).pin(path))
                 .isEqualTo(path.cid().orElseThrow());
     }
@@ -159,7 +164,12 @@ class UntrustedDagTest extends SimulatedPeers {
         assertFails(
                 TOO_LARGE,
                 "has 11 links",
-                () -> holder(new DagLimits(100, 100, 100, 10)).stat(wide));
+                () -> holder(DagLimits.DEFAULT
+                                .bytesMax(100)
+                                .entriesMax(100)
+                                .depthMax(100)
+                                .linksMax(10))
+                        .stat(wide));
     }
 
     @ParameterizedTest

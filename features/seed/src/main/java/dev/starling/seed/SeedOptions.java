@@ -1,6 +1,5 @@
 package dev.starling.seed;
 
-import dev.starling.admission.AllowList;
 import dev.starling.admission.Refusal;
 import dev.starling.admission.ServicePolicy;
 import dev.starling.core.Endpoint;
@@ -40,8 +39,13 @@ public final class SeedOptions {
      * The default limits of the circuit relay. One address may use all free capacity. A peer's circuits are streams of one connection,
      * of which it accepts 256 by default, and it needs a few for itself.
      */
-    public static final RelayLimits RELAY_LIMITS =
-            new RelayLimits(3600, 4096, 4096, 4096, 240, CircuitLimit.NONE, USER_BYTES_PER_SECOND);
+    public static final RelayLimits RELAY_LIMITS = RelayLimits.DEFAULT
+            .reservations(4096)
+            .reservationsOfIp(4096)
+            .circuits(4096)
+            .circuitsOfPeer(240)
+            .circuit(CircuitLimit.NONE)
+            .bytesPerSecond(USER_BYTES_PER_SECOND);
 
     /** The default bandwidth limit for all users of one of those services together, as a multiple of the limit for each. */
     public static final int USERS_AT_FULL_RATE = 32;
@@ -50,7 +54,7 @@ public final class SeedOptions {
     public static final long MAILBOX_BYTES_PER_SECOND = 4 << 20;
 
     private static final ServicePolicy OPEN_AND_BOUNDED =
-            new ServicePolicy(AllowList.OPEN, USERS_AT_FULL_RATE * USER_BYTES_PER_SECOND);
+            ServicePolicy.OPEN.totalBytesPerSecond(USERS_AT_FULL_RATE * USER_BYTES_PER_SECOND);
 
     /** The capacity of the mailbox's WebSocket server, which is also the default limit. */
     public static final int MAILBOX_CONNECTIONS = 2000;
@@ -72,9 +76,9 @@ public final class SeedOptions {
     final List<Subnet> turnPrivateNetworks = new ArrayList<>();
     MailboxLimits mailboxLimits = MailboxLimits.DEFAULT;
     int mailboxConnections = MAILBOX_CONNECTIONS;
-    ServicePolicy mailboxPolicy = new ServicePolicy(AllowList.OPEN, MAILBOX_BYTES_PER_SECOND);
-    TransitRelay.Settings transit = new TransitRelay.Settings(
-            TransitRelay.Settings.CONNECTIONS_DEFAULT, USER_BYTES_PER_SECOND, OPEN_AND_BOUNDED);
+    ServicePolicy mailboxPolicy = ServicePolicy.OPEN.totalBytesPerSecond(MAILBOX_BYTES_PER_SECOND);
+    TransitRelay.Settings transit =
+            TransitRelay.Settings.DEFAULT.bytesPerSecond(USER_BYTES_PER_SECOND).policy(OPEN_AND_BOUNDED);
     BooleanSupplier publishesTurnUser = () -> relayPolicy.allowed().isOpen();
     Consumer<Refusal> refusals = refusal -> log().log(System.Logger.Level.DEBUG, refusal);
     Consumer<String> warnings = text -> log().log(System.Logger.Level.WARNING, text);

@@ -55,7 +55,11 @@ class TurnCapacityTest {
     @Tag("system")
     void a_raised_limit_admits_more_allocations_than_a_peer_may_have_sockets() {
         int allocations = 1200;
-        TurnLimits limits = new TurnLimits(allocations, allocations, 256, 1 << 20, 3600, 100_000);
+        TurnLimits limits = TurnLimits.DEFAULT
+                .allocations(allocations)
+                .ofUser(allocations)
+                .bytesPerSecond(1 << 20)
+                .requestsPerSecond(100_000);
         try (World world = RealWorld.open()) {
             Seed seed = Seed.start(
                     world,

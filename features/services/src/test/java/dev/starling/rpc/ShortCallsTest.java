@@ -83,7 +83,8 @@ class ShortCallsTest extends TwoPeers {
 
     @Test
     void a_call_that_cannot_wait_for_a_stream_is_refused() {
-        Peer caller = caller(USUAL.streams(new YamuxConfig.Streams(256, 1, 256, 1, TIMEOUT.toNanos())));
+        Peer caller = caller(USUAL.streams(
+                YamuxConfig.DEFAULT.streams().outboundMax(1).waitingMax(1).lingerNs(TIMEOUT.toNanos())));
         work = ofSeconds(3);
         spawn(() -> call(caller, 1, TIMEOUT));
         spawn(() -> call(caller, 2, TIMEOUT));

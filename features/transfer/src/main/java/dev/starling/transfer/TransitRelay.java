@@ -5,6 +5,7 @@ import dev.starling.admission.Refusal;
 import dev.starling.admission.ServicePolicy;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
+import dev.starling.core.ImmutableSettings;
 import dev.starling.core.IpAddress;
 import dev.starling.display.SettingHint;
 import dev.starling.encoding.Multiaddr;
@@ -46,16 +47,48 @@ import org.jspecify.annotations.Nullable;
  * {@link System.Logger} {@code dev.starling.transit} at the level DEBUG.
  */
 public final class TransitRelay implements AutoCloseable {
-    /**
-     * The limits of a relay.
-     *
-     * @param connections the maximum number of connections; a transfer needs two
-     * @param bytesPerSecond the rate limit for each side of a pair, with a burst of one second's worth; 0 or less for no limit
-     * @param policy the networks that may connect, and the rate limit for all pairs together
-     */
-    public record Settings(int connections, long bytesPerSecond, ServicePolicy policy) {
-        /** The default for the maximum number of connections. */
-        public static final int CONNECTIONS_DEFAULT = 2_000;
+    /** The limits of a relay. */
+    public static final class Settings extends ImmutableSettings<Settings> {
+        /** Allows 2,000 connections from any address, without rate limits. */
+        public static final Settings DEFAULT = new Settings();
+
+        private int connections = 2_000;
+        private long bytesPerSecond = 0;
+        private ServicePolicy policy = ServicePolicy.OPEN;
+
+        private Settings() {}
+
+        /** Returns the maximum number of connections; a transfer needs two. */
+        public int connections() {
+            return connections;
+        }
+
+        /** Returns a copy with another value for {@link #connections()}. */
+        public Settings connections(int value) {
+            return with(copy -> copy.connections = value);
+        }
+
+        /**
+         * Returns the rate limit for each side of a pair, with a burst of one second's worth; 0 or less for no limit.
+         */
+        public long bytesPerSecond() {
+            return bytesPerSecond;
+        }
+
+        /** Returns a copy with another value for {@link #bytesPerSecond()}. */
+        public Settings bytesPerSecond(long value) {
+            return with(copy -> copy.bytesPerSecond = value);
+        }
+
+        /** Returns the networks that may connect, and the rate limit for all pairs together. */
+        public ServicePolicy policy() {
+            return policy;
+        }
+
+        /** Returns a copy with another value for {@link #policy()}. */
+        public Settings policy(ServicePolicy value) {
+            return with(copy -> copy.policy = value);
+        }
     }
 
     private static final long WAITING_NS_MAX = 900_000_000_000L;
@@ -95,7 +128,7 @@ public final class TransitRelay implements AutoCloseable {
      * @throws dev.starling.peer.PeerException with {@code CANNOT_BIND} if the address cannot be bound
      */
     public static TransitRelay on(Peer peer, Multiaddr address, long bytesPerSecond) {
-        return on(peer, address, new Settings(Settings.CONNECTIONS_DEFAULT, bytesPerSecond, ServicePolicy.OPEN));
+        return on(peer, address, Settings.DEFAULT.bytesPerSecond(bytesPerSecond));
     }
 
     /** Starts a relay like {@link #on(Peer, Multiaddr, long)}, with an allow-list and total limits. */

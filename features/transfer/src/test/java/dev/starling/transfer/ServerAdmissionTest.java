@@ -28,7 +28,8 @@ import org.junit.jupiter.api.Test;
 class ServerAdmissionTest {
     private static final IpAddress INSIDE = IpAddress.parse("192.0.2.7");
     private static final IpAddress OUTSIDE = IpAddress.parse("198.51.100.7");
-    private static final ServicePolicy RESTRICTED = new ServicePolicy(AllowList.parse(List.of("192.0.2.0/24")), 0);
+    private static final ServicePolicy RESTRICTED =
+            ServicePolicy.OPEN.allowed(AllowList.parse(List.of("192.0.2.0/24")));
 
     private final SimulatedWorld world = SimulatedWorld.seeded(5);
     private final Peer server = world.peer(options -> options.srp(false));
@@ -97,7 +98,10 @@ class ServerAdmissionTest {
         TransitRelay relay = TransitRelay.on(
                 server,
                 Multiaddr.parse("/ip4/0.0.0.0/tcp/4001"),
-                new TransitRelay.Settings(connections, 1 << 20, policy));
+                TransitRelay.Settings.DEFAULT
+                        .connections(connections)
+                        .bytesPerSecond(1 << 20)
+                        .policy(policy));
         relay.onRefusal(refusal -> refusals.add(refusal.reason()));
         return relay;
     }
@@ -127,7 +131,10 @@ class ServerAdmissionTest {
         assertThat(new TransitClient(relay, "b").closed).isTrue();
         assertThat(pair).noneMatch(client -> client.closed);
 
-        relay.configure(new TransitRelay.Settings(10, 1 << 20, RESTRICTED));
+        relay.configure(TransitRelay.Settings.DEFAULT
+                .connections(10)
+                .bytesPerSecond(1 << 20)
+                .policy(RESTRICTED));
         assertThat(new TransitClient(relay, "b").closed).isTrue();
 
         assertThat(pair).allMatch(client -> client.closed);
@@ -137,7 +144,7 @@ class ServerAdmissionTest {
 
     @Test
     void all_transit_pairs_share_the_total_rate() {
-        TransitRelay relay = transit(10, new ServicePolicy(AllowList.OPEN, 50_000));
+        TransitRelay relay = transit(10, ServicePolicy.OPEN.totalBytesPerSecond(50_000));
         List<TransitClient> receivers = List.of(new TransitClient(relay, "a"), new TransitClient(relay, "b"));
         List.of(new TransitClient(relay, "a"), new TransitClient(relay, "b"))
                 .forEach(sender -> sender.send(new byte[500_000]));
@@ -184,7 +191,14 @@ class ServerAdmissionTest {
         MailboxClient inside = new MailboxClient(mailboxes, INSIDE);
         MailboxClient outside = new MailboxClient(mailboxes, OUTSIDE);
 
-        mailboxes.configure(new MailboxLimits(2, 1000, 1000, Duration.ofMinutes(1)), 2, RESTRICTED);
+        mailboxes.configure(
+                MailboxLimits.DEFAULT
+                        .mailboxes(2)
+                        .mailboxBytes(1000)
+                        .bytes(1000)
+                        .idle(Duration.ofMinutes(1)),
+                2,
+                RESTRICTED);
         assertThat(new MailboxClient(mailboxes, OUTSIDE).messages).isEmpty();
         assertThat(new MailboxClient(mailboxes, INSIDE).messages.getLast()).contains("this server is full");
         assertThat(new MailboxClient(mailboxes, INSIDE).dismissed).isTrue();
@@ -198,11 +212,11 @@ class ServerAdmissionTest {
     @Test
     void mailbox_messages_beyond_the_total_rate_delay_the_next_read() {
         Mailboxes mailboxes = mailboxes();
-        mailboxes.configure(MailboxLimits.DEFAULT, 10, new ServicePolicy(AllowList.OPEN, 1000));
+        mailboxes.configure(MailboxLimits.DEFAULT, 10, ServicePolicy.OPEN.totalBytesPerSecond(1000));
         assertThat(mailboxes.throttleDelay(1000)).isZero();
         assertThat(mailboxes.throttleDelay(3000)).isEqualTo(Duration.ofSeconds(3));
 
-        mailboxes.configure(MailboxLimits.DEFAULT, 10, new ServicePolicy(AllowList.OPEN, 1_000_000));
+        mailboxes.configure(MailboxLimits.DEFAULT, 10, ServicePolicy.OPEN.totalBytesPerSecond(1_000_000));
         assertThat(mailboxes.throttleDelay(1000)).isEqualTo(Duration.ofMillis(1));
     }
 
@@ -221,7 +235,7 @@ class ServerAdmissionTest {
 
     @Test
     void data_that_waits_for_the_rate_limit_is_delivered_before_a_reset() {
-        TransitRelay relay = transit(2, new ServicePolicy(AllowList.OPEN, 10_000));
+        TransitRelay relay = transit(2, ServicePolicy.OPEN.totalBytesPerSecond(10_000));
         TransitClient one = new TransitClient(relay, "a");
         TransitClient other = new TransitClient(relay, "a");
         one.send(new byte[1_000_000]);
@@ -260,7 +274,7 @@ class ServerAdmissionTest {
 
     @Test
     void a_stalled_receiver_stops_a_throttled_sender_and_loses_nothing_when_it_resumes() {
-        TransitRelay relay = transit(4, new ServicePolicy(AllowList.OPEN, 10_000));
+        TransitRelay relay = transit(4, ServicePolicy.OPEN.totalBytesPerSecond(10_000));
 
         long capacity = stallAndResume(relay, "a", Long.MAX_VALUE);
         assertThat(capacity).isLessThan(2_500_000);

@@ -2,7 +2,6 @@ package dev.starling.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.admission.AllowList;
 import dev.starling.admission.ServicePolicy;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Peer;
@@ -45,7 +44,10 @@ class TransitRateTest {
         return TransitRelay.on(
                 peer(),
                 Multiaddr.parse("/ip4/0.0.0.0/tcp/" + PORT),
-                new TransitRelay.Settings(100, bytesPerSecond, new ServicePolicy(AllowList.OPEN, totalBytesPerSecond)));
+                TransitRelay.Settings.DEFAULT
+                        .connections(100)
+                        .bytesPerSecond(bytesPerSecond)
+                        .policy(ServicePolicy.OPEN.totalBytesPerSecond(totalBytesPerSecond)));
     }
 
     /** Starts a transfer, whose result says whether the file has arrived intact. */
@@ -114,7 +116,7 @@ class TransitRateTest {
         Pending<Boolean> intact = transfer(relay, 1 << 20);
         world.run(Duration.ofSeconds(20));
 
-        relay.configure(new TransitRelay.Settings(100, 1 << 20, ServicePolicy.OPEN));
+        relay.configure(TransitRelay.Settings.DEFAULT.connections(100).bytesPerSecond(1 << 20));
 
         assertThat(intact.await(Duration.ofSeconds(5))).contains(true);
     }

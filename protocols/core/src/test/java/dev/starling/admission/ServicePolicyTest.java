@@ -10,7 +10,7 @@ class ServicePolicyTest {
     @ParameterizedTest
     @ValueSource(longs = {0, 1, 8L << 30})
     void a_total_rate_from_zero_to_eight_gibibytes_per_second_is_accepted(long rate) {
-        assertThat(new ServicePolicy(AllowList.OPEN, rate).totalBytesPerSecond())
+        assertThat(ServicePolicy.OPEN.totalBytesPerSecond(rate).totalBytesPerSecond())
                 .isEqualTo(rate);
     }
 
@@ -18,7 +18,7 @@ class ServicePolicyTest {
     @ValueSource(longs = {-1, (8L << 30) + 1})
     void a_total_rate_outside_the_range_is_quoted_in_the_error(long rate) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new ServicePolicy(AllowList.OPEN, rate))
+                .isThrownBy(() -> ServicePolicy.OPEN.totalBytesPerSecond(rate))
                 .withMessageContaining("not " + rate);
     }
 }

@@ -46,7 +46,7 @@ final class GossipControl {
         }
         context.count(GossipCount.IHAVE_RECEIVED, all.size());
         activePeers.add(peer);
-        if (peer.ihaves++ >= limits.havingMax() || peer.requestedIds >= limits.idsMax()) {
+        if (peer.ihaves++ >= limits.ihaveMax() || peer.requestedIds >= limits.idsMax()) {
             context.count(GossipCount.TOO_MANY);
             return;
         }
@@ -132,7 +132,7 @@ final class GossipControl {
         }
         context.count(GossipCount.IWANT_RECEIVED);
         activePeers.add(peer);
-        if (peer.iwants++ >= limits.havingMax()) {
+        if (peer.iwants++ >= limits.ihaveMax()) {
             context.count(GossipCount.TOO_MANY);
             return;
         }
@@ -177,7 +177,7 @@ final class GossipControl {
         context.count(GossipCount.IDONTWANT_RECEIVED);
         activePeers.add(peer);
         for (Bytes wireId : ids) {
-            if (peer.unwantedIds++ >= limits.unwantedMax()) {
+            if (peer.unwantedIds++ >= limits.idontwantMax()) {
                 context.count(GossipCount.TOO_MANY);
                 return;
             }

@@ -210,7 +210,7 @@ final class MeshMaintainer {
                             peer -> peer.outbound && canGraft(topic, peer))
                     .forEach(peer -> graft(topic, peer));
         }
-        if (tick % config.improveTicks() == 0 && topic.mesh.size() > 1) {
+        if (tick % config.opportunisticGraftTicks() == 0 && topic.mesh.size() > 1) {
             graftOpportunistically(topic);
         }
     }
@@ -252,7 +252,7 @@ final class MeshMaintainer {
         if (median < context.config.scoring().thresholds().improve()) {
             context.choose(
                             topic.subscribers,
-                            config.improvePeers(),
+                            config.opportunisticGraftPeers(),
                             peer -> peer.score() > median && canGraft(topic, peer))
                     .forEach(peer -> graft(topic, peer));
         }

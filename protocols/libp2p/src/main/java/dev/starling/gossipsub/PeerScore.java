@@ -62,10 +62,10 @@ final class PeerScore {
 
         void decay(long nowNs, double zero) {
             TopicScoring.Deliveries mesh = scoring.mesh();
-            firstDeliveries = decayed(firstDeliveries, scoring.firstFading(), zero);
+            firstDeliveries = decayed(firstDeliveries, scoring.firstDecay(), zero);
             meshDeliveries = decayed(meshDeliveries, mesh.fading(), zero);
-            meshFailurePenalty = decayed(meshFailurePenalty, mesh.pastFading(), zero);
-            invalid = decayed(invalid, scoring.invalidFading(), zero);
+            meshFailurePenalty = decayed(meshFailurePenalty, mesh.pastDecay(), zero);
+            invalid = decayed(invalid, scoring.invalidDecay(), zero);
             if (inMesh) {
                 meshTimeNs = nowNs - graftedNs;
                 deliveriesRequired = meshTimeNs > mesh.afterNs();
@@ -111,7 +111,7 @@ final class PeerScore {
         for (TopicCounters topic : topics.values()) {
             ofTopics += topic.score();
         }
-        double excessPenalty = Math.max(0, behaviourPenalty - scoring.misdeedsFree());
+        double excessPenalty = Math.max(0, behaviourPenalty - scoring.behaviourThreshold());
         return Math.min(ofTopics, scoring.topicsMax())
                 + applicationScore * scoring.ofApplication()
                 + excessPenalty * excessPenalty * scoring.ofBehaviour();

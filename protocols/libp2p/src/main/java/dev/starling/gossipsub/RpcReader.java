@@ -105,7 +105,7 @@ final class RpcReader {
                 case 2 -> iwantIds = ids(in.message(), iwantIds, limits.idsMax());
                 case 3 -> graft(in.message());
                 case 4 -> prune(in.message());
-                case 5 -> idontwantIds = ids(in.message(), idontwantIds, limits.unwantedMax());
+                case 5 -> idontwantIds = ids(in.message(), idontwantIds, limits.idontwantMax());
                 case 6 -> extensions(in.message());
                 default -> in.skip();
             }

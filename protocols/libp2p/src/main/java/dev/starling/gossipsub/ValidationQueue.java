@@ -39,7 +39,7 @@ final class ValidationQueue {
         int bytes = pending.message.encoded().length();
         if (backlog.messages == 0) {
             backlog.progressNs = nowNs;
-        } else if (backlog.messages >= limits.judgedMax() || backlog.bytes + bytes > bytesMaxOfTopic()) {
+        } else if (backlog.messages >= limits.validatingMax() || backlog.bytes + bytes > bytesMaxOfTopic()) {
             return false;
         }
         backlog.messages++;

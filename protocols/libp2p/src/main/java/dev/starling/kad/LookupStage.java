@@ -39,7 +39,7 @@ final class LookupStage implements QueryStage, PendingRequests.Callback {
                 context.config().closest(),
                 config.atOnce(),
                 config.paths(),
-                config.asksMax(),
+                config.queriesMax(),
                 KadPeer::key,
                 (one, other) -> Collections.disjoint(one.addresses(), other.addresses()));
     }

@@ -10,7 +10,7 @@ final class YamuxCodec {
     static final int HEADER_BYTES = 12;
 
     /** The initial window that both sides assume for a new stream (spec, Flow Control). */
-    static final int FIRST_WINDOW = 256 << 10;
+    static final int FIRST_WINDOW = YamuxConfig.Windows.FIRST_BYTES;
 
     /**
      * The part of the initial window that we use. nim-libp2p up to 2.2.1 accepts only this much, and closes the

@@ -1,60 +1,116 @@
 package dev.starling.resources;
 
-import dev.starling.ping.PingResponder;
+import dev.starling.core.ImmutableSettings;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/**
- * The limits of each resource scope. The defaults are go-libp2p's for 128 MiB ({@code limit_defaults.go}).
- *
- * @param system the limit for the whole host
- * @param transients the limit for connections without a peer and streams without a protocol
- * @param peer the limit for one peer
- * @param protocol the limit for all streams of one protocol
- * @param protocolOfPeer the limit for the streams of one protocol with one peer
- * @param named overrides of {@code protocolOfPeer} by protocol id. Ping has one by default. ping.md asks for at most
- *     two streams, but closed streams may still be counted here, and js-libp2p sends its own pings in addition to the
- *     application's
- * @param connection the limit for one connection including its streams
- * @param stream the limit for one stream
- */
-public record ResourceLimits(
-        Limit system,
-        Limit transients,
-        Limit peer,
-        Limit protocol,
-        Limit protocolOfPeer,
-        Limit connection,
-        Limit stream,
-        Map<String, Limit> named) {
+/** The limits of each resource scope. The defaults are go-libp2p's for 128 MiB ({@code limit_defaults.go}). */
+public final class ResourceLimits extends ImmutableSettings<ResourceLimits> {
     private static final long MIB = 1L << 20;
     private static final long GIB = 1L << 30;
     private static final int ANY = Integer.MAX_VALUE;
 
     /** The limits for a networking memory budget of 128 MiB. */
-    public static final ResourceLimits DEFAULT = new ResourceLimits(
-            new Limit(new Count(64, 128, 128), new Count(1024, 2048, 2048), 128 * MIB),
-            new Limit(new Count(32, 64, 64), new Count(128, 256, 256), 32 * MIB),
-            new Limit(new Count(8, 8, 8), new Count(256, 512, 512), 64 * MIB),
-            new Limit(Count.ANY_NUMBER, new Count(512, 2048, 2048), 64 * MIB),
-            new Limit(Count.ANY_NUMBER, new Count(64, 128, 256), 16 * MIB),
-            new Limit(new Count(1, 1, 1), Count.ANY_NUMBER, 32 * MIB),
-            new Limit(Count.ANY_NUMBER, new Count(1, 1, 1), 16 * MIB),
-            Map.of(PingResponder.PROTOCOL, new Limit(Count.ANY_NUMBER, new Count(8, 64, 72), MIB)));
+    public static final ResourceLimits DEFAULT = new ResourceLimits();
 
-    private static final ResourceLimits PER_GIB = new ResourceLimits(
-            new Limit(new Count(64, 128, 128), new Count(1024, 2048, 2048), GIB),
-            new Limit(new Count(16, 32, 32), new Count(128, 256, 256), 128 * MIB),
-            new Limit(Count.NONE, new Count(128, 256, 256), 128 * MIB),
-            new Limit(Count.NONE, new Count(256, 512, 512), 164 * MIB),
-            new Limit(Count.NONE, new Count(4, 8, 16), 0),
-            new Limit(Count.NONE, Count.NONE, 0),
-            new Limit(Count.NONE, Count.NONE, 0),
-            Map.of());
+    private static final ResourceLimits PER_GIB = DEFAULT
+            .system(new Limit(new Count(64, 128, 128), new Count(1024, 2048, 2048), GIB))
+            .transients(new Limit(new Count(16, 32, 32), new Count(128, 256, 256), 128 * MIB))
+            .peer(new Limit(Count.NONE, new Count(128, 256, 256), 128 * MIB))
+            .protocol(new Limit(Count.NONE, new Count(256, 512, 512), 164 * MIB))
+            .protocolOfPeer(new Limit(Count.NONE, new Count(4, 8, 16), 0))
+            .connection(new Limit(Count.NONE, Count.NONE, 0))
+            .stream(new Limit(Count.NONE, Count.NONE, 0));
 
-    /** Copies the map. */
-    public ResourceLimits {
-        named = Map.copyOf(named);
+    private Limit system = new Limit(new Count(64, 128, 128), new Count(1024, 2048, 2048), 128 * MIB);
+    private Limit transients = new Limit(new Count(32, 64, 64), new Count(128, 256, 256), 32 * MIB);
+    private Limit peer = new Limit(new Count(8, 8, 8), new Count(256, 512, 512), 64 * MIB);
+    private Limit protocol = new Limit(Count.ANY_NUMBER, new Count(512, 2048, 2048), 64 * MIB);
+    private Limit protocolOfPeer = new Limit(Count.ANY_NUMBER, new Count(64, 128, 256), 16 * MIB);
+    private Limit connection = new Limit(new Count(1, 1, 1), Count.ANY_NUMBER, 32 * MIB);
+    private Limit stream = new Limit(Count.ANY_NUMBER, new Count(1, 1, 1), 16 * MIB);
+    private Map<String, Limit> named =
+            Map.of("/ipfs/ping/1.0.0", new Limit(Count.ANY_NUMBER, new Count(8, 64, 72), MIB));
+
+    private ResourceLimits() {}
+
+    /** Returns the limit for the whole host. */
+    public Limit system() {
+        return system;
+    }
+
+    /** Returns a copy with the given limit for the whole host. */
+    public ResourceLimits system(Limit value) {
+        return with(copy -> copy.system = value);
+    }
+
+    /** Returns the limit for connections without a peer and streams without a protocol. */
+    public Limit transients() {
+        return transients;
+    }
+
+    /** Returns a copy with the given limit for connections without a peer and streams without a protocol. */
+    public ResourceLimits transients(Limit value) {
+        return with(copy -> copy.transients = value);
+    }
+
+    /** Returns the limit for one peer. */
+    public Limit peer() {
+        return peer;
+    }
+
+    /** Returns a copy with the given limit for one peer. */
+    public ResourceLimits peer(Limit value) {
+        return with(copy -> copy.peer = value);
+    }
+
+    /** Returns the limit for all streams of one protocol. */
+    public Limit protocol() {
+        return protocol;
+    }
+
+    /** Returns a copy with the given limit for one protocol. */
+    public ResourceLimits protocol(Limit value) {
+        return with(copy -> copy.protocol = value);
+    }
+
+    /** Returns the limit for the streams of one protocol with one peer. */
+    public Limit protocolOfPeer() {
+        return protocolOfPeer;
+    }
+
+    /** Returns a copy with the given default limit for the streams of one protocol with one peer. */
+    public ResourceLimits protocolOfPeer(Limit value) {
+        return with(copy -> copy.protocolOfPeer = value);
+    }
+
+    /** Returns the limit for one connection including its streams. */
+    public Limit connection() {
+        return connection;
+    }
+
+    /** Returns a copy with the given limit for one connection. */
+    public ResourceLimits connection(Limit value) {
+        return with(copy -> copy.connection = value);
+    }
+
+    /** Returns the limit for one stream. */
+    public Limit stream() {
+        return stream;
+    }
+
+    /** Returns a copy with the given limit for one stream. */
+    public ResourceLimits stream(Limit value) {
+        return with(copy -> copy.stream = value);
+    }
+
+    /**
+     * Returns the overrides of {@link #protocolOfPeer()} by protocol id. Ping has one by default. ping.md asks for at
+     * most two streams, but closed streams may still be counted here, and js-libp2p sends its own pings in addition to
+     * the application's.
+     */
+    public Map<String, Limit> named() {
+        return named;
     }
 
     /**
@@ -116,61 +172,25 @@ public record ResourceLimits(
      */
     public static ResourceLimits scaled(long memoryBytes) {
         double times = Math.max(0, memoryBytes - 128 * MIB) / (double) GIB;
-        return new ResourceLimits(
-                DEFAULT.system.plus(PER_GIB.system, times),
-                DEFAULT.transients.plus(PER_GIB.transients, times),
-                DEFAULT.peer.plus(PER_GIB.peer, times),
-                DEFAULT.protocol.plus(PER_GIB.protocol, times),
-                DEFAULT.protocolOfPeer.plus(PER_GIB.protocolOfPeer, times),
-                DEFAULT.connection.plus(PER_GIB.connection, times),
-                DEFAULT.stream.plus(PER_GIB.stream, times),
-                DEFAULT.named);
-    }
-
-    /** Returns a copy with the given limit for the whole host. */
-    public ResourceLimits system(Limit value) {
-        return new ResourceLimits(value, transients, peer, protocol, protocolOfPeer, connection, stream, named);
-    }
-
-    /** Returns a copy with the given limit for connections without a peer and streams without a protocol. */
-    public ResourceLimits transients(Limit value) {
-        return new ResourceLimits(system, value, peer, protocol, protocolOfPeer, connection, stream, named);
-    }
-
-    /** Returns a copy with the given limit for one peer. */
-    public ResourceLimits peer(Limit value) {
-        return new ResourceLimits(system, transients, value, protocol, protocolOfPeer, connection, stream, named);
-    }
-
-    /** Returns a copy with the given limit for one protocol. */
-    public ResourceLimits protocol(Limit value) {
-        return new ResourceLimits(system, transients, peer, value, protocolOfPeer, connection, stream, named);
-    }
-
-    /** Returns a copy with the given default limit for the streams of one protocol with one peer. */
-    public ResourceLimits protocolOfPeer(Limit value) {
-        return new ResourceLimits(system, transients, peer, protocol, value, connection, stream, named);
+        return DEFAULT
+                .system(DEFAULT.system.plus(PER_GIB.system, times))
+                .transients(DEFAULT.transients.plus(PER_GIB.transients, times))
+                .peer(DEFAULT.peer.plus(PER_GIB.peer, times))
+                .protocol(DEFAULT.protocol.plus(PER_GIB.protocol, times))
+                .protocolOfPeer(DEFAULT.protocolOfPeer.plus(PER_GIB.protocolOfPeer, times))
+                .connection(DEFAULT.connection.plus(PER_GIB.connection, times))
+                .stream(DEFAULT.stream.plus(PER_GIB.stream, times));
     }
 
     /** Returns a copy with the given limit for the streams of protocol {@code id} with one peer. */
     public ResourceLimits protocolOfPeer(String id, Limit value) {
         Map<String, Limit> changed = new LinkedHashMap<>(named);
         changed.put(id, value);
-        return new ResourceLimits(system, transients, peer, protocol, protocolOfPeer, connection, stream, changed);
+        return with(copy -> copy.named = Map.copyOf(changed));
     }
 
     /** Returns the limit for the streams of protocol {@code id} with one peer. */
     public Limit protocolOfPeer(String id) {
         return named.getOrDefault(id, protocolOfPeer);
-    }
-
-    /** Returns a copy with the given limit for one connection. */
-    public ResourceLimits connection(Limit value) {
-        return new ResourceLimits(system, transients, peer, protocol, protocolOfPeer, value, stream, named);
-    }
-
-    /** Returns a copy with the given limit for one stream. */
-    public ResourceLimits stream(Limit value) {
-        return new ResourceLimits(system, transients, peer, protocol, protocolOfPeer, connection, value, named);
     }
 }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConnectionTable {
     /** The limits on {@linkplain #setSpareTest spare} connections, which are those of a peer that serves nobody. */
-    private static final SwarmConfig.Connections SPARE = SwarmConfig.DEFAULT.connections();
+    private static final SwarmConfig.Connections SPARE = SwarmConfig.STRICT.connections();
 
     private final PeerId self;
     private final SwarmConfig.Connections config;

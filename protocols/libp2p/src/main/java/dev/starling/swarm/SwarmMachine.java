@@ -159,7 +159,7 @@ public final class SwarmMachine implements Machine<SwarmInput, SwarmOutput> {
 
     /**
      * Sets the test for spare links, which the application has no use for, such as those that a DHT lookup leaves behind. Unless their
-     * peers are tagged, they are trimmed at the watermarks of {@link SwarmConfig#DEFAULT}, however high the configured ones are. By
+     * peers are tagged, they are trimmed at the watermarks of {@link SwarmConfig#STRICT}, however high the configured ones are. By
      * default, no link is spare.
      */
     public void setSpareTest(LongPredicate test) {

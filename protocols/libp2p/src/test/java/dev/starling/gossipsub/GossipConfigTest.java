@@ -8,7 +8,11 @@ class GossipConfigTest {
     @Test
     void opportunistic_grafting_needs_a_period_of_at_least_one_heartbeat() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new GossipConfig.Mesh(6, 4, 12, 4, 2, 1, 1, 1, 0, 2))
-                .withMessageContaining("improveTicks");
+                .isThrownBy(() -> GossipConfig.Mesh.DEFAULT
+                        .heartbeatNs(1)
+                        .firstHeartbeatNs(1)
+                        .fanoutNs(1)
+                        .opportunisticGraftTicks(0))
+                .withMessageContaining("opportunisticGraftTicks");
     }
 }

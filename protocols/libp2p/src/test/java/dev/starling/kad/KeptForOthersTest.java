@@ -21,8 +21,15 @@ final class KeptForOthersTest {
             new KadPeer(Town.id(1), List.of(Multiaddr.parse("/ip4/198.51.100.7/tcp/4001")));
 
     private static KadConfig.Store limits(int valueBytes, int valuesOfSender, int providers, int ofSender, int ofKey) {
-        return new KadConfig.Store(
-                48 * 60 * MINUTE, 30 * MINUTE, valueBytes, valuesOfSender, providers, ofSender, ofKey);
+        return KadConfig.DEFAULT
+                .store()
+                .lifeNs(48 * 60 * MINUTE)
+                .addressesNs(30 * MINUTE)
+                .valueBytesMax(valueBytes)
+                .valuesOfSender(valuesOfSender)
+                .providersMax(providers)
+                .providersOfSender(ofSender)
+                .providersOfKey(ofKey);
     }
 
     private static KadRecord record(int number) {

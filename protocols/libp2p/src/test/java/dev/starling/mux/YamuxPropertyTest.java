@@ -38,9 +38,14 @@ final class YamuxPropertyTest {
             this.random = random;
             YamuxConfig.Sending sending = YamuxConfig.DEFAULT.sending();
             config = YamuxConfig.DEFAULT
-                    .windows(new YamuxConfig.Windows(1 << 20, 4 << 20, 4))
-                    .streams(new YamuxConfig.Streams(
-                            4 + random.nextInt(8), 20, 1 + random.nextInt(12), 8, MuxSide.SECOND))
+                    .windows(YamuxConfig.DEFAULT.windows().bytesMax(1 << 20).totalBytesMax(4 << 20))
+                    .streams(YamuxConfig.DEFAULT
+                            .streams()
+                            .inboundMax(4 + random.nextInt(8))
+                            .outboundMax(20)
+                            .unackedMax(1 + random.nextInt(12))
+                            .waitingMax(8)
+                            .lingerNs(MuxSide.SECOND))
                     .sending(sending.buffers(1000 + random.nextInt(60_000), 100, 200_000));
             pair = new MuxPair(config, random.nextLong());
             pair.delayNs = random.nextInt(100) * MuxSide.MS;

@@ -163,7 +163,8 @@ final class YamuxTuningTest {
 
     @Test
     void windows_together_stay_below_what_the_connection_may_hold() {
-        YamuxConfig config = YamuxConfig.DEFAULT.windows(new YamuxConfig.Windows(16 << 20, 1 << 20, 4));
+        YamuxConfig config =
+                YamuxConfig.DEFAULT.windows(YamuxConfig.DEFAULT.windows().totalBytesMax(1 << 20));
         MuxPair pair = bulk(config, 3);
         assertThat(pair.listener.machine.windowBytes()).isEqualTo(1 << 20);
     }

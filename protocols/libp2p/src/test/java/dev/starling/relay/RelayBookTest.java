@@ -22,7 +22,13 @@ final class RelayBookTest {
     private static final Optional<IpAddress> HOME = Optional.of(IpAddress.parse("203.0.113.9"));
 
     private static RelayBook book(int reservations, int ofIp, int circuits, int ofPeer) {
-        return new RelayBook(new RelayLimits(60, reservations, ofIp, circuits, ofPeer, CircuitLimit.NONE, 0));
+        return new RelayBook(RelayLimits.DEFAULT
+                .reservationSeconds(60)
+                .reservations(reservations)
+                .reservationsOfIp(ofIp)
+                .circuits(circuits)
+                .circuitsOfPeer(ofPeer)
+                .circuit(CircuitLimit.NONE));
     }
 
     @Test

@@ -19,7 +19,8 @@ class RendezvousBookTest {
     private static final long SECOND = 1_000_000_000L;
 
     private final Random random = new Random(1);
-    private final RendezvousBook book = new RendezvousBook(new RendezvousLimits(50, 3, 255, 7200, 259_200, 10), random);
+    private final RendezvousBook book = new RendezvousBook(
+            RendezvousLimits.DEFAULT.registrations(50).registrationsOfPeer(3).answerMax(10), random);
 
     private Identity peer() {
         return Identity.generate(random);

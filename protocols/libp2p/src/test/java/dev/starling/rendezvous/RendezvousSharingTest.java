@@ -16,8 +16,14 @@ import org.junit.jupiter.api.Test;
 class RendezvousSharingTest {
     private final Random random = new Random(1);
     private final List<Shortage> shortages = new ArrayList<>();
-    private final RendezvousBook book =
-            new RendezvousBook(new RendezvousLimits(10, 100, 255, 7200, 7200, 10), random, shortages::add);
+    private final RendezvousBook book = new RendezvousBook(
+            RendezvousLimits.DEFAULT
+                    .registrations(10)
+                    .registrationsOfPeer(100)
+                    .ttlSeconds(7200, 7200)
+                    .answerMax(10),
+            random,
+            shortages::add);
     private final Identity first = Identity.generate(random);
     private final Identity second = Identity.generate(random);
 

@@ -22,7 +22,7 @@ final class AddressChoiceTest {
     private static final PeerId PEER = SwarmNet.peer(50);
 
     private final SwarmNet net = new SwarmNet(1);
-    private final Swarm swarm = net.swarm(1, SwarmConfig.DEFAULT);
+    private final Swarm swarm = net.swarm(1, SwarmConfig.STRICT);
 
     private static List<String> ranked(String... addresses) {
         return DialRanker.order(Stream.of(addresses)

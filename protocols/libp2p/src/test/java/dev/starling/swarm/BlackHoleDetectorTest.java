@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** A machine with an IPv6 address and no way out. */
 final class BlackHoleDetectorTest {
     private final SwarmNet net = new SwarmNet(1);
-    private final Swarm swarm = net.swarm(1, SwarmConfig.DEFAULT);
+    private final Swarm swarm = net.swarm(1, SwarmConfig.STRICT);
     private int next;
 
     /** Connects to a new peer of both families; IPv6 leads nowhere. */

@@ -20,7 +20,7 @@ final class DialFailuresTest {
     private static final String ADDRESS = "/ip4/1.2.3.4/tcp/1";
 
     private final SwarmNet net = new SwarmNet(1);
-    private final Swarm swarm = net.swarm(1, SwarmConfig.DEFAULT);
+    private final Swarm swarm = net.swarm(1, SwarmConfig.STRICT);
 
     private long dials() {
         return swarm.all(SwarmOutput.Dial.class).size();
@@ -29,7 +29,7 @@ final class DialFailuresTest {
     @Test
     void the_wait_doubles_up_to_a_most_and_ends_with_success() {
         DialFailures<String> backOff =
-                new DialFailures<>(SwarmConfig.DEFAULT.dialing().backOff());
+                new DialFailures<>(SwarmConfig.STRICT.dialing().backOff());
         SplittableRandom random = new SplittableRandom(1);
         long now = 0;
         List<Long> waits = new ArrayList<>();
@@ -52,7 +52,7 @@ final class DialFailuresTest {
     @Test
     void what_failed_long_ago_begins_anew() {
         DialFailures<String> backOff =
-                new DialFailures<>(SwarmConfig.DEFAULT.dialing().backOff());
+                new DialFailures<>(SwarmConfig.STRICT.dialing().backOff());
         SplittableRandom random = new SplittableRandom(1);
         for (int i = 0; i < 20; i++) {
             backOff.failed("a", i, random);
@@ -65,7 +65,7 @@ final class DialFailuresTest {
     @Test
     void the_table_has_a_limit() {
         DialFailures<Integer> backOff =
-                new DialFailures<>(SwarmConfig.DEFAULT.dialing().backOff());
+                new DialFailures<>(SwarmConfig.STRICT.dialing().backOff());
         SplittableRandom random = new SplittableRandom(1);
         for (int i = 0; i < 100_000; i++) {
             backOff.failed(i, 0, random);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** How many dials go on at once, and what the others wait for. */
 final class DialLimitsTest {
     private final SwarmNet net = new SwarmNet(1);
-    private final Swarm swarm = net.swarm(1, SwarmConfig.DEFAULT);
+    private final Swarm swarm = net.swarm(1, SwarmConfig.STRICT);
 
     @Test
     void at_most_a_hundred_dials_are_under_way_and_the_others_follow_in_their_order() {
@@ -67,9 +67,13 @@ final class DialLimitsTest {
 
     @Test
     void one_who_must_wait_does_not_hold_up_those_behind() {
-        SwarmConfig.Dialing dialing = SwarmConfig.DEFAULT.dialing();
-        SwarmConfig config = SwarmConfig.DEFAULT.dialing(
-                new SwarmConfig.Dialing(new SwarmConfig.DialLimits(25, 2, 1, 10), dialing.pace(), dialing.backOff()));
+        SwarmConfig.Dialing dialing = SwarmConfig.STRICT.dialing();
+        SwarmConfig config = SwarmConfig.STRICT.dialing(dialing.limits(SwarmConfig.STRICT
+                .dialing()
+                .limits()
+                .dialsMax(2)
+                .dialsOfPeerMax(1)
+                .connectsMax(10)));
         Swarm small = net.swarm(2, config);
         PeerId first = SwarmNet.peer(50);
         small.connect(first, "/ip4/1.2.3.1/tcp/1", "/ip4/1.2.3.2/tcp/1");
@@ -123,8 +127,7 @@ final class DialLimitsTest {
     void the_least_recently_used_connection_with_only_expendable_streams_makes_room() {
         Swarm full = net.swarm(
                 2,
-                SwarmConfig.DEFAULT.connections(
-                        SwarmConfig.DEFAULT.connections().limits(10, 10, 3)));
+                SwarmConfig.STRICT.connections(SwarmConfig.STRICT.connections().limits(10, 10, 3)));
         for (int i = 0; i < 4; i++) {
             net.place("/ip4/1.2.3." + i + "/tcp/1", new Place.Answers(MS, SwarmNet.peer(50 + i)));
         }
@@ -148,8 +151,7 @@ final class DialLimitsTest {
     void without_room_for_a_connection_nothing_is_dialed() {
         Swarm full = net.swarm(
                 2,
-                SwarmConfig.DEFAULT.connections(
-                        SwarmConfig.DEFAULT.connections().limits(10, 10, 1)));
+                SwarmConfig.STRICT.connections(SwarmConfig.STRICT.connections().limits(10, 10, 1)));
         net.place("/ip4/1.2.3.4/tcp/1", new Place.Answers(MS, SwarmNet.peer(50)));
         full.connect(SwarmNet.peer(50), "/ip4/1.2.3.4/tcp/1");
         net.run(SECOND);

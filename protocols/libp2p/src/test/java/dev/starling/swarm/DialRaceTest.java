@@ -21,7 +21,7 @@ final class DialRaceTest {
     private static final String WS = "/ip4/1.2.3.4/tcp/443/ws";
 
     private final SwarmNet net = new SwarmNet(1);
-    private final Swarm swarm = net.swarm(1, SwarmConfig.DEFAULT);
+    private final Swarm swarm = net.swarm(1, SwarmConfig.STRICT);
 
     @Test
     void the_first_address_that_answers_is_the_connection() {

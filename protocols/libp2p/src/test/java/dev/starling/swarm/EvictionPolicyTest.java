@@ -23,7 +23,7 @@ final class EvictionPolicyTest {
     private final SwarmNet net = new SwarmNet(1);
 
     private final Swarm swarm = net.swarm(
-            1, SwarmConfig.DEFAULT.connections(SwarmConfig.DEFAULT.connections().limits(60, 60, 10)));
+            1, SwarmConfig.STRICT.connections(SwarmConfig.STRICT.connections().limits(60, 60, 10)));
 
     /**
      * Fifty older ones from eight neighbourhoods; then eight who get the mark, the youngest of the largest neighbourhood;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Attack notes, 13: half-open and slow handshakes in any number. */
 final class InboundFloodTest {
     private final SwarmNet net = new SwarmNet(1);
-    private final Swarm swarm = net.swarm(1, SwarmConfig.DEFAULT);
+    private final Swarm swarm = net.swarm(1, SwarmConfig.STRICT);
     private int next;
 
     /** Half-open connections from ever new addresses of 127/8, as the attack is run on one machine. */
@@ -113,7 +113,7 @@ final class InboundFloodTest {
 
     @Test
     void the_tables_of_rates_and_counts_stay_within_their_limits() {
-        InboundIpLimiter ips = new InboundIpLimiter(SwarmConfig.DEFAULT.inbound());
+        InboundIpLimiter ips = new InboundIpLimiter(SwarmConfig.STRICT.inbound());
         for (int i = 0; i < 100_000; i++) {
             dev.starling.core.IpAddress ip = dev.starling.core.IpAddress.ofIpv4(0x01000000 + i);
             assertThat(ips.refusal(ip, i)).isEmpty();

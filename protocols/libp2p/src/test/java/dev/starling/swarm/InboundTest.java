@@ -15,7 +15,7 @@ final class InboundTest {
     private static final PeerId PEER = SwarmNet.peer(50);
 
     private final SwarmNet net = new SwarmNet(1);
-    private final Swarm swarm = net.swarm(1, SwarmConfig.DEFAULT);
+    private final Swarm swarm = net.swarm(1, SwarmConfig.STRICT);
     private int port = 1024;
 
     private End from(String ip) {
@@ -74,7 +74,7 @@ final class InboundTest {
     @Test
     void an_ipv6_subscriber_has_eight_and_a_site_sixty_four() {
         Swarm wide = net.swarm(
-                2, SwarmConfig.DEFAULT.inbound(SwarmConfig.DEFAULT.inbound().pendingMax(1000)));
+                2, SwarmConfig.STRICT.inbound(SwarmConfig.STRICT.inbound().pendingMax(1000)));
         int admitted = 0;
         for (int i = 0; i < 9; i++) {
             admitted += wide.incoming("/ip6/2600:0:0:12" + i + "::1/tcp/1", null).admitted ? 1 : 0;
@@ -108,7 +108,7 @@ final class InboundTest {
             assertThat(from("127.0.0.1").admitted).isTrue();
         }
         Swarm strict = net.swarm(
-                2, SwarmConfig.DEFAULT.inbound(SwarmConfig.DEFAULT.inbound().treatLoopbackAsPublic(true)));
+                2, SwarmConfig.STRICT.inbound(SwarmConfig.STRICT.inbound().treatLoopbackAsPublic(true)));
         for (int i = 0; i < 8; i++) {
             assertThat(strict.incoming("/ip4/127.0.0.1/tcp/" + port++, null).admitted)
                     .isTrue();

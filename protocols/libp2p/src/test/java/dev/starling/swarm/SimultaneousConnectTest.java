@@ -35,7 +35,7 @@ final class SimultaneousConnectTest {
 
     @Test
     void both_use_the_connection_that_the_smaller_id_has_dialed() {
-        Swarm[] pair = pair(SwarmConfig.DEFAULT);
+        Swarm[] pair = pair(SwarmConfig.STRICT);
         long here = pair[0].connect(pair[1].id, THERE);
         long there = pair[1].connect(pair[0].id, HERE);
         net.run(SECOND);
@@ -47,7 +47,7 @@ final class SimultaneousConnectTest {
 
     @Test
     void the_other_one_is_closed_by_its_dialer_once_idle() {
-        Swarm[] pair = pair(SwarmConfig.DEFAULT);
+        Swarm[] pair = pair(SwarmConfig.STRICT);
         pair[0].connect(pair[1].id, THERE);
         pair[1].connect(pair[0].id, HERE);
         net.run(SECOND);
@@ -72,7 +72,7 @@ final class SimultaneousConnectTest {
 
     @Test
     void a_connection_that_was_asked_for_beside_others_is_not_superfluous() {
-        Swarm[] pair = pair(SwarmConfig.DEFAULT);
+        Swarm[] pair = pair(SwarmConfig.STRICT);
         pair[0].connect(pair[1].id, THERE);
         net.run(SECOND);
         pair[1].connect(Optional.of(pair[0].id), true, SECOND, HERE);
@@ -82,8 +82,8 @@ final class SimultaneousConnectTest {
 
     @Test
     void with_one_connection_allowed_both_ends_keep_the_same() {
-        SwarmConfig config = SwarmConfig.DEFAULT.connections(
-                SwarmConfig.DEFAULT.connections().perPeerMax(1));
+        SwarmConfig config =
+                SwarmConfig.STRICT.connections(SwarmConfig.STRICT.connections().perPeerMax(1));
         Swarm[] pair = pair(config);
         pair[0].connect(pair[1].id, THERE);
         pair[1].connect(pair[0].id, HERE);
@@ -97,7 +97,7 @@ final class SimultaneousConnectTest {
     void whatever_the_timing_one_connection_remains_and_all_are_answered(RandomGenerator random) {
         SwarmNet seeded = net;
         seeded.listenerFirst = random.nextBoolean();
-        Swarm[] pair = pair(SwarmConfig.DEFAULT);
+        Swarm[] pair = pair(SwarmConfig.STRICT);
         pair[0].oneWayNs = (1 + random.nextLong(100)) * MS;
         pair[1].oneWayNs = (1 + random.nextLong(100)) * MS;
         long[] tokens = new long[2];

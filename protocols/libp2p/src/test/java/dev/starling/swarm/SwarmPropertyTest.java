@@ -26,20 +26,50 @@ import java.util.random.RandomGenerator;
 final class SwarmPropertyTest {
     private static final int PEERS = 12;
 
-    private static final SwarmConfig TIGHT = new SwarmConfig(
-            new SwarmConfig.Dialing(
-                    new SwarmConfig.DialLimits(6, 5, 2, 8),
-                    SwarmConfig.DEFAULT.dialing().pace(),
-                    new SwarmConfig.BackOff(SECOND / 10, 2 * SECOND, 10, SECOND / 2, 2, 3)),
-            new SwarmConfig.Inbound(4, 2 * SECOND, SECOND / 2, 3, 6, SECOND / 2, 4, SECOND / 4, 6, 5, true),
-            new SwarmConfig.Connections(
-                    9,
-                    6,
-                    5,
-                    2,
-                    new SwarmConfig.Trimming(new SwarmConfig.Marks(4, 2), new SwarmConfig.Marks(3, 2), SECOND, SECOND),
-                    SECOND,
-                    4));
+    private static final SwarmConfig TIGHT = SwarmConfig.STRICT
+            .dialing(SwarmConfig.STRICT
+                    .dialing()
+                    .limits(SwarmConfig.STRICT
+                            .dialing()
+                            .limits()
+                            .addressesMax(6)
+                            .dialsMax(5)
+                            .dialsOfPeerMax(2)
+                            .connectsMax(8))
+                    .backOff(SwarmConfig.STRICT
+                            .dialing()
+                            .backOff()
+                            .range(SECOND / 10, 2 * SECOND)
+                            .entriesMax(10)
+                            .probePeriodNs(SECOND / 2)
+                            .probeBurst(2)
+                            .blackHoleAfter(3)))
+            .inbound(SwarmConfig.STRICT
+                    .inbound()
+                    .pendingMax(4)
+                    .pendingNs(2 * SECOND)
+                    .youngNs(SECOND / 2)
+                    .perAddressMax(3)
+                    .perSiteMax(6)
+                    .addressPeriodNs(SECOND / 2)
+                    .addressBurst(4)
+                    .sitePeriodNs(SECOND / 4)
+                    .siteBurst(6)
+                    .prefixesMax(5)
+                    .treatLoopbackAsPublic(true))
+            .connections(SwarmConfig.STRICT
+                    .connections()
+                    .limits(9, 6, 5)
+                    .perPeerMax(2)
+                    .trimming(SwarmConfig.STRICT
+                            .connections()
+                            .trimming()
+                            .inbound(new SwarmConfig.Marks(4, 2))
+                            .outbound(new SwarmConfig.Marks(3, 2))
+                            .graceNs(SECOND)
+                            .silenceNs(SECOND))
+                    .duplicateIdleNs(SECOND)
+                    .taggedMax(4));
 
     private final Set<Long> givenUp = new LinkedHashSet<>();
     private final List<Long> tokens = new ArrayList<>();

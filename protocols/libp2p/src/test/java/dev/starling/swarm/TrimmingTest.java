@@ -13,11 +13,14 @@ import org.junit.jupiter.api.Test;
 
 /** Between two water marks, what is worth least goes. */
 final class TrimmingTest {
-    private static final SwarmConfig CONFIG = SwarmConfig.DEFAULT.connections(SwarmConfig.DEFAULT
+    private static final SwarmConfig CONFIG = SwarmConfig.STRICT.connections(SwarmConfig.STRICT
             .connections()
             .limits(60, 40, 40)
-            .trimming(new SwarmConfig.Trimming(
-                    new SwarmConfig.Marks(20, 10), new SwarmConfig.Marks(20, 10), 20 * SECOND, 10 * SECOND)));
+            .trimming(SwarmConfig.STRICT
+                    .connections()
+                    .trimming()
+                    .inbound(new SwarmConfig.Marks(20, 10))
+                    .outbound(new SwarmConfig.Marks(20, 10))));
 
     private final SwarmNet net = new SwarmNet(1);
     private final Swarm swarm = net.swarm(1, CONFIG);

@@ -33,7 +33,12 @@ class TurnServerMachineTest {
     private static final StunAttribute UDP = StunAttribute.number(StunAttribute.REQUESTED_TRANSPORT, 17 << 24);
     private static final StunAttribute PAIR = new StunAttribute(StunAttribute.EVEN_PORT, Bytes.of((byte) 0x80));
     private static final Bytes KEY = StunSeal.longTermKey("ann", "starling", "secret");
-    private static final TurnLimits LIMITS = new TurnLimits(6, 3, 2, 2000, 3600, 1000);
+    private static final TurnLimits LIMITS = TurnLimits.DEFAULT
+            .allocations(6)
+            .ofUser(3)
+            .peers(2)
+            .bytesPerSecond(2000)
+            .requestsPerSecond(1000);
 
     private final Bench<Void> bench = new Bench<>();
     private final TurnServerMachine server = new TurnServerMachine(
@@ -439,7 +444,7 @@ class TurnServerMachineTest {
     @Test
     void a_new_allow_list_revokes_and_refuses_the_clients_that_it_excludes() {
         ask(ANN, TurnCodec.ALLOCATE, UDP);
-        server.configure(LIMITS, new ServicePolicy(AllowList.parse(List.of("203.0.113.0/24")), 0));
+        server.configure(LIMITS, ServicePolicy.OPEN.allowed(AllowList.parse(List.of("203.0.113.0/24"))));
         assertThat(server.deadlineNs()).isZero();
 
         assertThat(code(ask(ANN, TurnCodec.ALLOCATE, UDP))).isEqualTo(403);
@@ -452,7 +457,14 @@ class TurnServerMachineTest {
 
     @Test
     void a_limit_admits_exactly_that_many_allocations_and_can_be_raised() {
-        server.configure(new TurnLimits(1, 3, 2, 2000, 3600, 1000), ServicePolicy.OPEN);
+        server.configure(
+                TurnLimits.DEFAULT
+                        .allocations(1)
+                        .ofUser(3)
+                        .peers(2)
+                        .bytesPerSecond(2000)
+                        .requestsPerSecond(1000),
+                ServicePolicy.OPEN);
         assertThat(code(ask(ANN, TurnCodec.ALLOCATE, UDP))).isZero();
         assertThat(code(ask(PEER, TurnCodec.ALLOCATE, UDP))).isEqualTo(508);
         assertThat(server.counters()).containsEntry("turn.refusals.full", 1L);
@@ -490,7 +502,13 @@ class TurnServerMachineTest {
 
     /** Limits the server to a number of allocations, and gives them to the clients, one each second. */
     private void fill(Endpoint... clients) {
-        server.configure(new TurnLimits(clients.length, 128, 2, 2000, 3600, 1000), ServicePolicy.OPEN);
+        server.configure(
+                TurnLimits.DEFAULT
+                        .allocations(clients.length)
+                        .peers(2)
+                        .bytesPerSecond(2000)
+                        .requestsPerSecond(1000),
+                ServicePolicy.OPEN);
         for (Endpoint client : clients) {
             assertThat(code(ask(client, TurnCodec.ALLOCATE, UDP))).isZero();
             bench.nowNs += 1_000_000_000L;
@@ -580,7 +598,7 @@ class TurnServerMachineTest {
 
     @Test
     void all_users_share_the_total_rate() {
-        server.configure(LIMITS, new ServicePolicy(AllowList.OPEN, 1000));
+        server.configure(LIMITS, ServicePolicy.OPEN.totalBytesPerSecond(1000));
         List<Endpoint> clients = List.of(ANN, Endpoint.parse("198.51.100.8:40000"));
         for (Endpoint client : clients) {
             ask(client, TurnCodec.ALLOCATE, UDP);

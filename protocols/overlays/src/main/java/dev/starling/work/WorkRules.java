@@ -1,21 +1,10 @@
 package dev.starling.work;
 
+import dev.starling.core.ImmutableSettings;
 import java.time.Duration;
 
-/**
- * The validation policy of a job.
- *
- * @param copies the number of results that must agree if the worker is not trusted
- * @param alone the workers whose results are accepted without replication
- * @param spotChecks the fraction of a trusted worker's units that is secretly replicated
- * @param trustedAfter the number of confirmed results after which a worker is trusted
- * @param remembers whether a wrong result reopens all units that depend only on that worker; otherwise each unit is
- *     validated independently, as in BOINC
- * @param tries the number of leases that may end without a result before a unit is abandoned
- * @param silence the time without a heartbeat after which a lease expires
- */
-public record WorkRules(
-        int copies, Alone alone, double spotChecks, int trustedAfter, boolean remembers, int tries, Duration silence) {
+/** The validation policy of a job. */
+public final class WorkRules extends ImmutableSettings<WorkRules> {
     /** The policy for accepting a result without replication. */
     public enum Alone {
         /** Every result is replicated. */
@@ -29,12 +18,21 @@ public record WorkRules(
         STREAK
     }
 
-    private static final Duration SILENCE = Duration.ofSeconds(60);
-
     /** The default policy, which requires two agreeing results or one from a trusted worker. */
-    public static final WorkRules DEFAULT = new WorkRules(2, Alone.TRUSTED, 0.1, 10, true, 8, SILENCE);
+    public static final WorkRules DEFAULT = new WorkRules();
 
-    public WorkRules {
+    private int copies = 2;
+    private Alone alone = Alone.TRUSTED;
+    private double spotChecks = 0.1;
+    private int trustedAfter = 10;
+    private boolean remembers = true;
+    private int tries = 8;
+    private Duration silence = Duration.ofSeconds(60);
+
+    private WorkRules() {}
+
+    @Override
+    protected void validate() {
         if (copies < 1
                 || copies > 9
                 || !(spotChecks >= 0 && spotChecks <= 1)
@@ -48,8 +46,81 @@ public record WorkRules(
         }
     }
 
+    /** Returns the number of results that must agree if the worker is not trusted. */
+    public int copies() {
+        return copies;
+    }
+
+    /** Returns a copy with another value for {@link #copies()}. */
+    public WorkRules copies(int value) {
+        return with(copy -> copy.copies = value);
+    }
+
+    /** Returns the workers whose results are accepted without replication. */
+    public Alone alone() {
+        return alone;
+    }
+
+    /** Returns a copy with another value for {@link #alone()}. */
+    public WorkRules alone(Alone value) {
+        return with(copy -> copy.alone = value);
+    }
+
+    /** Returns the fraction of a trusted worker's units that is secretly replicated. */
+    public double spotChecks() {
+        return spotChecks;
+    }
+
+    /** Returns a copy with another value for {@link #spotChecks()}. */
+    public WorkRules spotChecks(double value) {
+        return with(copy -> copy.spotChecks = value);
+    }
+
+    /** Returns the number of confirmed results after which a worker is trusted. */
+    public int trustedAfter() {
+        return trustedAfter;
+    }
+
+    /** Returns a copy with another value for {@link #trustedAfter()}. */
+    public WorkRules trustedAfter(int value) {
+        return with(copy -> copy.trustedAfter = value);
+    }
+
+    /**
+     * Returns whether a wrong result reopens all units that depend only on that worker; otherwise each unit is
+     * validated independently, as in BOINC.
+     */
+    public boolean remembers() {
+        return remembers;
+    }
+
+    /** Returns a copy with another value for {@link #remembers()}. */
+    public WorkRules remembers(boolean value) {
+        return with(copy -> copy.remembers = value);
+    }
+
+    /** Returns the number of leases that may end without a result before a unit is abandoned. */
+    public int tries() {
+        return tries;
+    }
+
+    /** Returns a copy with another value for {@link #tries()}. */
+    public WorkRules tries(int value) {
+        return with(copy -> copy.tries = value);
+    }
+
+    /** Returns the time without a heartbeat after which a lease expires. */
+    public Duration silence() {
+        return silence;
+    }
+
+    /** Returns a copy with another value for {@link #silence()}. */
+    public WorkRules silence(Duration value) {
+        return with(copy -> copy.silence = value);
+    }
+
     /** Returns a policy that always requires the given number of agreeing results. With 1, every result is accepted. */
     public static WorkRules always(int copies) {
-        return new WorkRules(copies, Alone.NOBODY, 0, 10, true, 8, SILENCE);
+        return DEFAULT.copies(copies).alone(Alone.NOBODY).spotChecks(0);
     }
 }

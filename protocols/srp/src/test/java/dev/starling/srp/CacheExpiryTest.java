@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /** The end of a packet's time (docs/protocol/srp.md §4, §8, §19): it goes once more into the world, and then away. */
 class CacheExpiryTest {
     private static final long SECOND = 1000 * Lan.MS;
-    private static final SrpConfig SPREAD_ONLY = SrpConfig.DEFAULT.repair(SrpConfig.Repair.DEFAULT.none());
+    private static final SrpConfig SPREAD_ONLY = SrpConfig.DEFAULT.repair(SrpConfig.DEFAULT.repair().none());
 
     private static Lan.Node seed(Lan lan, SrpConfig config) {
         Lan.Node node = lan.new Node(lan.nodes.size() + 1, true, config);
@@ -103,7 +103,16 @@ class CacheExpiryTest {
 
     @Test
     void not_after_sixteen_hops_and_not_where_that_is_switched_off() {
-        SrpConfig.Repair off = new SrpConfig.Repair(false, false, SECOND, SECOND, SECOND, false, SECOND, false);
+        SrpConfig.Repair off = SrpConfig.DEFAULT
+                .repair()
+                .firstContactSync(false)
+                .antiEntropy(false)
+                .activePeriod(SECOND)
+                .idlePeriod(SECOND)
+                .activeFor(SECOND)
+                .gaps(false)
+                .syncWindow(SECOND)
+                .rebroadcast(false);
         for (SrpConfig config : List.of(SPREAD_ONLY, SrpConfig.DEFAULT.repair(off))) {
             Lan lan = new Lan(5);
             Lan.Node seed = seed(lan, config);

@@ -28,26 +28,7 @@ final class FullQueueTest {
     /** As the defaults, with a small queue that sends next to nothing. */
     static SrpConfig.Limits limits(int sendQueue) {
         SrpConfig.Limits l = SrpConfig.DEFAULT.limits();
-        return new SrpConfig.Limits(
-                l.peers(),
-                l.cacheBytes(),
-                l.foreignClusterShare(),
-                l.senderShare(),
-                l.fragments(),
-                l.openCompositions(),
-                l.gateEntries(),
-                l.routeEntries(),
-                sendQueue,
-                1,
-                1,
-                l.receivePerSecond(),
-                l.receiveBurst(),
-                l.controlPerSecond(),
-                l.controlBurst(),
-                l.degree(),
-                l.degreeMax(),
-                l.pool(),
-                l.openers());
+        return l.sendQueue(sendQueue).sendPerSecond(1).sendPerSecondPerPeer(1);
     }
 
     private static final class StillEnv implements Env<DatagramOutput<SrpEvent>> {

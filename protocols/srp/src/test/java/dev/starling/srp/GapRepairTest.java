@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 class GapRepairTest {
     private static final long SECOND = 1000 * Lan.MS;
     private static final SrpConfig GAPS_ONLY = SrpConfig.DEFAULT
-            .limits(SrpConfig.Limits.DEFAULT.degree(0, 24))
-            .repair(SrpConfig.Repair.DEFAULT.antiEntropy(false));
+            .limits(SrpConfig.DEFAULT.limits().degree(0, 24))
+            .repair(SrpConfig.DEFAULT.repair().antiEntropy(false));
     private static final Bytes MISSING = Bytes.fromHex("5a".repeat(32));
 
     private Lan lan;

@@ -29,7 +29,7 @@ class GroupExplorationTest {
 
     @Test
     void a_group_without_anti_entropy_has_a_counterexample() {
-        SrpConfig config = SrpConfig.DEFAULT.repair(SrpConfig.Repair.DEFAULT.antiEntropy(false));
+        SrpConfig config = SrpConfig.DEFAULT.repair(SrpConfig.DEFAULT.repair().antiEntropy(false));
         assertThatThrownBy(() -> Explorer.explore(32, () -> new Group(config, 1)))
                 .hasMessageContaining("steps fails")
                 .hasMessageContaining("the deliveries");

@@ -242,7 +242,7 @@ class IntroducerTest {
 
     @Test
     void introductions_are_not_acted_on_beyond_the_degree_that_is_sought() {
-        SrpConfig config = SrpConfig.DEFAULT.limits(SrpConfig.Limits.DEFAULT.degree(3, 24));
+        SrpConfig config = SrpConfig.DEFAULT.limits(SrpConfig.DEFAULT.limits().degree(3, 24));
         Lan lan = Lan.of(10, 1, config);
         Lan.Node node = ready(lan);
         List<Puppet> known = Puppet.around(lan, node, 1, 2);

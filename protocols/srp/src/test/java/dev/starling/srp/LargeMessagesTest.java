@@ -33,7 +33,7 @@ class LargeMessagesTest {
     @Test
     @Tag("slow")
     void a_message_is_confirmed_in_a_time_that_does_not_grow_with_the_history() {
-        SrpConfig small = SrpConfig.DEFAULT.limits(SrpConfig.Limits.DEFAULT.cacheBytes(2_000_000));
+        SrpConfig small = SrpConfig.DEFAULT.limits(SrpConfig.DEFAULT.limits().cacheBytes(2_000_000));
         Lan lan = new Lan(1);
         for (int i = 0; i < 2; i++) {
             Lan.Node seed = lan.new Node(lan.nodes.size() + 1, true, small);
@@ -72,7 +72,7 @@ class LargeMessagesTest {
     @Test
     void a_cache_full_of_one_group_takes_a_message_of_the_largest_size_of_another() {
         for (boolean manyClusters : new boolean[] {false, true}) {
-            PacketCache<SrpPacket> cache = SrpContext.cache(SrpConfig.Limits.DEFAULT);
+            PacketCache<SrpPacket> cache = SrpContext.cache(SrpConfig.DEFAULT.limits());
             SplittableRandom random = new SplittableRandom(1);
             for (int i = 0; i < 15_000; i++) {
                 SrpPacket old = SrpPacket.of(SrpType.PUBLISH)
@@ -97,7 +97,7 @@ class LargeMessagesTest {
 
     @Test
     void an_own_message_stays_until_others_have_it_however_much_history_comes() {
-        PacketCache<SrpPacket> cache = SrpContext.cache(SrpConfig.Limits.DEFAULT.cacheBytes(100_000));
+        PacketCache<SrpPacket> cache = SrpContext.cache(SrpConfig.DEFAULT.limits().cacheBytes(100_000));
         SplittableRandom random = new SplittableRandom(1);
         Bytes mine = PacketCacheTest.id("mine");
         cache.insert(SrpPacket.of(SrpType.PUBLISH).packetId(mine).build(), 0, true, null, random);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** How PUBLISH spreads (docs/protocol/srp.md §9): the gate, sixteen hops, and the few that each peer sends to. */
 class MulticastTest {
     private static final long SECOND = 1000 * Lan.MS;
-    private static final SrpConfig SPREAD_ONLY = SrpConfig.DEFAULT.repair(SrpConfig.Repair.DEFAULT.none());
+    private static final SrpConfig SPREAD_ONLY = SrpConfig.DEFAULT.repair(SrpConfig.DEFAULT.repair().none());
 
     private static Lan.Node seed(Lan lan, SrpConfig config) {
         Lan.Node node = lan.new Node(lan.nodes.size() + 1, true, config);
@@ -148,7 +148,7 @@ class MulticastTest {
     void plain_relaying_goes_to_just_as_many_as_the_fan_out_says() {
         Lan lan = new Lan(5);
         Lan.Node seed =
-                seed(lan, SPREAD_ONLY.relay(SrpConfig.Relay.DEFAULT.fanout(7).plain()));
+                seed(lan, SPREAD_ONLY.relay(SrpConfig.DEFAULT.relay().fanout(7).plain()));
         List<Puppet> crowd = Puppet.around(lan, seed, 1, 20);
         SrpPacket packet = Puppet.opaque("packet");
         crowd.get(0).say(seed, packet);

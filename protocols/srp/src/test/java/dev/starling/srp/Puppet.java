@@ -122,7 +122,7 @@ final class Puppet {
 
     /** The summary of an empty cache, which asks for everything. */
     static SrpPacket nothing() {
-        Bytes summary = SrpContext.cache(SrpConfig.Limits.DEFAULT).summary("").encode();
+        Bytes summary = SrpContext.cache(SrpConfig.DEFAULT.limits()).summary("").encode();
         return SrpPacket.of(SrpType.SYNC)
                 .message(summary)
                 .packetId(PacketIds.control(SrpPacket.UNSET, summary, SrpPacket.UNSET))

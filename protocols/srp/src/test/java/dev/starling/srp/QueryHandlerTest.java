@@ -16,7 +16,7 @@ class QueryHandlerTest {
     private static final long SECOND = 1000 * Lan.MS;
     private static final long EPOCH_MS = 1_767_225_600_000L;
     private static final SrpConfig SEEKS_NOBODY =
-            SrpConfig.DEFAULT.limits(SrpConfig.Limits.DEFAULT.degree(0, 24)).repair(SrpConfig.Repair.DEFAULT.none());
+            SrpConfig.DEFAULT.limits(SrpConfig.DEFAULT.limits().degree(0, 24)).repair(SrpConfig.DEFAULT.repair().none());
     private static final Bytes QUESTION = Bytes.utf8("{\"who\":\"knows\"}");
 
     private Lan lan;
@@ -260,7 +260,7 @@ class QueryHandlerTest {
     }
 
     private static SrpPacket empty() {
-        Bytes nothing = SrpContext.cache(SrpConfig.Limits.DEFAULT).summary("").encode();
+        Bytes nothing = SrpContext.cache(SrpConfig.DEFAULT.limits()).summary("").encode();
         return SrpPacket.of(SrpType.SYNC)
                 .message(nothing)
                 .packetId(PacketIds.control(SrpPacket.UNSET, nothing, SrpPacket.UNSET))

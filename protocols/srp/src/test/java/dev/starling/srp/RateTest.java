@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** Rates (docs/protocol/srp.md §11, §16): who sends more than its share is cut, and nobody else feels it. */
 class RateTest {
     private static final long SECOND = 1000 * Lan.MS;
-    private static final SrpConfig.Limits LIMITS = slow(SrpConfig.Limits.DEFAULT);
+    private static final SrpConfig.Limits LIMITS = slow(SrpConfig.DEFAULT.limits());
 
     private Lan lan;
     private Lan.Node seed;
@@ -26,26 +26,10 @@ class RateTest {
 
     /** An eighth of the usual rates from others. */
     private static SrpConfig.Limits slow(SrpConfig.Limits usual) {
-        return new SrpConfig.Limits(
-                usual.peers(),
-                usual.cacheBytes(),
-                usual.foreignClusterShare(),
-                usual.senderShare(),
-                usual.fragments(),
-                usual.openCompositions(),
-                usual.gateEntries(),
-                usual.routeEntries(),
-                usual.sendQueue(),
-                usual.sendPerSecond(),
-                usual.sendPerSecondPerPeer(),
-                usual.receivePerSecond() / 8,
-                usual.receiveBurst() / 8,
-                usual.controlPerSecond() / 8,
-                usual.controlBurst() / 8,
-                usual.degree(),
-                usual.degreeMax(),
-                usual.pool(),
-                usual.openers());
+        return usual.receivePerSecond(usual.receivePerSecond() / 8)
+                .receiveBurst(usual.receiveBurst() / 8)
+                .controlPerSecond(usual.controlPerSecond() / 8)
+                .controlBurst(usual.controlBurst() / 8);
     }
 
     private void flood(Puppet from, int packets) {

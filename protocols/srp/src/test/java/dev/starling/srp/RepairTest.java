@@ -18,9 +18,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Anti-entropy (docs/protocol/srp.md §8, §19): who missed packets gets them by comparing caches with neighbours. */
 class RepairTest {
     private static final long SECOND = 1000 * Lan.MS;
-    private static final SrpConfig NO_REPAIR = SrpConfig.DEFAULT.repair(SrpConfig.Repair.DEFAULT.none());
+    private static final SrpConfig NO_REPAIR = SrpConfig.DEFAULT.repair(SrpConfig.DEFAULT.repair().none());
     private static final Bytes NOTHING =
-            SrpContext.cache(SrpConfig.Limits.DEFAULT).summary("").encode();
+            SrpContext.cache(SrpConfig.DEFAULT.limits()).summary("").encode();
 
     private boolean cut;
 
@@ -114,7 +114,7 @@ class RepairTest {
         puppet.say(seed, packet);
         lan.run(SECOND);
         puppet.got.clear();
-        PacketCache<SrpPacket> cache = SrpContext.cache(SrpConfig.Limits.DEFAULT);
+        PacketCache<SrpPacket> cache = SrpContext.cache(SrpConfig.DEFAULT.limits());
         cache.insert(packet, 0, true, null, new SplittableRandom(1));
         puppet.say(seed, sync(cache.summary("").encode()));
         lan.run(100 * Lan.MS);
@@ -127,7 +127,7 @@ class RepairTest {
         Lan lan = new Lan(5);
         Lan.Node seed = lan.seedNode();
         Puppet puppet = new Puppet(lan, 1).meet(seed);
-        PacketCache<SrpPacket> theirs = SrpContext.cache(SrpConfig.Limits.DEFAULT);
+        PacketCache<SrpPacket> theirs = SrpContext.cache(SrpConfig.DEFAULT.limits());
         Set<Bytes> lacking = new HashSet<>();
         for (int i = 0; i < 200; i++) {
             SrpPacket packet = Puppet.opaque("packet " + i);

@@ -124,7 +124,7 @@ class RestoreTest {
 
     @Test
     void the_caches_are_compared_on_first_contact_alone_if_that_is_all_that_is_wanted() {
-        SrpConfig once = SrpConfig.DEFAULT.repair(SrpConfig.Repair.DEFAULT.antiEntropy(false));
+        SrpConfig once = SrpConfig.DEFAULT.repair(SrpConfig.DEFAULT.repair().antiEntropy(false));
         Puppet.lose(
                 lan, sent -> sent.packet().type() == SrpType.SYNC && sent.to().equals(old.main));
         Lan.Node next = next(state(List.of()), once);

@@ -29,26 +29,9 @@ class SeedsTest {
     /** @param slower by so many times it sends less, and has less room for what waits */
     private static SrpConfig small(int peers, int slower) {
         SrpConfig.Limits normal = SrpConfig.DEFAULT.limits();
-        return SrpConfig.DEFAULT.limits(new SrpConfig.Limits(
-                peers,
-                normal.cacheBytes(),
-                normal.foreignClusterShare(),
-                normal.senderShare(),
-                normal.fragments(),
-                normal.openCompositions(),
-                normal.gateEntries(),
-                normal.routeEntries(),
-                normal.sendQueue() / slower,
-                normal.sendPerSecond() / slower,
-                normal.sendPerSecondPerPeer(),
-                normal.receivePerSecond(),
-                normal.receiveBurst(),
-                normal.controlPerSecond(),
-                normal.controlBurst(),
-                normal.degree(),
-                normal.degreeMax(),
-                normal.pool(),
-                normal.openers()));
+        return SrpConfig.DEFAULT.limits(normal.peers(peers)
+                .sendQueue(normal.sendQueue() / slower)
+                .sendPerSecond(normal.sendPerSecond() / slower));
     }
 
     private static Set<Bytes> linked(Lan.Node node) {

@@ -73,13 +73,7 @@ public final class RendezvousPoint implements HostProtocol {
     private static RendezvousLimits limitsFor(long heapBytes) {
         RendezvousLimits least = RendezvousLimits.DEFAULT;
         int total = Math.clamp(heapBytes / HEAP_BYTES_PER_REGISTRATION, least.registrations(), 10_000_000);
-        return new RendezvousLimits(
-                total,
-                Math.max(least.registrationsOfPeer(), total / 16),
-                least.nameBytesMax(),
-                least.secondsMin(),
-                least.secondsMax(),
-                least.answerMax());
+        return least.registrations(total).registrationsOfPeer(Math.max(least.registrationsOfPeer(), total / 16));
     }
 
     @Override

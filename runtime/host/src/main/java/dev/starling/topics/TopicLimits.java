@@ -41,9 +41,9 @@ final class TopicLimits {
                 new Limit(
                         "topic-validation",
                         "dropped a message in " + topic + " without validating it",
-                        limits.judgedMax() + " waiting messages, " + (limits.cacheBytesMax() >> 20)
+                        limits.validatingMax() + " waiting messages, " + (limits.cacheBytesMax() >> 20)
                                 + " MiB, or 30 s without a verdict",
-                        "make the validator faster, or publish more slowly (GossipConfig.Limits.judgedMax)"));
+                        "make the validator faster, or publish more slowly (GossipConfig.Limits.validatingMax)"));
     }
 
     void onSlowSubscriber(String topic) {

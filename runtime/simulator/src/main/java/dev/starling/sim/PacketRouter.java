@@ -162,7 +162,7 @@ final class PacketRouter {
             NatDevice udp = Objects.requireNonNull(site.nat);
             NatConfig.Doors doors = Objects.requireNonNull(udp.portMappingSupport());
             NatPortTable table = new NatPortTable(doors.manner(), udp, Objects.requireNonNull(tcp(site)));
-            made = new PortService(doors.pcp(), doors.leaseMost().toSeconds(), table);
+            made = new PortService(doors.pcp(), doors.leaseMax().toSeconds(), table);
             site.ports = made;
         }
         return made;

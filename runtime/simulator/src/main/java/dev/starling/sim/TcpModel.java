@@ -1,5 +1,6 @@
 package dev.starling.sim;
 
+import dev.starling.core.ImmutableSettings;
 import dev.starling.sim.tcp.TcpParameters;
 import java.time.Duration;
 
@@ -32,25 +33,8 @@ import java.time.Duration;
  *
  * <p><b>Not modelled</b> are the bandwidth and loss of acknowledgements (only a partition blocks them), tail loss
  * probes, Nagle's algorithm, slow start after idle, keep-alive and TIME_WAIT.
- *
- * @param segmentBytes the payload of a segment, which a smaller {@link LinkModel#mtuBytes} reduces
- * @param windowBytesMax the maximum congestion window, which corresponds to the send buffer
- * @param receiveBytes the initial receive window
- * @param receiveBytesMax the maximum receive window
- * @param rtoBeyondRtt the amount by which the retransmission timeout exceeds the round-trip time
- * @param giveUp the time for which the same data is retried before the stream fails with {@code timeout}
- * @param synRetries the number of SYN retransmissions
- * @param flightBytes the maximum amount of data in one simulation event
  */
-public record TcpModel(
-        int segmentBytes,
-        int windowBytesMax,
-        int receiveBytes,
-        int receiveBytesMax,
-        Duration rtoBeyondRtt,
-        Duration giveUp,
-        int synRetries,
-        int flightBytes) {
+public final class TcpModel extends ImmutableSettings<TcpModel> {
     /** The size of the IP and TCP headers without options, in bytes. */
     public static final int HEADER_BYTES = 40;
 
@@ -61,16 +45,25 @@ public record TcpModel(
      * The defaults of a current Linux host: send and receive buffers of up to 4 and 6 MiB, a connect timeout of 127 s,
      * and about 15 minutes of retransmissions.
      */
-    public static final TcpModel LINUX = new TcpModel(
-            1460, 4 << 20, 256 << 10, 6 << 20, Duration.ofMillis(200), Duration.ofSeconds(924), 6, 64 << 10);
+    public static final TcpModel LINUX = new TcpModel();
+
+    private int segmentBytes = 1460;
+    private int windowBytesMax = 4 << 20;
+    private int receiveBytes = 256 << 10;
+    private int receiveBytesMax = 6 << 20;
+    private Duration rtoBeyondRtt = Duration.ofMillis(200);
+    private Duration giveUp = Duration.ofSeconds(924);
+    private int synRetries = 6;
+    private int flightBytes = 64 << 10;
+
+    private TcpModel() {}
 
     /**
-     * Creates a model.
-     *
-     * @throws IllegalArgumentException if a window or a flight is smaller than a segment, the maximum receive window is
-     *     smaller than the initial one, a duration is negative, or {@code synRetries} is not between 0 and 16
+     * Throws an {@link IllegalArgumentException} if a window or a flight is smaller than a segment, the maximum receive
+     * window is smaller than the initial one, a duration is negative, or {@code synRetries} is not between 0 and 16.
      */
-    public TcpModel {
+    @Override
+    protected void validate() {
         if (segmentBytes < 1
                 || windowBytesMax < segmentBytes
                 || receiveBytes < segmentBytes
@@ -88,29 +81,82 @@ public record TcpModel(
         }
     }
 
-    /** Returns a copy with another maximum congestion window, in bytes. */
-    public TcpModel congestionWindowMax(int bytesMax) {
-        return new TcpModel(
-                segmentBytes, bytesMax, receiveBytes, receiveBytesMax, rtoBeyondRtt, giveUp, synRetries, flightBytes);
+    /** Returns the payload of a segment, which a smaller {@link LinkModel#mtuBytes} reduces. */
+    public int segmentBytes() {
+        return segmentBytes;
     }
 
-    /** Returns a copy with another initial and maximum receive window, in bytes. */
-    public TcpModel receiveWindow(int bytes, int bytesMax) {
-        return new TcpModel(
-                segmentBytes, windowBytesMax, bytes, bytesMax, rtoBeyondRtt, giveUp, synRetries, flightBytes);
+    /** Returns a copy with another value for {@link #segmentBytes()}. */
+    public TcpModel segmentBytes(int value) {
+        return with(copy -> copy.segmentBytes = value);
+    }
+
+    /** Returns the maximum congestion window, which corresponds to the send buffer. */
+    public int windowBytesMax() {
+        return windowBytesMax;
+    }
+
+    /** Returns a copy with another maximum congestion window, in bytes. */
+    public TcpModel congestionWindowMax(int bytesMax) {
+        return with(copy -> copy.windowBytesMax = bytesMax);
+    }
+
+    /** Returns the initial receive window. */
+    public int receiveBytes() {
+        return receiveBytes;
+    }
+
+    /** Returns the maximum receive window. */
+    public int receiveBytesMax() {
+        return receiveBytesMax;
+    }
+
+    /** Returns the amount by which the retransmission timeout exceeds the round-trip time. */
+    public Duration rtoBeyondRtt() {
+        return rtoBeyondRtt;
+    }
+
+    /** Returns a copy with another value for {@link #rtoBeyondRtt()}. */
+    public TcpModel rtoBeyondRtt(Duration value) {
+        return with(copy -> copy.rtoBeyondRtt = value);
+    }
+
+    /** Returns the time for which the same data is retried before the stream fails with {@code timeout}. */
+    public Duration giveUp() {
+        return giveUp;
     }
 
     /** Returns a copy with another time for which unacknowledged data is retried. */
     public TcpModel retransmissionTimeMax(Duration value) {
-        return new TcpModel(
-                segmentBytes,
-                windowBytesMax,
-                receiveBytes,
-                receiveBytesMax,
-                rtoBeyondRtt,
-                value,
-                synRetries,
-                flightBytes);
+        return with(copy -> copy.giveUp = value);
+    }
+
+    /** Returns the number of SYN retransmissions. */
+    public int synRetries() {
+        return synRetries;
+    }
+
+    /** Returns a copy with another value for {@link #synRetries()}. */
+    public TcpModel synRetries(int value) {
+        return with(copy -> copy.synRetries = value);
+    }
+
+    /** Returns the maximum amount of data in one simulation event. */
+    public int flightBytes() {
+        return flightBytes;
+    }
+
+    /** Returns a copy with another value for {@link #flightBytes()}. */
+    public TcpModel flightBytes(int value) {
+        return with(copy -> copy.flightBytes = value);
+    }
+
+    /** Returns a copy with another initial and maximum receive window, in bytes. */
+    public TcpModel receiveWindow(int bytes, int bytesMax) {
+        return with(copy -> {
+            copy.receiveBytes = bytes;
+            copy.receiveBytesMax = bytesMax;
+        });
     }
 
     /** Returns the parameters that a single connection needs. */

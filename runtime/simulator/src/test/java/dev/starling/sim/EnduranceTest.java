@@ -30,8 +30,14 @@ class EnduranceTest {
     private static final Duration SOON = Duration.ofSeconds(20);
 
     /** As by default but for the rate of one address, from which all come here. */
-    private static final SwarmConfig.Inbound WELCOMING =
-            new SwarmConfig.Inbound(64, SOON.toNanos(), 1_000_000, 8, 64, 1, 1_000_000, 1, 1_000_000, 8192, false);
+    private static final SwarmConfig.Inbound WELCOMING = SwarmConfig.STRICT
+            .inbound()
+            .pendingNs(SOON.toNanos())
+            .youngNs(1_000_000)
+            .addressPeriodNs(1)
+            .addressBurst(1_000_000)
+            .sitePeriodNs(1)
+            .siteBurst(1_000_000);
 
     private static final class Ground implements AutoCloseable {
         final SimulatedWorld world;

@@ -6,8 +6,6 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.sim.NatConfig.Allocation;
 import dev.starling.sim.NatConfig.Filtering;
-import dev.starling.sim.NatConfig.Limits;
-import dev.starling.sim.NatConfig.Lives;
 import dev.starling.sim.NatConfig.Mapping;
 import java.time.Duration;
 import java.util.HashSet;
@@ -92,8 +90,12 @@ class NatDeviceTest {
 
     @Test
     void where_inbound_packets_do_not_refresh_only_outbound_ones_keep_a_flow_alive() {
-        NatDevice box = box(NatConfig.LINUX.flowTimeouts(
-                new Lives(Duration.ofSeconds(4), Duration.ofSeconds(4), Duration.ZERO, false, Duration.ZERO)));
+        NatDevice box = box(NatConfig.LINUX.flowTimeouts(NatConfig.LINUX
+                .lives()
+                .unreplied(Duration.ofSeconds(4))
+                .replied(Duration.ofSeconds(4))
+                .streamAfter(Duration.ZERO)
+                .refreshInbound(false)));
         Endpoint external = box.outbound(0, INNER, REMOTE);
         assertThat(box.inbound(3 * S, REMOTE, external)).isEqualTo(INNER);
         assertThat(box.inbound(5 * S, REMOTE, external)).isNull();
@@ -198,7 +200,8 @@ class NatDeviceTest {
         refusing.outbound(0, INNER, remote(0));
         refusing.outbound(0, INNER, remote(1));
         assertThat(refusing.outbound(0, INNER, remote(2))).isNull();
-        NatDevice evicting = box(NatConfig.LINUX.limits(new Limits(0, 2, true, Duration.ZERO)));
+        NatDevice evicting =
+                box(NatConfig.LINUX.limits(NatConfig.LINUX.limits().flows(2).evict(true)));
         Endpoint external = evicting.outbound(0, INNER, remote(0));
         evicting.inbound(0, remote(0), external);
         evicting.outbound(1, INNER, remote(1));
@@ -218,7 +221,7 @@ class NatDeviceTest {
 
     @Test
     void a_freed_port_waits_before_it_serves_another_host() {
-        NatDevice box = box(NatConfig.LINUX.limits(new Limits(0, 65_536, false, Duration.ofSeconds(120))));
+        NatDevice box = box(NatConfig.LINUX.limits(NatConfig.LINUX.limits().portReuseDelay(Duration.ofSeconds(120))));
         box.outbound(0, INNER, REMOTE);
         assertThat(box.outbound(40 * S, OTHER_INNER, REMOTE).port()).isNotEqualTo(5000);
         assertThat(box.outbound(40 * S, INNER, REMOTE).port()).isEqualTo(5000);

@@ -59,7 +59,8 @@ final class RelayAdmissionTest {
 
     private void allowOnly(Peer peer) {
         service.configure(
-                LIMITS, new ServicePolicy(AllowList.parse(List.of(peer.peerId().toString())), 0));
+                LIMITS,
+                ServicePolicy.OPEN.allowed(AllowList.parse(List.of(peer.peerId().toString()))));
         world.run(Duration.ofSeconds(1));
     }
 
@@ -114,7 +115,13 @@ final class RelayAdmissionTest {
 
     @Test
     void a_new_limit_applies_to_the_next_reservation() {
-        service.configure(new RelayLimits(3600, 1, 64, 8, 8, CircuitLimit.NONE, 0), ServicePolicy.OPEN);
+        service.configure(
+                RelayLimits.DEFAULT
+                        .reservations(1)
+                        .circuits(8)
+                        .circuitsOfPeer(8)
+                        .circuit(CircuitLimit.NONE),
+                ServicePolicy.OPEN);
         behindNat();
         behindNat();
         assertThat(counters()).containsEntry("reservations", 1L).containsKey("refused.reservation-refused");
@@ -126,7 +133,7 @@ final class RelayAdmissionTest {
 
     @Test
     void all_circuits_share_the_total_rate() {
-        service.configure(LIMITS, new ServicePolicy(AllowList.OPEN, 20_000));
+        service.configure(LIMITS, ServicePolicy.OPEN.totalBytesPerSecond(20_000));
         Peer receiver = behindNat();
         List<Duration> arrivals = new ArrayList<>();
         receiver.handle(SINK, stream -> {

@@ -144,7 +144,12 @@ final class RelayTest {
 
     @Test
     void who_has_no_place_cannot_be_called_and_the_caller_learns_why() {
-        Peer relay = relay(new RelayLimits(3600, 0, 1, 1, 1, CircuitLimit.NONE, 0));
+        Peer relay = relay(RelayLimits.DEFAULT
+                .reservations(0)
+                .reservationsOfIp(1)
+                .circuits(1)
+                .circuitsOfPeer(1)
+                .circuit(CircuitLimit.NONE));
         Peer one = atHome(relay);
         Peer two = atHome(relay);
         assertThat(world.runUntil(() -> relay.connections().size() == 2, SOON)).isTrue();
@@ -156,7 +161,12 @@ final class RelayTest {
 
     @Test
     void a_relay_that_was_full_is_asked_again() {
-        Peer relay = relay(new RelayLimits(3600, 1, 1, 1, 1, CircuitLimit.NONE, 0));
+        Peer relay = relay(RelayLimits.DEFAULT
+                .reservations(1)
+                .reservationsOfIp(1)
+                .circuits(1)
+                .circuitsOfPeer(1)
+                .circuit(CircuitLimit.NONE));
         Peer first = atHome(relay);
         untilReachable(first);
         Peer second = atHome(relay);

@@ -272,15 +272,9 @@ public final class SrpExperiment {
         SrpConfig.Relay relay = config.relay().fanout(settings.fanout());
         SrpConfig.Repair repair = config.repair();
         return config.relay(settings.extras() ? relay : relay.plain())
-                .repair(new SrpConfig.Repair(
-                        settings.firstSync(),
-                        settings.antiEntropy(),
-                        repair.activePeriod(),
-                        repair.idlePeriod(),
-                        repair.activeFor(),
-                        settings.gaps(),
-                        repair.syncWindow(),
-                        repair.rebroadcast()));
+                .repair(repair.firstContactSync(settings.firstSync())
+                        .antiEntropy(settings.antiEntropy())
+                        .gaps(settings.gaps()));
     }
 
     private void start(boolean subscriber) {

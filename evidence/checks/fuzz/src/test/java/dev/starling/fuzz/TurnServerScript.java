@@ -51,7 +51,12 @@ final class TurnServerScript extends ScriptEnv<DatagramOutput<Void>> {
     /** Allocate, Refresh, CreatePermission, ChannelBind, Send, Data, and none. */
     private static final List<Integer> METHODS = List.of(3, 4, 8, 9, 6, 7, 0x77);
 
-    private static final TurnLimits LIMITS = new TurnLimits(5, 2, 2, 2000, 3600, 1000);
+    private static final TurnLimits LIMITS = TurnLimits.DEFAULT
+            .allocations(5)
+            .ofUser(2)
+            .peers(2)
+            .bytesPerSecond(2000)
+            .requestsPerSecond(1000);
     private static final int FIRST_LENT = 4;
 
     private final Script script;

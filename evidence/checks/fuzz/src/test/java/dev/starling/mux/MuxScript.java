@@ -24,9 +24,20 @@ public final class MuxScript {
             0L, 1L, 12L, 1000L, 262_143L, 262_144L, 262_145L, 1L << 24, (1L << 24) + 1, 0xFFFB_FFFFL, 0xFFFF_FFFFL);
     private static final List<Long> IDS = List.of(0L, 0xFFFF_FFFFL, 0xFFFF_FFFEL, 0x8000_0001L);
     private static final YamuxConfig TIGHT = YamuxConfig.DEFAULT
-            .streams(new YamuxConfig.Streams(4, 3, 2, 2, 1_000_000_000L))
-            .sending(new YamuxConfig.Sending(300, 50, 2000, 1100, 5000, 4))
-            .windows(new YamuxConfig.Windows(1 << 20, 3 << 19, 4));
+            .streams(YamuxConfig.DEFAULT
+                    .streams()
+                    .inboundMax(4)
+                    .outboundMax(3)
+                    .unackedMax(2)
+                    .waitingMax(2)
+                    .lingerNs(1_000_000_000L))
+            .sending(YamuxConfig.DEFAULT
+                    .sending()
+                    .frameBytesMax(300)
+                    .turnBytes(50)
+                    .buffers(2000, 1100, 5000)
+                    .resetsMax(4))
+            .windows(YamuxConfig.DEFAULT.windows().bytesMax(1 << 20).totalBytesMax(3 << 19));
 
     private final Script script;
     private final MuxWitness witness;

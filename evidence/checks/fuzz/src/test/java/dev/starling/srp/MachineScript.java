@@ -86,8 +86,24 @@ public final class MachineScript {
 
     /** Caps that a short script reaches. */
     private static SrpConfig small() {
-        return SrpConfig.DEFAULT.limits(
-                new SrpConfig.Limits(6, 6000, 4, 16, 6, 3, 16, 4, 24, 200, 100, 64, 96, 50, 64, 3, 4, 6, 24));
+        return SrpConfig.DEFAULT.limits(SrpConfig.DEFAULT
+                .limits()
+                .peers(6)
+                .cacheBytes(6000)
+                .fragments(6)
+                .openCompositions(3)
+                .gateEntries(16)
+                .routeEntries(4)
+                .sendQueue(24)
+                .sendPerSecond(200)
+                .sendPerSecondPerPeer(100)
+                .receivePerSecond(64)
+                .receiveBurst(96)
+                .controlPerSecond(50)
+                .controlBurst(64)
+                .degree(3, 4)
+                .pool(6)
+                .openers(24));
     }
 
     /** Runs the script; throws when a promise is broken. */

@@ -148,8 +148,7 @@ class DhtSimulationTest {
     @Tag("slow")
     void a_table_with_more_servers_than_a_bucket_holds_is_whole_after_the_faults(Simulation simulation) {
         KadConfig usual = KadConfig.DEFAULT;
-        KadConfig config =
-                new KadConfig(3, usual.table(), usual.search(), usual.store(), usual.refreshNs(), usual.republishNs());
+        KadConfig config = usual.closest(3);
         simulation.seedNode().excludeFaults(FaultKind.values());
         Map<Node, Dht> tables = new HashMap<>();
         List<Node> servers = new ArrayList<>();
@@ -176,14 +175,7 @@ class DhtSimulationTest {
         long lifeNs = life.toNanos();
         return KadConfig.DEFAULT
                 .every(lifeNs, lifeNs / 2)
-                .store(new KadConfig.Store(
-                        lifeNs,
-                        lifeNs,
-                        usual.valueBytesMax(),
-                        usual.valuesOfSender(),
-                        usual.providersMax(),
-                        recordsOfProvider,
-                        usual.providersOfKey()));
+                .store(usual.lifeNs(lifeNs).addressesNs(lifeNs).providersOfSender(recordsOfProvider));
     }
 
     private static Dht join(Simulation simulation, Node node, List<Node> servers, KadConfig config) {

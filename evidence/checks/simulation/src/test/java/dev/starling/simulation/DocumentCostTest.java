@@ -204,7 +204,12 @@ class DocumentCostTest {
 
     @Test
     void deletions_that_exceed_a_relays_circuit_limit_arrive_through_several_circuits() {
-        RelayLimits small = new RelayLimits(3600, 8, 8, 8, 8, new CircuitLimit(120, 40 << 10), 0);
+        RelayLimits small = RelayLimits.DEFAULT
+                .reservations(8)
+                .reservationsOfIp(8)
+                .circuits(8)
+                .circuitsOfPeer(8)
+                .circuit(new CircuitLimit(120, 40 << 10));
         seed = Seed.start(world, options -> options.relay(small, ServicePolicy.OPEN));
         OpenDocument original = open(peer(NatKind.SYM, options -> {}));
         original.edit(open ->

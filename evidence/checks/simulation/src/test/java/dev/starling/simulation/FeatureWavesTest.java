@@ -266,7 +266,13 @@ class FeatureWavesTest {
         Seed seed = Seed.start(
                 world,
                 options -> options.mailbox(
-                                new MailboxLimits(4, 1 << 20, 1 << 20, ofMinutes(1)), 100, ServicePolicy.OPEN)
+                                MailboxLimits.DEFAULT
+                                        .mailboxes(4)
+                                        .mailboxBytes(1 << 20)
+                                        .bytes(1 << 20)
+                                        .idle(ofMinutes(1)),
+                                100,
+                                ServicePolicy.OPEN)
                         .peer(Waves::quiet));
         Peer sender = waves.peer();
         Peer receiver = waves.peer();
@@ -358,8 +364,12 @@ class FeatureWavesTest {
         Peer owner = waves.peer();
         Peer worker = waves.peer();
         Copying work = new Copying(world);
-        Volunteer volunteer =
-                Volunteer.on(worker, JobAccess.OPEN, work, new VolunteerOptions(2, 1 << 30, ofHours(1)), job -> {});
+        Volunteer volunteer = Volunteer.on(
+                worker,
+                JobAccess.OPEN,
+                work,
+                VolunteerOptions.DEFAULT.cores(2).memoryBytes(1 << 30).time(ofHours(1)),
+                job -> {});
         worker.connect(owner.addresses(), TIMEOUT);
         waves.run(
                 wave -> {

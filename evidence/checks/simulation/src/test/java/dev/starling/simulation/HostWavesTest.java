@@ -202,7 +202,14 @@ class HostWavesTest {
     void a_relay_regains_its_reservations_and_its_circuits() throws Exception {
         Seed seed = Seed.start(
                 world,
-                options -> options.relay(new RelayLimits(3600, 2, 512, 2, 2, CircuitLimit.NONE, 0), ServicePolicy.OPEN)
+                options -> options.relay(
+                                RelayLimits.DEFAULT
+                                        .reservations(2)
+                                        .reservationsOfIp(512)
+                                        .circuits(2)
+                                        .circuitsOfPeer(2)
+                                        .circuit(CircuitLimit.NONE),
+                                ServicePolicy.OPEN)
                         .peer(Waves::quiet));
         List<Peer> homes = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
@@ -227,7 +234,13 @@ class HostWavesTest {
     void a_turn_server_regains_its_allocations() throws Exception {
         Seed seed = Seed.start(
                 world,
-                options -> options.turn(new TurnLimits(3, 2, 256, 1 << 20, 600, 100), ServicePolicy.OPEN)
+                options -> options.turn(
+                                TurnLimits.DEFAULT
+                                        .allocations(3)
+                                        .ofUser(2)
+                                        .bytesPerSecond(1 << 20)
+                                        .secondsMax(600),
+                                ServicePolicy.OPEN)
                         .turnUser("ann", "secret")
                         .peer(Waves::quiet));
         Endpoint server = Endpoint.parse(seed.turnAddress());
@@ -318,7 +331,15 @@ class HostWavesTest {
         long lifeNs = ofMinutes(1).toNanos();
         DhtOptions small = DhtOptions.publicIpfs()
                 .mode(DhtOptions.Mode.SERVER)
-                .config(KadConfig.DEFAULT.store(new KadConfig.Store(lifeNs, lifeNs, 1000, 2, 4, 3, 2)));
+                .config(KadConfig.DEFAULT.store(KadConfig.DEFAULT
+                        .store()
+                        .lifeNs(lifeNs)
+                        .addressesNs(lifeNs)
+                        .valueBytesMax(1000)
+                        .valuesOfSender(2)
+                        .providersMax(4)
+                        .providersOfSender(3)
+                        .providersOfKey(2)));
         Peer first = waves.peer();
         Dht.on(first, small);
         List<Dht> tables = IntStream.range(0, 2)
@@ -364,23 +385,12 @@ class HostWavesTest {
     @Test
     void topics_release_their_messages_whatever_the_verdicts() throws Exception {
         int judged = 4;
-        GossipConfig small = GossipConfig.DEFAULT.limits(new GossipConfig.Limits(
-                1000,
-                1 << 20,
-                16 << 10,
-                5000,
-                5000,
-                1024,
-                10,
-                512,
-                16,
-                8 << 10,
-                1024,
-                /* topicsOfPeer= */ 2,
-                4096,
-                /* seenMax= */ 16,
-                /* cacheBytesMax= */ 8000,
-                judged));
+        GossipConfig small = GossipConfig.DEFAULT.limits(GossipConfig.Limits.DEFAULT
+                .messageBytesMax(1000)
+                .topicsOfPeer(2)
+                .seenMax(16)
+                .cacheBytesMax(8000)
+                .validatingMax(judged));
         Peer reader = waves.peer();
         Peer writer = waves.peer();
         Gossip.on(reader, small);

@@ -89,7 +89,7 @@ class JobSimulationTest {
                     peer,
                     JobAccess.withSecret("nest"),
                     programs,
-                    new VolunteerOptions(UNITS, 1 << 30, Duration.ofHours(1)),
+                    VolunteerOptions.DEFAULT.cores(UNITS).memoryBytes(1 << 30),
                     _ -> {});
             node.cancelWith("return the units", () -> {
                 volunteer.cores(0);
@@ -152,7 +152,7 @@ class JobSimulationTest {
                 peer,
                 JobAccess.withSecret("nest"),
                 programs,
-                new VolunteerOptions(cores, 1 << 30, Duration.ofHours(1)),
+                VolunteerOptions.DEFAULT.cores(cores).memoryBytes(1 << 30),
                 job -> {});
         volunteers.put(node, volunteer);
         boolean returnsUnits = variety.chooses(node + " returns units");

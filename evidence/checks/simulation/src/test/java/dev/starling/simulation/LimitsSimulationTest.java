@@ -107,8 +107,7 @@ class LimitsSimulationTest {
         int unacknowledged = variety.between("unacknowledged streams", 2, 6);
         int open = variety.between("open streams", 10, 14);
         YamuxConfig.Streams usual = YamuxConfig.DEFAULT.streams();
-        YamuxConfig.Streams small =
-                new YamuxConfig.Streams(open, open, unacknowledged, usual.waitingMax(), usual.lingerNs());
+        YamuxConfig.Streams small = usual.inboundMax(open).outboundMax(open).unackedMax(unacknowledged);
         Node server = simulation.node(
                 "server",
                 node -> variety.openPeer(node, options -> options.yamux(yamux -> yamux.streams(small)))

@@ -47,7 +47,7 @@ class MailboxSearchTest {
 
     @Test
     void the_allow_list_sees_the_addresses_of_clients_on_the_port_of_the_relay() {
-        ServicePolicy policy = new ServicePolicy(AllowList.parse(List.of("11.0.0.0/8")), 0);
+        ServicePolicy policy = ServicePolicy.OPEN.allowed(AllowList.parse(List.of("11.0.0.0/8")));
         Seed restricted = Seed.start(world, options -> options.mailbox(MailboxLimits.DEFAULT, 10, policy));
         int blocked = restricted.mailboxUrl().getPort();
         world.simulator().add(packet -> packet.to().port() == blocked ? Rule.Verdict.DROP : Rule.Verdict.PASS);

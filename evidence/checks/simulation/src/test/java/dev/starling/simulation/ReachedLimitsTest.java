@@ -99,7 +99,12 @@ class ReachedLimitsTest {
     }
 
     private Seed seed(int reservations, int circuits, int circuitsOfPeer) {
-        RelayLimits limits = new RelayLimits(3600, reservations, 512, circuits, circuitsOfPeer, CircuitLimit.NONE, 0);
+        RelayLimits limits = RelayLimits.DEFAULT
+                .reservations(reservations)
+                .reservationsOfIp(512)
+                .circuits(circuits)
+                .circuitsOfPeer(circuitsOfPeer)
+                .circuit(CircuitLimit.NONE);
         return Seed.start(
                 world, options -> options.relay(limits, ServicePolicy.OPEN).peer(this::log));
     }
@@ -283,7 +288,7 @@ class ReachedLimitsTest {
     void a_full_turn_server_takes_an_allocation_from_the_address_that_has_the_most() {
         Seed seed = Seed.start(
                 world,
-                options -> options.turn(new TurnLimits(3, 128, 256, 1 << 20, 3600, 100), ServicePolicy.OPEN)
+                options -> options.turn(TurnLimits.DEFAULT.allocations(3).bytesPerSecond(1 << 20), ServicePolicy.OPEN)
                         .turnUser("ann", "secret")
                         .peer(this::log));
         Endpoint server = Endpoint.parse(seed.turnAddress());

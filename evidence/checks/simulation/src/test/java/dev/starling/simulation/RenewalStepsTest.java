@@ -35,7 +35,13 @@ final class RenewalStepsTest {
     @EveryStep
     void a_relay_reservation_is_renewed(Simulation simulation) {
         Scenario scenario = new Scenario(simulation);
-        RelayLimits limits = new RelayLimits(LEASE.toSeconds(), 1, 1, 1, 1, CircuitLimit.NONE, 0);
+        RelayLimits limits = RelayLimits.DEFAULT
+                .reservationSeconds(LEASE.toSeconds())
+                .reservations(1)
+                .reservationsOfIp(1)
+                .circuits(1)
+                .circuitsOfPeer(1)
+                .circuit(CircuitLimit.NONE);
         Node relay = scenario.node(
                 "relay", node -> scenario.openAlone(node, options -> options.protocol(new RelayService(limits))));
         Node home = simulation.node(

@@ -240,8 +240,8 @@ class ServiceWavesTest {
 
     @Test
     void a_rendezvous_point_regains_the_registrations_of_closed_topics_and_of_absent_peers() throws Exception {
-        Peer point = waves.peer(
-                options -> options.protocol(new RendezvousPoint(new RendezvousLimits(4, 3, 255, 7200, 7200, 100))));
+        Peer point = waves.peer(options -> options.protocol(new RendezvousPoint(
+                RendezvousLimits.DEFAULT.registrations(4).registrationsOfPeer(3).ttlSeconds(7200, 7200))));
         Consumer<PeerOptions> client =
                 options -> options.bootstrap(point.addresses().getFirst().toString());
         Peer resident = waves.peer(client);

@@ -131,7 +131,10 @@ class TopicLimitsTest {
     @Test
     void both_sides_log_the_limit_of_a_rendezvous_point_and_no_advice_blames_the_name() {
         Peer point = world.peer(options -> configure(options.listen("/ip4/0.0.0.0/tcp/4001")
-                .protocol(new RendezvousPoint(new RendezvousLimits(100, 2, 255, 7200, 7200, 100)))));
+                .protocol(new RendezvousPoint(RendezvousLimits.DEFAULT
+                        .registrations(100)
+                        .registrationsOfPeer(2)
+                        .ttlSeconds(7200, 7200)))));
         Peer peer = world.peer(options -> configure(options.listen("/ip4/0.0.0.0/tcp/4001")
                 .bootstrap(point.addresses().getFirst().toString())));
         joinTopics(peer, 2);

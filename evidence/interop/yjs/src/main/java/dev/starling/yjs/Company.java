@@ -59,9 +59,13 @@ final class Company {
         List<SharedType> scope = list(given.get("roots")).stream()
                 .map(name -> Language.root(document, text(name)))
                 .toList();
-        boolean overOthers = Boolean.TRUE.equals(object(given.get("opts")).get("ignoreRemoteMapChanges"));
+        boolean overwritesRemoteEntries =
+                Boolean.TRUE.equals(object(given.get("opts")).get("ignoreRemoteMapChanges"));
         UndoHistory history = new UndoHistory(
-                document, scope, new UndoHistory.Options(0, overOthers, new UndoHistory.Options().origins()), () -> 0);
+                document,
+                scope,
+                UndoHistory.Options.DEFAULT.captureTimeoutMs(0).overwritesRemoteEntries(overwritesRemoteEntries),
+                () -> 0);
         List<String> emitted = new ArrayList<>();
         document.onUpdate((update, origin) -> {
             if (!"remote".equals(origin)) {

@@ -21,7 +21,6 @@ import dev.starling.programs.jobs.SettledUnit;
 import dev.starling.programs.jobs.Volunteer;
 import dev.starling.programs.jobs.VolunteerOptions;
 import dev.starling.testbed.web.JobPage;
-import dev.starling.work.WorkRules;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -104,16 +103,14 @@ final class JobPageTest {
                 Peer boss = peer(world)) {
             Made honest = new Made(world, Duration.ofMillis(60), number -> number * number);
             Made liar = new Made(world, Duration.ofMillis(30), number -> 7);
-            VolunteerOptions lent = new VolunteerOptions(2, 1 << 30, Duration.ofHours(1));
+            VolunteerOptions lent = VolunteerOptions.DEFAULT.cores(2).memoryBytes(1 << 30);
             String address = boss.addresses().getFirst().toString();
             for (Made made : new Made[] {honest, honest, liar}) {
                 Volunteer.on(peer(world, address), JobAccess.OPEN, made, lent, news -> {});
             }
             Jobs jobs = Jobs.on(boss, JobAccess.OPEN, honest);
             Job job = jobs.submit(
-                    new byte[] {1},
-                    new Numbers(),
-                    new JobOptions("squares.wasm", Limits.DEFAULT, WorkRules.DEFAULT, 1));
+                    new byte[] {1}, new Numbers(), JobOptions.of("squares.wasm").cores(1));
             JobPage.Shown shown = new JobPage.Shown(
                     "squares.wasm", "starling volunteer --bootstrap " + address, job, UNITS, unit -> unit + ".txt");
             Page page = chromium.page(1440, 900, ColorScheme.DARK);

@@ -136,9 +136,8 @@ final class Endurance {
         options.swarm(swarm -> {
             SwarmConfig.Dialing dialing = swarm.dialing();
             SwarmConfig.BackOff slow = dialing.backOff();
-            SwarmConfig.BackOff quick = new SwarmConfig.BackOff(
-                    1, 1, slow.entriesMax(), slow.probePeriodNs(), slow.probeBurst(), slow.blackHoleAfter());
-            return swarm.dialing(new SwarmConfig.Dialing(dialing.limits(), dialing.pace(), quick));
+            SwarmConfig.BackOff quick = slow.range(1, 1);
+            return swarm.dialing(dialing.backOff(quick));
         });
     }
 

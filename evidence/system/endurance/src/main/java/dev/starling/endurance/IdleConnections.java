@@ -82,8 +82,13 @@ final class IdleConnections {
                 .swarm(swarm -> swarm.connections(swarm.connections()
                         .limits(most, most, most)
                         .perPeerMax(most)
-                        .trimming(new SwarmConfig.Trimming(
-                                new SwarmConfig.Marks(most, most), new SwarmConfig.Marks(most, most), 1, 1))));
+                        .trimming(SwarmConfig.STRICT
+                                .connections()
+                                .trimming()
+                                .inbound(new SwarmConfig.Marks(most, most))
+                                .outbound(new SwarmConfig.Marks(most, most))
+                                .graceNs(1)
+                                .silenceNs(1))));
     }
 
     private static List<Connection> connect(Peer[] peers, int count) throws InterruptedException {

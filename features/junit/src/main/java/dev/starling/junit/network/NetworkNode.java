@@ -13,7 +13,6 @@ import dev.starling.peer.PeerOptions;
 import dev.starling.peer.Pending;
 import dev.starling.peer.spi.InternalPeer;
 import dev.starling.reach.RelayService;
-import dev.starling.relay.CircuitLimit;
 import dev.starling.relay.RelayLimits;
 import dev.starling.sim.Latency;
 import dev.starling.sim.LinkModel;
@@ -31,9 +30,10 @@ import org.jspecify.annotations.Nullable;
 final class NetworkNode {
     /** go-libp2p's {@code relay.DefaultResources}. Its circuits have no limit in total. */
     private static final RelayLimits RELAY =
-            new RelayLimits(3600, 128, 8, 128 * 16, 16, new CircuitLimit(120, 128 << 10), 0);
+            RelayLimits.DEFAULT.reservations(128).reservationsOfIp(8).circuits(128 * 16);
 
-    private static final RelayLimits FULL_RELAY = new RelayLimits(3600, 0, 8, 0, 16, RELAY.circuit(), 0);
+    private static final RelayLimits FULL_RELAY =
+            RelayLimits.DEFAULT.reservations(0).reservationsOfIp(8).circuits(0).circuit(RELAY.circuit());
     /** go-libp2p's default watermarks. Starling's limits for each IP address are already those of go-libp2p. */
     private static final SwarmConfig.Marks WATERMARKS = new SwarmConfig.Marks(192, 160);
     /** Starling's own protocols for NAT traversal, with which Kubo does not help. */
@@ -141,7 +141,12 @@ final class NetworkNode {
         peer.addresses().forEach(address -> options.listen(address.toString()));
         options.swarm(swarm -> swarm.connections(swarm.connections()
                 .limits(1024, 1024, 128)
-                .trimming(new SwarmConfig.Trimming(
-                        WATERMARKS, swarm.connections().trimming().outbound(), Nanos.MINUTE, 10 * Nanos.SECOND))));
+                .trimming(SwarmConfig.STRICT
+                        .connections()
+                        .trimming()
+                        .inbound(WATERMARKS)
+                        .outbound(swarm.connections().trimming().outbound())
+                        .graceNs(Nanos.MINUTE)
+                        .silenceNs(10 * Nanos.SECOND))));
     }
 }

@@ -89,7 +89,7 @@ public final class TorrentOptions {
      * @throws IllegalArgumentException if the rate is negative
      */
     public TorrentOptions uploadLimit(long bytesPerSecond) {
-        config = config.uploading(bytesPerSecond);
+        config = config.uploadPerSecond(bytesPerSecond);
         return this;
     }
 
@@ -98,7 +98,7 @@ public final class TorrentOptions {
      * torrent could otherwise direct requests to any machine of the local network.
      */
     public TorrentOptions privateAddresses(boolean allowed) {
-        config = config.nearby(allowed);
+        config = config.privateAddresses(allowed);
         return this;
     }
 
@@ -192,7 +192,7 @@ public final class TorrentOptions {
 
     private TorrentClient listen(World world, int at) {
         Multiaddr listen = Multiaddr.of(new Endpoint(host, at), "tcp");
-        TorrentConfig chosen = dht ? config.withDht() : config;
+        TorrentConfig chosen = dht ? config.dht(true) : config;
         return bypassesProxy
                 ? TorrentClient.openBypassingProxy(world, listen, chosen)
                 : TorrentClient.open(world, listen, chosen);

@@ -1,6 +1,7 @@
 package dev.starling.net.web;
 
 import dev.starling.core.Bytes;
+import dev.starling.core.ImmutableSettings;
 import dev.starling.core.IpAddress;
 import dev.starling.documents.Browser;
 import dev.starling.documents.BrowserRooms;
@@ -82,27 +83,70 @@ public final class RoomServer implements AutoCloseable {
     private static final Map<String, String> PREFLIGHT_HEADERS =
             Map.of("Access-Control-Allow-Origin", "*", "Access-Control-Allow-Headers", RoomPassword.HEADER);
 
-    /**
-     * The settings of a server.
-     *
-     * @param host a local address, or {@code 0.0.0.0} for all
-     * @param port the port, or 0 for any free one
-     * @param origins the allowed origins, such as {@code https://example.org}, or {@code *} for all; this server's and
-     *     those of other peers in the same rooms are always allowed
-     * @param refused receives a human-readable reason for each rejection
-     */
-    public record Settings(String host, int port, Set<String> origins, Consumer<String> refused) {
-        /** Validates the port and copies the origins. */
-        public Settings {
+    /** The settings of a server. */
+    public static final class Settings extends ImmutableSettings<Settings> {
+        private static final Settings DEFAULT = new Settings();
+
+        private String host = "127.0.0.1";
+        private int port = 0;
+        private Set<String> origins = Set.of();
+        private Consumer<String> refused = why -> {};
+
+        private Settings() {}
+
+        @Override
+        protected void validate() {
             if (port < 0 || port > 65_535) {
                 throw new IllegalArgumentException("the port must be from 0 to 65535, not " + port);
             }
-            origins = Set.copyOf(origins);
+        }
+
+        /** Returns a local address, or {@code 0.0.0.0} for all. */
+        public String host() {
+            return host;
+        }
+
+        /** Returns a copy with another value for {@link #host()}. */
+        public Settings host(String value) {
+            return with(copy -> copy.host = value);
+        }
+
+        /** Returns the port, or 0 for any free one. */
+        public int port() {
+            return port;
+        }
+
+        /** Returns a copy with another value for {@link #port()}. */
+        public Settings port(int value) {
+            return with(copy -> copy.port = value);
+        }
+
+        /**
+         * Returns the allowed origins, such as {@code https://example.org}, or {@code *} for all; this server's and
+         * those of other peers in the same rooms are always allowed.
+         */
+        public Set<String> origins() {
+            return origins;
+        }
+
+        /** Returns a copy with another value for {@link #origins()}. */
+        public Settings origins(Set<String> value) {
+            return with(copy -> copy.origins = Set.copyOf(value));
+        }
+
+        /** Returns the listener that receives a human-readable reason for each rejection. */
+        public Consumer<String> refused() {
+            return refused;
+        }
+
+        /** Returns a copy with another value for {@link #refused()}. */
+        public Settings refused(Consumer<String> value) {
+            return with(copy -> copy.refused = value);
         }
 
         /** Returns settings that allow no additional origins. */
         public static Settings of(String host, int port) {
-            return new Settings(host, port, Set.of(), why -> {});
+            return DEFAULT.host(host).port(port);
         }
     }
 

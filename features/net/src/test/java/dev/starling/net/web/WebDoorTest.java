@@ -52,8 +52,9 @@ class WebDoorTest {
     @BeforeEach
     void open() throws IOException {
         peer = world.peer(options -> options.srp(false).listen("/ip4/127.0.0.1/tcp/0"));
-        RoomServer.Settings settings =
-                new RoomServer.Settings("127.0.0.1", 0, Set.of("https://example.org"), refused::add);
+        RoomServer.Settings settings = RoomServer.Settings.of("127.0.0.1", 0)
+                .origins(Set.of("https://example.org"))
+                .refused(refused::add);
         door = RoomServer.open(
                 BrowserRooms.on(peer, BrowserRoomsOptions::openRooms),
                 settings,
@@ -196,7 +197,7 @@ class WebDoorTest {
         door.close();
         MemoryBudget backlog = new MemoryBudget(64 << 20, 20 << 20);
         BrowserRooms rooms = BrowserRooms.on(peer, BrowserRoomsOptions::openRooms);
-        RoomServer.Settings settings = new RoomServer.Settings("127.0.0.1", 0, Set.of(), refused::add);
+        RoomServer.Settings settings = RoomServer.Settings.of("127.0.0.1", 0).refused(refused::add);
         door = RoomServer.open(rooms, settings, request -> WebAnswer.error(404, ""), backlog);
         Client reader = new Client();
         connect("/busy", reader);
@@ -319,7 +320,7 @@ class WebDoorTest {
         door.close();
         door = RoomServer.openForOtherMachines(
                 BrowserRooms.on(peer),
-                new RoomServer.Settings("127.0.0.1", 0, Set.of(), refused::add),
+                RoomServer.Settings.of("127.0.0.1", 0).refused(refused::add),
                 request -> new WebAnswer.Content(200, "text/plain", new byte[0]));
 
         for (String password : List.of(

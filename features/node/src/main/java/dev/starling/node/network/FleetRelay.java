@@ -19,14 +19,12 @@ public final class FleetRelay {
     /** The port of a seed, so that {@code starling init HOST} works for both. */
     public static final int PORT = 9001;
 
-    private static final RelayLimits LIMITS = new RelayLimits(
-            3600,
-            2 * Membership.MEMBERS_MAX,
-            2 * Membership.MEMBERS_MAX,
-            4096,
-            2 * Membership.MEMBERS_MAX,
-            CircuitLimit.NONE,
-            0);
+    private static final RelayLimits LIMITS = RelayLimits.DEFAULT
+            .reservations(2 * Membership.MEMBERS_MAX)
+            .reservationsOfIp(2 * Membership.MEMBERS_MAX)
+            .circuits(4096)
+            .circuitsOfPeer(2 * Membership.MEMBERS_MAX)
+            .circuit(CircuitLimit.NONE);
 
     private final Peer peer;
     private RelayService relay = new RelayService(LIMITS);
@@ -62,11 +60,10 @@ public final class FleetRelay {
         allowed = members;
         relay.configure(
                 LIMITS,
-                new ServicePolicy(
+                ServicePolicy.OPEN.allowed(
                         members.isEmpty()
                                 ? AllowList.CLOSED
                                 : AllowList.parse(
-                                        members.stream().map(PeerId::toString).toList()),
-                        0));
+                                        members.stream().map(PeerId::toString).toList())));
     }
 }

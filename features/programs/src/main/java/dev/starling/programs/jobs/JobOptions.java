@@ -1,37 +1,70 @@
 package dev.starling.programs.jobs;
 
 import dev.starling.compute.Limits;
+import dev.starling.core.ImmutableSettings;
 import dev.starling.work.WorkRules;
 
-/**
- * The settings of a job. Immutable.
- *
- * @param name the name that volunteers see
- * @param limits the limits of one unit
- * @param rules the rules by which results are accepted
- * @param cores the number of this machine's cores that take part; with 0, volunteers also resolve disputes
- */
-public record JobOptions(String name, Limits limits, WorkRules rules, int cores) {
-    /** Returns the default options, which use all cores of this machine. */
-    public static JobOptions of(String name) {
-        return new JobOptions(
-                name, Limits.DEFAULT, WorkRules.DEFAULT, Runtime.getRuntime().availableProcessors());
-    }
+/** The settings of a job. */
+public final class JobOptions extends ImmutableSettings<JobOptions> {
+    private static final JobOptions DEFAULT = new JobOptions();
 
-    public JobOptions {
+    private String name = "";
+    private Limits limits = Limits.DEFAULT;
+    private WorkRules rules = WorkRules.DEFAULT;
+    private int cores = Runtime.getRuntime().availableProcessors();
+
+    private JobOptions() {}
+
+    @Override
+    protected void validate() {
         if (cores < 0) {
             throw new IllegalArgumentException("the number of cores must be at least 0, not " + cores);
         }
     }
 
+    /** Returns the name that volunteers see. */
+    public String name() {
+        return name;
+    }
+
+    /** Returns a copy with another value for {@link #name()}. */
+    public JobOptions name(String value) {
+        return with(copy -> copy.name = value);
+    }
+
+    /** Returns the limits of one unit. */
+    public Limits limits() {
+        return limits;
+    }
+
     /** Returns a copy with other limits for each unit. */
     public JobOptions limits(Limits value) {
-        return new JobOptions(name, value, rules, cores);
+        return with(copy -> copy.limits = value);
+    }
+
+    /** Returns the rules by which results are accepted. */
+    public WorkRules rules() {
+        return rules;
+    }
+
+    /** Returns a copy with another value for {@link #rules()}. */
+    public JobOptions rules(WorkRules value) {
+        return with(copy -> copy.rules = value);
+    }
+
+    /** Returns the number of this machine's cores that take part; with 0, volunteers also resolve disputes. */
+    public int cores() {
+        return cores;
     }
 
     /** Returns a copy that uses this many local cores. */
     public JobOptions cores(int value) {
-        return new JobOptions(name, limits, rules, value);
+        return with(copy -> copy.cores = value);
+    }
+
+    /** Returns the default options, which use all cores of this machine. */
+    public static JobOptions of(String name) {
+        return DEFAULT.name(name);
     }
 
     /**
@@ -41,6 +74,6 @@ public record JobOptions(String name, Limits limits, WorkRules rules, int cores)
      * @throws IllegalArgumentException unless the value is 1 to 9
      */
     public JobOptions quorum(int value) {
-        return new JobOptions(name, limits, WorkRules.always(value), cores);
+        return with(copy -> copy.rules = WorkRules.always(value));
     }
 }

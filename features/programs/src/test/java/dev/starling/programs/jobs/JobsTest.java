@@ -10,7 +10,6 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.World;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.work.JobMachine.Stage;
-import dev.starling.work.WorkRules;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -173,7 +172,7 @@ class JobsTest {
         }
         Numbers numbers = new Numbers(300);
         Jobs jobs = Jobs.on(boss, JobAccess.withSecret("nest"), line.honest("owner"));
-        Job job = jobs.submit(PROGRAM, numbers, new JobOptions("squares", Limits.DEFAULT, WorkRules.DEFAULT, 1));
+        Job job = jobs.submit(PROGRAM, numbers, JobOptions.of("squares").cores(1));
         List<Volunteer> volunteers = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             Squares honest = line.honest("volunteer " + i);
@@ -181,14 +180,14 @@ class JobsTest {
                     lent.get(i),
                     JobAccess.withSecret("nest"),
                     honest,
-                    new VolunteerOptions(2, 1 << 30, Duration.ofHours(1)),
+                    VolunteerOptions.DEFAULT.cores(2).memoryBytes(1 << 30),
                     news -> {}));
         }
         Volunteer liar = Volunteer.on(
                 lent.getLast(),
                 JobAccess.withSecret("nest"),
                 line.worker("liar", Duration.ofMillis(5), number -> 7),
-                new VolunteerOptions(1, 1 << 30, Duration.ofHours(1)),
+                VolunteerOptions.DEFAULT.cores(1).memoryBytes(1 << 30),
                 news -> {});
         assertThat(job.await(Duration.ofSeconds(90))).as("%s", job.status()).isTrue();
         numbers.areRight();
@@ -217,7 +216,7 @@ class JobsTest {
                         PROGRAM, numbers, JobOptions.of("squares").cores(0).quorum(1));
                 // The identify push that announces the job protocol arrives before the volunteer exists.
                 world.sleep(Duration.ofSeconds(5));
-                VolunteerOptions options = new VolunteerOptions(1, 1 << 30, Duration.ofHours(1));
+                VolunteerOptions options = VolunteerOptions.DEFAULT.cores(1).memoryBytes(1 << 30);
                 try (Volunteer _ = Volunteer.on(worker, JobAccess.withSecret("nest"), squares, options, news -> {})) {
                     assertThat(job.await(Duration.ofSeconds(10))).isTrue();
                 }
@@ -249,7 +248,7 @@ class JobsTest {
             Squares squares = new Squares(world, Duration.ZERO, number -> number * number);
             try (Jobs jobs = Jobs.on(peer(world, List.of()), JobAccess.withSecret("nest"), squares)) {
                 Job job =
-                        jobs.prepare(PROGRAM, numbers, new JobOptions("squares", Limits.DEFAULT, WorkRules.DEFAULT, 2));
+                        jobs.prepare(PROGRAM, numbers, JobOptions.of("squares").cores(2));
                 job.restoreSettled(4, "", List.of(Job.OWN));
                 numbers.results.put(4, "16");
                 job.begin();
@@ -335,7 +334,7 @@ class JobsTest {
     }
 
     private static Volunteer volunteer(World world, Peer boss, AtomicInteger runs) {
-        VolunteerOptions lent = new VolunteerOptions(1, 1 << 30, Duration.ofHours(1));
+        VolunteerOptions lent = VolunteerOptions.DEFAULT.cores(1).memoryBytes(1 << 30);
         return Volunteer.on(
                 peer(world, List.of(boss)), JobAccess.withSecret("nest"), counted(world, runs), lent, news -> {});
     }
@@ -354,7 +353,7 @@ class JobsTest {
             Peer boss = peer(world, List.of());
             Squares squares = new Squares(world, Duration.ofMillis(20), number -> number * number);
             JobOptions options = JobOptions.of("squares").cores(0).quorum(1);
-            VolunteerOptions lent = new VolunteerOptions(1, 1 << 30, Duration.ofHours(1));
+            VolunteerOptions lent = VolunteerOptions.DEFAULT.cores(1).memoryBytes(1 << 30);
             try (Jobs jobs = Jobs.on(boss, JobAccess.withSecret("nest"), squares);
                     Volunteer _ = Volunteer.on(
                             peer(world, List.of(boss)), JobAccess.withSecret("nest"), squares, lent, news -> {})) {
@@ -374,7 +373,7 @@ class JobsTest {
         try (World world = SimulatedWorld.seeded(3).strict()) {
             Peer submitter = peer(world, List.of());
             Squares squares = new Squares(world, Duration.ofMillis(20), number -> number * number);
-            VolunteerOptions options = new VolunteerOptions(1, 1 << 30, Duration.ofHours(1));
+            VolunteerOptions options = VolunteerOptions.DEFAULT.cores(1).memoryBytes(1 << 30);
             try (Jobs jobs = Jobs.on(submitter, JobAccess.withSecret("nest"), squares)) {
                 Job job = jobs.submit(
                         PROGRAM,

@@ -12,7 +12,6 @@ import dev.starling.peer.Stream;
 import dev.starling.peer.World;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.work.WorkMessage;
-import dev.starling.work.WorkRules;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -135,7 +134,7 @@ class StrangersAtWorkTest {
         Peer boss = peer();
         Numbers numbers = new Numbers(1000, "", new ConcurrentHashMap<>());
         try (Jobs jobs = Jobs.on(boss, JobAccess.OPEN, new Echo())) {
-            Job job = jobs.submit(PROGRAM, numbers, new JobOptions("echo", Limits.DEFAULT, WorkRules.DEFAULT, 1));
+            Job job = jobs.submit(PROGRAM, numbers, JobOptions.of("echo").cores(1));
             Stream greedy = toJob(boss);
             say(greedy, new WorkFrame.ProgramRequest());
             assertThat(read(greedy)).isEqualTo(new WorkFrame.Program(Bytes.of(PROGRAM)));
@@ -168,7 +167,11 @@ class StrangersAtWorkTest {
             stream.readAll(1000);
         });
         try (Volunteer volunteer = Volunteer.on(
-                peer(boss), JobAccess.OPEN, new Echo(), new VolunteerOptions(1, 1 << 30, LONG), news::add)) {
+                peer(boss),
+                JobAccess.OPEN,
+                new Echo(),
+                VolunteerOptions.DEFAULT.cores(1).memoryBytes(1 << 30).time(LONG),
+                news::add)) {
             world.sleep(Duration.ofMinutes(2));
             assertThat(volunteer.runningUnits()).isZero();
             assertThat(news).hasSize(1);
@@ -197,7 +200,11 @@ class StrangersAtWorkTest {
             }
         });
         try (Volunteer volunteer = Volunteer.on(
-                peer(boss), JobAccess.OPEN, new Echo(), new VolunteerOptions(1, 1 << 30, LONG), news -> {})) {
+                peer(boss),
+                JobAccess.OPEN,
+                new Echo(),
+                VolunteerOptions.DEFAULT.cores(1).memoryBytes(1 << 30).time(LONG),
+                news -> {})) {
             world.sleep(Duration.ofSeconds(30));
             assertThat(volunteer.jobs()).hasSize(1);
             assertThat(heard.stream().filter(WorkMessage.Return.class::isInstance))
@@ -211,13 +218,18 @@ class StrangersAtWorkTest {
     void after_a_job_no_process_of_it_is_left_and_the_next_one_is_not_taken_for_it() {
         Peer boss = peer();
         List<Employment> news = new ArrayList<>();
-        Volunteer volunteer =
-                Volunteer.on(peer(boss), JobAccess.OPEN, new Echo(), new VolunteerOptions(2, 1 << 30, LONG), news::add);
+        Volunteer volunteer = Volunteer.on(
+                peer(boss),
+                JobAccess.OPEN,
+                new Echo(),
+                VolunteerOptions.DEFAULT.cores(2).memoryBytes(1 << 30).time(LONG),
+                news::add);
         try (Jobs jobs = Jobs.on(boss, JobAccess.OPEN, new Echo())) {
             for (String edition : List.of("first ", "second ")) {
                 Numbers numbers = new Numbers(20, edition, new ConcurrentHashMap<>());
                 Limits limits = new Limits(edition.length(), 1 << 20, 1000, LONG);
-                try (Job job = jobs.submit(PROGRAM, numbers, new JobOptions("echo", limits, WorkRules.DEFAULT, 1))) {
+                try (Job job = jobs.submit(
+                        PROGRAM, numbers, JobOptions.of("echo").limits(limits).cores(1))) {
                     assertThat(job.await(LONG)).isTrue();
                     assertThat(numbers.results)
                             .hasSize(20)

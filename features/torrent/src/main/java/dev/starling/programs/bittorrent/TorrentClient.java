@@ -79,7 +79,7 @@ public final class TorrentClient implements AutoCloseable {
             DualStackListener tcp = DualStackListener.open(
                     listen, at -> links.listen(at, link -> PeerLink.accepted(link, backlogs, new InboundHandshake())));
             listening = tcp.addresses().getFirst().endpoint().orElseThrow();
-            this.config = config.at(listening.port());
+            this.config = config.port(listening.port());
             port = new DatagramPort(
                     world,
                     tcp.udpEndpoint(),

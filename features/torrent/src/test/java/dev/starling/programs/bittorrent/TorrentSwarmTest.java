@@ -102,7 +102,7 @@ class TorrentSwarmTest {
     @Test
     void a_full_torrent_counts_each_declined_peer_and_logs_one_notice_with_the_limit() {
         List<String> notices = new ArrayList<>();
-        TorrentConfig twoPeers = new TorrentConfig(8, 2, 400, 1024, false, 0, false);
+        TorrentConfig twoPeers = TorrentConfig.DEFAULT.peersMax(2).uploadPerSecond(1024);
         TorrentClient seeder = TorrentClient.open(world, Multiaddr.parse("/ip4/0.0.0.0/tcp/6881"), twoPeers)
                 .onNotice(notices::add);
         Torrent seeded = seeder.add(torrent, known -> MemoryFiles.of(film, PIECE));

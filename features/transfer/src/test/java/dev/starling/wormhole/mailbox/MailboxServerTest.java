@@ -149,7 +149,13 @@ class MailboxServerTest {
 
     @Test
     void nobody_fills_the_server_for_the_others() {
-        server = new MailboxServer(new MailboxLimits(2, 1_000, 1_500, Duration.ofMinutes(1)), "");
+        server = new MailboxServer(
+                MailboxLimits.DEFAULT
+                        .mailboxes(2)
+                        .mailboxBytes(1_000)
+                        .bytes(1_500)
+                        .idle(Duration.ofMinutes(1)),
+                "");
         says("a", "{\"type\":\"open\",\"mailbox\":\"1\"}");
         says("a", "{\"type\":\"add\",\"phase\":\"0\",\"body\":\"" + "00".repeat(600) + "\"}");
         assertThat(last("a")).contains("too large for this server");

@@ -54,7 +54,7 @@ class TorrentMachineTest {
     }
 
     private TorrentMachine machine(Metainfo torrent) {
-        return new TorrentMachine(TorrentConfig.DEFAULT.at(OUR_PORT).withDht(), torrent.infoHash(), OURS);
+        return new TorrentMachine(TorrentConfig.DEFAULT.port(OUR_PORT).dht(true), torrent.infoHash(), OURS);
     }
 
     private void give(TorrentInput input) {
@@ -300,7 +300,9 @@ class TorrentMachineTest {
     @Test
     void what_may_be_given_away_in_a_second_is_shared_by_all_who_ask() {
         machine = new TorrentMachine(
-                TorrentConfig.DEFAULT.uploading(200_000), torrent(8, false).infoHash(), OURS);
+                TorrentConfig.DEFAULT.uploadPerSecond(200_000),
+                torrent(8, false).infoHash(),
+                OURS);
         open(torrent(8, false), true);
         for (int peer = 1; peer <= 4; peer++) {
             link(peer, at(peer), false, true);

@@ -43,7 +43,8 @@ class UploadLimitTest {
         private long nowNs;
 
         Seeder(long bytesPerSecond) {
-            machine = new TorrentMachine(TorrentConfig.DEFAULT.uploading(bytesPerSecond), TORRENT.infoHash(), id(0));
+            machine = new TorrentMachine(
+                    TorrentConfig.DEFAULT.uploadPerSecond(bytesPerSecond), TORRENT.infoHash(), id(0));
             BitSet all = new BitSet();
             all.set(0, PIECES);
             handle(new TorrentInput.Opened(TORRENT, all));

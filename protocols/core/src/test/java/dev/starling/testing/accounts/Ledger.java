@@ -2,6 +2,7 @@ package dev.starling.testing.accounts;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.starling.core.ImmutableSettings;
 import dev.starling.testing.accounts.Accounts.Stage;
 import java.io.IOException;
 import java.io.InputStream;
@@ -142,7 +143,8 @@ final class Ledger {
         String name = nameOf(owner);
         boolean isTable = name.startsWith("tables.") || SIZES.containsKey(owner.getSimpleName());
         // A private record holds the state of its owner, whereas the others are messages and values.
-        boolean isValue = owner.isRecord() && !Modifier.isPrivate(owner.getModifiers());
+        boolean isValue = (owner.isRecord() && !Modifier.isPrivate(owner.getModifiers()))
+                || owner.getSuperclass() == ImmutableSettings.class;
         if (isValue || owner.isHidden() || field.isSynthetic() || name.startsWith("sim.") || isTable) {
             return null;
         }

@@ -62,7 +62,7 @@ final class MemoryNet implements AutoCloseable {
     HeapBudgets budgets = new HeapBudgets(4L << 30);
 
     Libp2pHost host(int seed) {
-        return host(seed, YamuxConfig.DEFAULT, SwarmConfig.DEFAULT);
+        return host(seed, YamuxConfig.DEFAULT, SwarmConfig.STRICT);
     }
 
     Libp2pHost host(int seed, YamuxConfig yamux, SwarmConfig swarm) {

@@ -7,6 +7,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.peer.Connection;
 import dev.starling.peer.ConnectionEvent;
 import dev.starling.peer.PeerException;
+import dev.starling.swarm.SwarmConfig;
 import dev.starling.swarm.SwarmConfig.Marks;
 import dev.starling.swarm.SwarmConfig.Trimming;
 import dev.starling.testing.Eventually;
@@ -59,7 +60,13 @@ class RegardTest {
 
     @Test
     void where_there_are_too_many_connections_those_of_tagged_and_protected_peers_stay() {
-        Trimming trimming = new Trimming(new Marks(9, 9), new Marks(2, 2), 500_000_000L, 1);
+        Trimming trimming = SwarmConfig.STRICT
+                .connections()
+                .trimming()
+                .inbound(new Marks(9, 9))
+                .outbound(new Marks(2, 2))
+                .graceNs(500_000_000L)
+                .silenceNs(1);
         Libp2pHost host =
                 net.host(1, o -> o.swarm(s -> s.connections(s.connections().trimming(trimming))));
         List<Connection> made = new ArrayList<>();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.peer.Connection;
 import dev.starling.peer.Stream;
+import dev.starling.swarm.SwarmConfig;
 import dev.starling.swarm.SwarmConfig.Marks;
 import dev.starling.swarm.SwarmConfig.Trimming;
 import dev.starling.testing.Eventually;
@@ -21,7 +22,13 @@ class TrimmingByUseTest {
     @Test
     void a_connection_in_use_stays_and_an_older_one_without_streams_goes() {
         try (MemoryNet net = new MemoryNet()) {
-            Trimming trimming = new Trimming(new Marks(9, 9), new Marks(2, 2), GRACE_NS, 1);
+            Trimming trimming = SwarmConfig.STRICT
+                    .connections()
+                    .trimming()
+                    .inbound(new Marks(9, 9))
+                    .outbound(new Marks(2, 2))
+                    .graceNs(GRACE_NS)
+                    .silenceNs(1);
             Libp2pHost host =
                     net.host(1, o -> o.swarm(s -> s.connections(s.connections().trimming(trimming))));
             Connection idle = connect(host, net.host(2));

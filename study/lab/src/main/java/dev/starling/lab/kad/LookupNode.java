@@ -39,7 +39,7 @@ public final class LookupNode
             case OverlayInput.Command<Frame, KadKey>(KadKey target) -> {
                 KadConfig.Search search = config.search();
                 Lookup<Integer> fresh = new Lookup<>(
-                        target, config.closest(), search.atOnce(), search.paths(), search.asksMax(), space::key);
+                        target, config.closest(), search.atOnce(), search.paths(), search.queriesMax(), space::key);
                 fresh.begin(space.answer(self, target, config.closest()));
                 lookup = fresh;
                 advance(fresh, env);

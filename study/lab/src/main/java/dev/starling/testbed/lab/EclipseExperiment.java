@@ -54,10 +54,7 @@ public record EclipseExperiment(int peers, int hostile, boolean defended, int se
         Bytes key = KadNetwork.id(random).bytes();
         KadConfig usual = KadConfig.DEFAULT;
         KadConfig.Search search = usual.search();
-        KadConfig config = defended
-                ? usual
-                : usual.search(new KadConfig.Search(
-                        search.atOnce(), search.paths(), search.patienceNs(), search.timeoutNs(), search.asksMax(), 0));
+        KadConfig config = defended ? usual : usual.search(search.regionMax(0));
         KadNetwork network = new KadNetwork(seed, peers, attackerIds(KadKey.of(key), random), config);
         network.joinGradually(0, peers, JOINING);
         network.runTo(network.tick() + SETTLING);

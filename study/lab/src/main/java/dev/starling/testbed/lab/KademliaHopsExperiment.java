@@ -47,8 +47,7 @@ public record KademliaHopsExperiment(int peers, int atOnce, int paths, int looku
         RunSeeds seeds = new RunSeeds(seed);
         KadConfig usual = KadConfig.DEFAULT;
         KadConfig.Search search = usual.search();
-        KadConfig config = usual.search(new KadConfig.Search(
-                atOnce, paths, search.patienceNs(), search.timeoutNs(), search.asksMax(), search.regionMax()));
+        KadConfig config = usual.search(search.concurrency(atOnce, paths));
         KeySpace space = new KeySpace(seeds.topology(), peers, config.closest());
         Watch watch = new Watch();
         Crowd<LookupNode.Frame, KadKey, Lookup<Integer>> crowd =

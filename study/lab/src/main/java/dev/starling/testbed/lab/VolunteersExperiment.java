@@ -92,7 +92,7 @@ public record VolunteersExperiment(WorkRules rules, int workers, int units, doub
     /** Returns rules that accept the first {@code copies} matching results, regardless of reputation. */
     private static WorkRules plain(int copies, WorkRules.Alone alone) {
         WorkRules usual = WorkRules.DEFAULT;
-        return new WorkRules(copies, alone, 0, usual.trustedAfter(), false, usual.tries(), usual.silence());
+        return usual.copies(copies).alone(alone).spotChecks(0).remembers(false);
     }
 
     /**

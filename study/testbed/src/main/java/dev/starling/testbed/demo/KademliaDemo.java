@@ -79,13 +79,7 @@ final class KademliaDemo implements Demo {
     private static KadConfig config() {
         KadConfig normal = KadConfig.DEFAULT;
         KadConfig.Search search = normal.search();
-        return new KadConfig(
-                K,
-                normal.table(),
-                new KadConfig.Search(1, 1, search.patienceNs(), search.timeoutNs(), search.asksMax(), 0),
-                normal.store(),
-                normal.refreshNs(),
-                normal.republishNs());
+        return normal.closest(K).search(search.concurrency(1, 1).regionMax(0));
     }
 
     private void add() {

@@ -27,7 +27,13 @@ public record NatMeshExperiment(int pairs, int connected, int direct, Optional<D
     /** A bootstrap node relays at most 64 connections per peer. */
     public static final int HOMES_MAX = 64;
 
-    static final RelayLimits AS_A_SEED = new RelayLimits(3600, 4096, 512, 4096, HOMES_MAX, CircuitLimit.NONE, 1 << 20);
+    static final RelayLimits AS_A_SEED = RelayLimits.DEFAULT
+            .reservations(4096)
+            .reservationsOfIp(512)
+            .circuits(4096)
+            .circuitsOfPeer(HOMES_MAX)
+            .circuit(CircuitLimit.NONE)
+            .bytesPerSecond(1 << 20);
     private static final Duration LATENCY = Duration.ofMillis(25);
     private static final Duration BEGINNING = Duration.ofSeconds(10);
     private static final int SECONDS = 60;

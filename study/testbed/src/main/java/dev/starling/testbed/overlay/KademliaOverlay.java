@@ -29,13 +29,7 @@ final class KademliaOverlay implements RunningOverlay {
      * Uses buckets of 8 instead of 20. With 20, every node of a network this small would know all others, and no lookup
      * would need a second hop.
      */
-    private static final KadConfig CONFIG = new KadConfig(
-            8,
-            KadConfig.DEFAULT.table(),
-            KadConfig.DEFAULT.search(),
-            KadConfig.DEFAULT.store(),
-            KadConfig.DEFAULT.refreshNs(),
-            KadConfig.DEFAULT.republishNs());
+    private static final KadConfig CONFIG = KadConfig.DEFAULT.closest(8);
 
     private static final int KNOWN_MIN = 4;
 

@@ -169,26 +169,10 @@ public final class SrpBenchmark {
 
     private static SrpConfig rates(int out, int outToOne, int in) {
         SrpConfig.Limits usual = SrpConfig.DEFAULT.limits();
-        return SrpConfig.DEFAULT.limits(new SrpConfig.Limits(
-                usual.peers(),
-                usual.cacheBytes(),
-                usual.foreignClusterShare(),
-                usual.senderShare(),
-                usual.fragments(),
-                usual.openCompositions(),
-                usual.gateEntries(),
-                usual.routeEntries(),
-                usual.sendQueue(),
-                out,
-                outToOne,
-                in,
-                2 * in,
-                usual.controlPerSecond(),
-                usual.controlBurst(),
-                usual.degree(),
-                usual.degreeMax(),
-                usual.pool(),
-                usual.openers()));
+        return SrpConfig.DEFAULT.limits(usual.sendPerSecond(out)
+                .sendPerSecondPerPeer(outToOne)
+                .receivePerSecond(in)
+                .receiveBurst(2 * in));
     }
 
     /**

@@ -98,15 +98,7 @@ final class StoreAndForwardExperiment {
     private static SrpConfig slowed(SrpConfig config) {
         SrpConfig.Repair repair = config.repair();
         return config.timers(config.timers().keepalive(SLOWER * config.timers().keepalive()))
-                .repair(new SrpConfig.Repair(
-                        repair.firstContactSync(),
-                        repair.antiEntropy(),
-                        repair.activePeriod(),
-                        SLOWER * repair.idlePeriod(),
-                        repair.activeFor(),
-                        repair.gaps(),
-                        repair.syncWindow(),
-                        repair.rebroadcast()));
+                .repair(repair.idlePeriod(SLOWER * repair.idlePeriod()));
     }
 
     /**

@@ -159,14 +159,7 @@ public final class VolunteerClaims implements ClaimSource {
         List<Point> points = new ArrayList<>();
         for (double checked : new double[] {0.05, 0.1, 0.2}) {
             WorkRules usual = WorkRules.DEFAULT;
-            WorkRules rules = new WorkRules(
-                    usual.copies(),
-                    usual.alone(),
-                    checked,
-                    usual.trustedAfter(),
-                    usual.remembers(),
-                    usual.tries(),
-                    usual.silence());
+            WorkRules rules = usual.spotChecks(checked);
             points.add(new Point(
                     "q=" + checked,
                     checked,
