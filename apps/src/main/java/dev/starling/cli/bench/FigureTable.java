@@ -85,21 +85,24 @@ public final class FigureTable implements Consumer<Measurement> {
                 .stripTrailing();
     }
 
-    private static JsonLine json(Measurement figure) {
+    private JsonLine json(Measurement figure) {
         JsonLine line = JsonLine.event("figure")
                 .with("name", figure.name())
                 .with("claim", figure.what())
                 .with("source", figure.source())
                 .with("value", figure.value())
                 .with("unit", figure.unit())
-                .with("aim", figure.aim().toString())
                 .with("runs", figure.runs());
+        if (!verdicts) {
+            return line;
+        }
+        line = line.with("aim", figure.aim().toString());
         return figure.aim().isSet() ? line.with("holds", figure.holds()) : line.withNull("holds");
     }
 
     /** Prints the summary, if this table has one, and returns whether all targets were met. */
     public boolean end() {
-        if (verdicts || console.json()) {
+        if (verdicts) {
             console.result(
                     () -> JsonLine.event("summary").with("aims", aims).with("missed", missed),
                     () -> (aims - missed) + " of " + aims + " targets are met");

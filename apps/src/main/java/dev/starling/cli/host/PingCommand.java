@@ -101,11 +101,9 @@ public final class PingCommand extends CliCommand {
         NamedPeer peer = address;
         Optional<ControlClient> up =
                 peer == null ? Optional.empty() : RunningUp.forContact(this, settings, peer, console);
-        Optional<PeerException> tooOld = up.flatMap(ControlClient::pingUnsupported);
-        if (peer != null && up.isPresent() && tooOld.isEmpty()) {
+        if (peer != null && up.isPresent()) {
             return runThrough(up.get(), peer, console);
         }
-        tooOld.ifPresent(e -> console.note("measuring a separate connection, because " + e.getMessage()));
         Multiaddr to = meeting.required(peer, this);
         try (HostSession session = meeting.open(shell(), console, settings, to)) {
             PathWatch paths = new PathWatch(session, console);

@@ -2,7 +2,6 @@ package dev.starling.cli.simulate;
 
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
-import dev.starling.cli.frame.FractionConverter;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
@@ -47,11 +46,6 @@ final class HostsSimulation extends Simulation {
             description =
                     "Simulated time from the first host's start to the end of the run, e.g. 30s or 2m. Default: 30s.")
     private Duration duration = Duration.ofSeconds(30);
-
-    /** Accepted for compatibility. It has no effect, because streams are reliable. */
-    @SuppressWarnings("UnusedVariable")
-    @Option(names = "--loss", hidden = true, converter = FractionConverter.class, description = "Has no effect.")
-    private double loss;
 
     HostsSimulation(Shell shell) {
         super(shell, 128, 5);

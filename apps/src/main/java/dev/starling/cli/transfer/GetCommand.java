@@ -313,13 +313,8 @@ public final class GetCommand extends CliCommand {
                         .with("path", where)
                         .with("bytes", files.bytes())
                         .with("kept", end.kept())
-                        .with("way", jsonWay(end.way()))),
+                        .with("way", end.way())),
                 () -> "saved: " + TerminalText.inline(where) + report.suffix());
-    }
-
-    /** Returns the value of the JSON field {@code way}, which keeps its released wording because scripts compare it. */
-    static String jsonWay(String path) {
-        return path.replaceFirst("^through ", "by way of ");
     }
 
     private boolean canResume(IncomingTransfer getting, Offered.Files files) {

@@ -19,12 +19,12 @@ class BenchCommandTest {
     }
 
     @Test
-    void the_json_keeps_its_released_fields() {
+    void the_json_has_measurements_and_no_verdicts() {
         Result result = Cli.run("bench", "srp", "--only", "sync", "--json");
         assertThat(result.exitCode()).isZero();
-        for (String field : "event name claim source value unit aim runs holds".split(" ", -1)) {
+        for (String field : "event name claim source value unit runs".split(" ", -1)) {
             assertThat(result.lines().getFirst()).contains("\"" + field + "\":");
         }
-        assertThat(result.lines().getLast()).startsWith("{\"event\":\"summary\",\"aims\":4,\"missed\":");
+        assertThat(result.out()).doesNotContain("\"aim", "\"holds\"");
     }
 }

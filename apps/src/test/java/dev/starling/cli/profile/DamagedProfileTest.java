@@ -150,8 +150,8 @@ class DamagedProfileTest {
 
     @Test
     void a_process_whose_record_cannot_be_read_stays_known_until_it_ends() throws IOException {
-        RunningCommand record = new RunningCommand(
-                "expose", "", RunningCommand.Rank.LASTING, false, List.of(), false, "", RunningCommand.UNVERSIONED);
+        RunningCommand record =
+                new RunningCommand("expose", "", RunningCommand.Rank.LASTING, false, List.of(), false, "", 2);
         try (RunningCommands observer = new RunningCommands(folders)) {
             try (RunningCommands other = new RunningCommands(folders)) {
                 other.publish(record);

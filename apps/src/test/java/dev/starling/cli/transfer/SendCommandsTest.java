@@ -140,14 +140,6 @@ class SendCommandsTest {
     }
 
     @Test
-    void the_json_field_way_keeps_its_released_values() {
-        assertThat(GetCommand.jsonWay("directly")).isEqualTo("directly");
-        assertThat(GetCommand.jsonWay("through a relay")).isEqualTo("by way of a relay");
-        assertThat(GetCommand.jsonWay("through the relay 192.0.2.7:4001"))
-                .isEqualTo("by way of the relay 192.0.2.7:4001");
-    }
-
-    @Test
     @Tag("system")
     void several_files_arrive_in_one_folder() throws IOException, InterruptedException {
         Path trip = Files.createDirectories(folder.resolve("trip"));

@@ -23,7 +23,7 @@ final class FaultSearch implements FaultSource {
         /** One incident, repeated at any change of state. */
         PURSUING(10),
         SAVAGE(2),
-        /** Rounds that each cut the busiest replica off from the others. It is drawn separately, which keeps released seeds. */
+        /** Rounds that each cut the busiest replica off from the others. It is drawn separately, because only some tests allow it. */
         ISOLATING(0);
 
         final int weight;

@@ -46,12 +46,9 @@ public final class RendezvousPoint implements HostProtocol {
     private static final int UNSENT_BYTES_MAX = 64 << 10;
     /**
      * The time for which the registrations of a disconnected Starling peer last. Such a peer reconnects and registers again while it is
-     * running. Other implementations and earlier releases may disconnect, and rely on the TTL.
+     * running. Other implementations may disconnect, and rely on the TTL.
      */
     private static final long ABSENCE_NS = 120 * SECOND;
-
-    /** The agent version of all releases up to 0.1.0-M5. */
-    private static final Optional<String> EARLIER_AGENT = Optional.of("starling/0.1");
 
     private static final String TAG = "rendezvous";
     /** The connection manager weight of a registered Starling peer, which equals that of a relay reservation. */
@@ -145,22 +142,13 @@ public final class RendezvousPoint implements HostProtocol {
             absent.expire(nowNs).forEach(left -> book.removePeer(left.key(), nowNs));
         }
 
-        private static boolean reconnects(HostConnection client) {
-            return StarlingPeers.isStarling(client)
-                    && !client.identified()
-                            .toCompletableFuture()
-                            .thenApply(identified ->
-                                    identified.message().agentVersion().equals(EARLIER_AGENT))
-                            .getNow(true);
-        }
-
         /** Responds to some of a stream's requests. */
         List<ByteBuffer> respond(HostConnection connection, Queue<RendezvousMessage> requests) {
             removeAbsent();
             List<ByteBuffer> responses = new ArrayList<>();
             for (int bytes = 0; bytes < UNSENT_BYTES_MAX && !requests.isEmpty(); ) {
                 RendezvousMessage request = requests.remove();
-                if (request instanceof RendezvousMessage.Register && connection.isOpen() && reconnects(connection)) {
+                if (request instanceof RendezvousMessage.Register && connection.isOpen() && StarlingPeers.isStarling(connection)) {
                     setPresent(connection.remote());
                 }
                 RendezvousMessage response = book.answer(
@@ -199,7 +187,7 @@ public final class RendezvousPoint implements HostProtocol {
                             "refused a rendezvous request",
                             Math.max(30, limits.registrationsOfPeer())
                                     + " requests and 30 new peer records a minute for each peer",
-                            "upgrade a peer that runs an earlier release, or " + remedy);
+                            remedy);
             };
             ProblemLog.of(host).limits().reached(limit, host.eventLoop().nowNs());
         }

@@ -23,7 +23,7 @@ import java.util.SequencedSet;
  * peer cannot dial the earlier one. Those are polls, which share one rate however many names there are.
  */
 final class RendezvousSession {
-    /** Earlier releases of Starling serve 30 requests a minute, with a burst of 64. A name can need two requests. */
+    /** A Starling point serves at least 30 requests a minute. A name can need two requests. */
     private static final int POLLS_PER_MINUTE = 15;
 
     private static final int POLLS_BURST = 30;

@@ -221,8 +221,7 @@ final class QuicDialTest {
                 .containsEntry("links.links-dialed", 1L)
                 .containsEntry("links.links-open", 1L);
         assertThat(server.status().counters())
-                .containsEntry("links.links-accepted", 1L)
-                .containsEntry("links.quic-streams-stalled", 0L);
+                .containsEntry("links.links-accepted", 1L);
         assertThat(counter(client, "link-bytes-out")).isGreaterThan(1200).isEqualTo(counter(server, "link-bytes-in"));
         dial.abort();
         run(2000);

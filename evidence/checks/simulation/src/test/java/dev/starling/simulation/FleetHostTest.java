@@ -597,26 +597,6 @@ final class FleetHostTest {
     }
 
     @Test
-    void a_restore_works_with_a_member_of_an_earlier_release() {
-        Peer earlier = world.peer(options -> options.bootstrap(seed.address()));
-        earlier.handle(FleetService.PROTOCOL, stream -> {
-            stream.readExactly(64);
-            stream.write(new byte[] {1});
-            desktop.state = desktop.state.merge(Membership.decode(Bytes.wrap(stream.readAll(1 << 20))));
-            stream.write(desktop.fleet().encode().toArray());
-        });
-        Peer fresh = world.peer(options -> options.bootstrap(seed.address()));
-        FleetRestorer restorer =
-                new FleetRestorer(fresh, key, Ticket.parse(fresh.peerId().toString()), ofSeconds(10));
-
-        restorer.fetch(List.of(Ticket.of(earlier)));
-
-        assertThat(restorer.claim("spare").members())
-                .map(Member::name)
-                .containsExactlyInAnyOrder("desktop", "laptop", "nas", "spare");
-    }
-
-    @Test
     void a_restore_on_a_clone_does_not_rename_the_original() {
         Peer clone = world.peer(laptop.peer.identity(), options -> options.bootstrap(seed.address()));
         FleetRestorer restorer = new FleetRestorer(clone, key, laptop.ticket, ofSeconds(10));

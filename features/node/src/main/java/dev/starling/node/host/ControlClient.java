@@ -163,14 +163,6 @@ public final class ControlClient implements TunnelHost, AutoCloseable {
         return call(Message.of(ControlProtocol.STATUS), timeout).arguments();
     }
 
-    /** Returns what to restart if the process is too old for {@link #ping}. */
-    public Optional<PeerException> pingUnsupported() {
-        return process.protocol() < ControlProtocol.PING_SINCE
-                ? Optional.of(
-                        ControlProtocol.mismatch(process.command(), process.protocol(), ControlProtocol.PING_SINCE))
-                : Optional.empty();
-    }
-
     /** Pings a peer on the connection that tunnels use. It connects first if necessary, and throws if that fails. */
     public HostStatus.Route ping(Ticket peer, Duration connectTimeout, Duration timeout) {
         return ControlProtocol.route(call(

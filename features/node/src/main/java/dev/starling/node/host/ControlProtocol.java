@@ -4,7 +4,6 @@ import dev.starling.encoding.PeerId;
 import dev.starling.net.control.ControlFrame.Message;
 import dev.starling.net.tunnel.TunnelAddress;
 import dev.starling.net.tunnel.TunnelEvent;
-import dev.starling.node.profile.RunningCommand;
 import dev.starling.node.profile.TunnelDeclaration;
 import dev.starling.peer.DrainReport;
 import dev.starling.peer.DrainReport.CutOff;
@@ -27,18 +26,19 @@ final class ControlProtocol {
      */
     static final int VERSION = 2;
 
-    /** Wraps a request, as its version, its verb and its arguments. A server without versions refuses it as an unknown request. */
+    /** The oldest version that a server accepts. */
+    private static final int VERSION_MIN = 2;
+
+    /** Wraps a request, as its version, its verb and its arguments. */
     static final String VERSIONED = "versioned";
 
     /** Pings a peer on the connection that tunnels use. */
     static final String PING = "ping";
 
-    static final int PING_SINCE = 2;
-
     /** Responds with the process's status. */
     static final String STATUS = "status";
 
-    /** Responds when {@code up} has applied the profile's files. A host of an earlier release refuses it as unknown. */
+    /** Responds when {@code up} has applied the profile's files. */
     static final String RELOAD = "reload";
 
     /** Passes on a peer id and the fleet's state, in base64, that removes it. The response has the unconfirmed members, and the seeds. */
@@ -89,9 +89,7 @@ final class ControlProtocol {
     private ControlProtocol() {}
 
     static Message wrap(Message request, int version) {
-        return version == RunningCommand.UNVERSIONED
-                ? request
-                : message(VERSIONED, List.of(String.valueOf(version), request.verb()), request.arguments());
+        return message(VERSIONED, List.of(String.valueOf(version), request.verb()), request.arguments());
     }
 
     /**
@@ -101,16 +99,16 @@ final class ControlProtocol {
      */
     static Message unwrap(Message message, String server) {
         if (!message.is(VERSIONED)) {
-            return message;
+            throw new IllegalArgumentException("the request has no version");
         }
         int version = Integer.parseInt(message.argument(0));
-        if (version < RunningCommand.UNVERSIONED || version > VERSION) {
+        if (version < VERSION_MIN || version > VERSION) {
             throw mismatch(server, VERSION, version);
         }
         return new Message(message.argument(1), message.argumentsFrom(2));
     }
 
-    static PeerException mismatch(String server, int known, int needed) {
+    private static PeerException mismatch(String server, int known, int needed) {
         return PeerException.withSubcode(
                 PeerException.Code.PROTOCOL,
                 ContactNetwork.LOCAL_HOST,

@@ -1,7 +1,6 @@
 package dev.starling.node.host;
 
 import dev.starling.core.Bytes;
-import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.node.fleet.CallerProof;
 import dev.starling.node.fleet.FleetState;
@@ -20,8 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -29,9 +26,6 @@ import java.util.function.UnaryOperator;
 /**
  * Lets a machine that has only the fleet key join again. It reads the members' state, and then signs a list with itself. It works in either
  * world.
- *
- * <p>If it reaches only members of release 0.1.0-M5, it first exchanges a list that has only itself, under the name {@code restored-} and
- * the end of its peer id. That entry stays if the join is then refused.
  */
 public final class FleetRestorer {
     private final Peer peer;
@@ -41,9 +35,6 @@ public final class FleetRestorer {
     private final AtomicReference<FleetState> state = new AtomicReference<>(FleetState.NONE);
     private final ProfileHost host;
     private final FleetService service;
-
-    /** The machines that lack the protocol for reading. */
-    private final Set<PeerId> earlierReleases = ConcurrentHashMap.newKeySet();
 
     private volatile boolean claimDelivered;
 
@@ -75,15 +66,6 @@ public final class FleetRestorer {
      */
     public Membership fetch(List<Ticket> machines) {
         List<String> failures = askAll(machines, this::read);
-        List<Ticket> reached = machines.stream()
-                .filter(machine -> earlierReleases.contains(machine.peerId()))
-                .toList();
-        if (failures.size() == machines.size() && !reached.isEmpty()) {
-            // Release 0.1.0-M5 sends its state only to a member.
-            update(_ -> FleetState.NONE.join(own.peerId(), Membership.create(key, provisionalName(), own)));
-            List<String> refusals = askAll(reached, this::exchange);
-            failures = refusals.size() == reached.size() ? failures : refusals;
-        }
         if (failures.size() == machines.size()) {
             throw new PeerException(
                     PeerException.Code.UNREACHABLE, "no member has sent the list (" + failures.getFirst() + ")");
@@ -94,10 +76,6 @@ public final class FleetRestorer {
         return known();
     }
 
-    private String provisionalName() {
-        return "restored-" + Member.suffixOf(own.peerId());
-    }
-
     /**
      * Gives this machine its name, removes the member that has had it, and tells the connected members. This method blocks.
      *
@@ -105,8 +83,7 @@ public final class FleetRestorer {
      */
     public Membership claim(String name) {
         Membership fetched = known();
-        Optional<Member> original = fetched.entry(own.peerId())
-                .filter(one -> !one.hasName(name) && !one.name().equals(provisionalName()));
+        Optional<Member> original = fetched.entry(own.peerId()).filter(one -> !one.hasName(name));
         if (original.isPresent()) {
             throw new PeerException(
                     PeerException.Code.UNSUPPORTED,
@@ -182,12 +159,7 @@ public final class FleetRestorer {
             }
             update(before -> before.join(own.peerId(), received));
             return true;
-        } catch (PeerException e) {
-            if (e.code() == PeerException.Code.PROTOCOL) {
-                earlierReleases.add(connection.remote());
-            }
-            return false;
-        } catch (IllegalArgumentException invalid) {
+        } catch (PeerException | IllegalArgumentException failed) {
             return false;
         }
     }

@@ -29,9 +29,6 @@ public record RunningCommand(
         boolean fixed,
         String socket,
         int protocol) {
-    /** The version of the control protocol of a release that does not state one. */
-    public static final int UNVERSIONED = 1;
-
     /** A process's claim to be the host, in ascending order. */
     public enum Rank {
         /** It only dials. */
@@ -60,7 +57,6 @@ public record RunningCommand(
         return text.toString();
     }
 
-    /** The records of earlier releases have no rank and no socket. */
     static RunningCommand decode(Reader text) throws IOException {
         Properties fields = new Properties();
         fields.load(text);
@@ -75,6 +71,6 @@ public record RunningCommand(
                         .toList(),
                 Boolean.parseBoolean(fields.getProperty("fixed")),
                 fields.getProperty("socket", ""),
-                Integer.parseInt(fields.getProperty("protocol", String.valueOf(UNVERSIONED))));
+                Integer.parseInt(fields.getProperty("protocol", "0")));
     }
 }

@@ -120,10 +120,10 @@ class ProfileProcessTest {
     }
 
     @Test
-    void a_server_accepts_unversioned_requests_and_refuses_a_later_version() {
+    void a_server_accepts_its_own_version_and_refuses_a_later_version() {
         try (ControlSocket _ = ControlSocket.listen(socket, new ControlServer("'starling up'")::serve);
                 ControlChannel channel = ControlChannel.connect(socket)) {
-            assertThat(clientFor(RunningCommand.UNVERSIONED).status(WAIT)).isEmpty();
+            assertThat(clientFor(ControlProtocol.VERSION).status(WAIT)).isEmpty();
             Message later =
                     ControlProtocol.wrap(ControlProtocol.expose(SSH, Optional.empty()), ControlProtocol.VERSION + 1);
             assertThatThrownBy(() -> channel.request(later, ControlProtocol.OK, _ -> {}, WAIT))
@@ -143,14 +143,14 @@ class ProfileProcessTest {
     }
 
     @Test
-    void an_unversioned_host_gets_the_exact_allow_list_and_its_death_is_no_clean_drain() {
+    void a_host_gets_the_exact_allow_list_and_its_death_is_no_clean_drain() {
         List<Message> requests = new CopyOnWriteArrayList<>();
         try (ControlSocket _ = dyingHost(requests::add);
-                ControlClient client = clientFor(RunningCommand.UNVERSIONED)) {
+                ControlClient client = clientFor(ControlProtocol.VERSION)) {
             assertThat(client.expose(SSH, Optional.empty(), _ -> {}).drain(WAIT).isClean())
                     .isFalse();
-            assertThat(requests).containsExactly(Message.of("expose", "", "ssh", "22", "false", "laptop"));
-            assertThat(client.pingUnsupported().orElseThrow()).hasMessageContaining("restart");
+            assertThat(requests)
+                    .containsExactly(Message.of("versioned", "2", "expose", "", "ssh", "22", "false", "laptop"));
         }
     }
 

@@ -94,9 +94,9 @@ public final class TransportParameters {
         return strings.get(parameter);
     }
 
-    /** Earlier releases allow exactly one unidirectional stream, whereas rust-libp2p allows none and go-libp2p five. */
+    /** Returns whether the sender has identified itself as Starling. */
     public boolean isStarling() {
-        return get(Numeric.STARLING) > 0 || get(Numeric.INITIAL_MAX_STREAMS_UNI) == 1;
+        return get(Numeric.STARLING) > 0;
     }
 
     public TransportParameters set(Numeric parameter, long value) {

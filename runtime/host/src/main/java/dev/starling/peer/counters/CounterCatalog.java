@@ -236,11 +236,6 @@ public final class CounterCatalog {
                             "sockets",
                             "QUIC sockets that got smaller buffers than the 4 MiB that they asked for"),
                     counter(
-                            "links.quic-streams-stalled",
-                            "links.quic.stalled",
-                            "streams",
-                            "Always 0, because unread data cannot block a QUIC connection"),
-                    counter(
                             "links.quic-sends-failed",
                             "links.quic.failed.sends",
                             "errors",

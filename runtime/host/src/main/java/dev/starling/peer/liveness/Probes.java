@@ -17,7 +17,6 @@ import dev.starling.util.CloseCode;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the probes of one connection, and responds to those of its peer. Runs on the connection's event loop. */
@@ -109,7 +108,7 @@ final class Probes {
             data.position(data.limit());
         }
 
-        /** Earlier releases finish the stream after one response. */
+        /** A host that allows few streams finishes this one after one response. */
         @Override
         public void finished() {
             finishing = true;
@@ -179,20 +178,7 @@ final class Probes {
                 finishing = false;
             }
             int response = liveness.onRequest(connection, request);
-            List<LinkLoop> loops = request == Pulse.CONFIRM
-                    ? liveness.host().connections().stream()
-                            .map(HostConnection::loop)
-                            .distinct()
-                            .toList()
-                    : List.of();
-            AtomicInteger missing = new AtomicInteger(loops.size() + 1);
-            Runnable countDown = () -> {
-                if (missing.decrementAndGet() == 0) {
-                    connection.loop().execute(() -> write(response));
-                }
-            };
-            loops.forEach(loop -> afterIteration(loop, countDown));
-            countDown.run();
+            connection.loop().execute(() -> write(response));
         }
 
         private void write(int response) {

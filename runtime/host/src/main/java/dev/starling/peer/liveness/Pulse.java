@@ -10,8 +10,6 @@ import java.nio.ByteBuffer;
 final class Pulse {
     /** Requests an echo. */
     static final int ECHO = 1;
-    /** Requests an echo after each event loop has run. Earlier releases send this before they close a silent connection. */
-    static final int CONFIRM = 2;
     /** Requests the number of connections. */
     static final int COUNT = 3;
     /** The same, and reports that one of them has failed. */

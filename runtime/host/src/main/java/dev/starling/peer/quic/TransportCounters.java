@@ -26,8 +26,6 @@ final class TransportCounters {
 
     TransportCounters() {
         NAMES.forEach(this::named);
-        // Programs written for earlier releases may read this counter.
-        named("quic-streams-stalled");
     }
 
     private AtomicLong named(String name) {
