@@ -107,7 +107,7 @@ step compute alone 600 evidence/system/compute/run 8
 step cluster 140 600 evidence/system/cluster/run
 step operations 70 600 evidence/system/operations/run
 step simulated-testbed 150 300 .ci/check ./starling testbed --simulated --once --json
-step tcp-testbed 150 300 .ci/check ./starling testbed --transport tcp --once --json
+step srp-testbed 150 300 .ci/check ./starling testbed --transport srp --once --json
 
 part interop
 step libp2p 120 1200 env INTEROP_ECHO_MIB=100 evidence/interop/libp2p/run

@@ -7,7 +7,7 @@ from waiting import expect
 
 def first_command(network: Network) -> None:
     laptop = network.home('laptop')
-    testbed = laptop.start('testbed --transport')
+    testbed = laptop.start('./starling testbed')
     testbed.prints('20 processes.* conserved')
     address = testbed.prints(r'(http://localhost:\d+/\S*)\s*\Z')
     expect(address in testbed.screen().splitlines()[-1], "the last row does not have the page's address")

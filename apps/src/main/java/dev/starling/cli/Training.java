@@ -159,7 +159,7 @@ final class Training {
         hosts(LITTLE);
         rooms();
         command("", "testbed", "--once", "--no-page", "--peers", "4", "--json");
-        command("", "testbed", "--once", "--no-page", "--peers", "4", "--simulated");
+        command("", "testbed", "--once", "--no-page", "--peers", "4", "--simulated", "--transport", "srp");
         command("", "simulate", "gossip", "--peers", "100");
     }
 

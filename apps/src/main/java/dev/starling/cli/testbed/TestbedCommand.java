@@ -70,18 +70,18 @@ import picocli.CommandLine.Parameters;
         },
         footer = {
             "  starling testbed",
-            "  starling testbed --transport libp2p",
+            "  starling testbed --transport srp",
             "  starling testbed --peers 50 --topology random:4 --once",
             "  starling testbed --once --json | jq 'select(.event==\"summary\")'",
-            "  starling testbed --transport tcp --peers 20 --once",
+            "  starling testbed --transport quic --peers 20 --once",
             "  starling testbed --simulated --seed 7 --peers 200 --topology ring --once",
-            "  starling testbed --transport tcp --once --zipkin http://127.0.0.1:9411",
+            "  starling testbed --once --zipkin http://127.0.0.1:9411",
             "  starling testbed scenarios",
             "  starling testbed run split-brain --simulated",
             "  starling testbed run my-scenario.yaml --json",
             "  starling testbed --simulated --record run.jsonl",
             "  starling testbed replay run.jsonl",
-            "  starling testbed compare --transport tcp",
+            "  starling testbed compare",
             "  starling testbed --overlay plumtree --peers 50 --kill 30%% --rounds 15",
             "  starling testbed --overlay kademlia --peers 60 --simulated --port 0",
             "  starling testbed --overlay napster --kill server --simulated",
@@ -193,8 +193,8 @@ public final class TestbedCommand extends CliCommand {
             names = "--transport",
             paramLabel = "NAME",
             description = "Transport between the peers: srp or udp (the Stream Relay Protocol over UDP), libp2p or tcp"
-                    + " (libp2p over TCP), or libp2p over ws (WebSocket) or quic. Default: udp.")
-    private String transport = "udp";
+                    + " (libp2p over TCP), or libp2p over ws (WebSocket) or quic. Default: libp2p.")
+    private String transport = "libp2p";
 
     @Option(
             names = "--record",

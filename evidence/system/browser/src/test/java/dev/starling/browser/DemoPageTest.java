@@ -20,7 +20,8 @@ final class DemoPageTest {
     @Test
     void the_three_lessons_follow_each_other_and_lead_back_to_the_testbed() {
         try (Chromium chromium = Chromium.start();
-                Terminal terminal = Terminal.start(List.of("testbed", "--simulated", "--peers", "4", "--port", "0"))) {
+                Terminal terminal = Terminal.start(
+                        List.of("testbed", "--transport", "srp", "--simulated", "--peers", "4", "--port", "0"))) {
             Page page = chromium.page(1440, 900, ColorScheme.LIGHT);
             page.setDefaultTimeout(120_000);
             page.navigate(terminal.page());
@@ -45,7 +46,8 @@ final class DemoPageTest {
     @Test
     void the_lessons_on_gnutella_gossip_and_trees_draw_what_their_captions_say() {
         try (Chromium chromium = Chromium.start();
-                Terminal terminal = Terminal.start(List.of("testbed", "--simulated", "--peers", "4", "--port", "0"))) {
+                Terminal terminal = Terminal.start(
+                        List.of("testbed", "--transport", "srp", "--simulated", "--peers", "4", "--port", "0"))) {
             Page page = chromium.page(1440, 900, ColorScheme.LIGHT);
             page.navigate(terminal.page());
             page.click("#learn");

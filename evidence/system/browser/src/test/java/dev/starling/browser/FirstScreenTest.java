@@ -17,7 +17,7 @@ final class FirstScreenTest {
     @Test
     void the_first_command_of_the_readme_shows_a_traced_ping_and_a_snapshot_without_a_click() {
         try (Chromium chromium = Chromium.start();
-                Terminal terminal = Terminal.start(List.of("testbed", "--transport", "libp2p"))) {
+                Terminal terminal = Terminal.start(List.of("testbed"))) {
             Page page = chromium.page(1440, 900, ColorScheme.LIGHT);
             page.navigate(terminal.page());
             Chromium.sees(page, "#intro-text", "20 peers on this machine", "libp2p");
@@ -33,8 +33,7 @@ final class FirstScreenTest {
     @Test
     void the_space_time_diagram_opens_at_the_last_action() {
         try (Chromium chromium = Chromium.start();
-                Terminal terminal =
-                        Terminal.start(List.of("testbed", "--transport", "libp2p", "--peers", "6", "--port", "0"))) {
+                Terminal terminal = Terminal.start(List.of("testbed", "--peers", "6", "--port", "0"))) {
             Page page = chromium.page(1440, 900, ColorScheme.LIGHT);
             page.navigate(terminal.page());
             page.waitForFunction("() => starling.store.timeNs > starling.store.controls.at(-1)?.endNs + 4e9");
@@ -83,7 +82,8 @@ final class FirstScreenTest {
     @Test
     void it_replays_a_ping_without_sending_one_and_one_click_switches_to_libp2p_and_back() {
         try (Chromium chromium = Chromium.start();
-                Terminal terminal = Terminal.start(List.of("testbed", "--simulated", "--peers", "5", "--port", "0"))) {
+                Terminal terminal = Terminal.start(
+                        List.of("testbed", "--transport", "srp", "--simulated", "--peers", "5", "--port", "0"))) {
             Page page = chromium.page(1440, 900, ColorScheme.LIGHT);
             page.navigate(terminal.page());
             Chromium.sees(page, "#intro-text", "5 peers in a simulated network", "Stream Relay Protocol");

@@ -188,7 +188,8 @@ final class LessonsTest {
                 checks: {peers: 5}
                 """;
         try (Chromium chromium = Chromium.start();
-                Terminal terminal = Terminal.start(List.of("testbed", "--simulated", "--peers", "4", "--port", "0"))) {
+                Terminal terminal = Terminal.start(
+                        List.of("testbed", "--transport", "srp", "--simulated", "--peers", "4", "--port", "0"))) {
             Page page = chromium.page(1440, 900, ColorScheme.LIGHT);
             page.navigate(terminal.page());
             page.click("#learn");
@@ -219,8 +220,7 @@ final class LessonsTest {
     @Test
     void each_kind_of_lesson_leads_back_to_the_first_screen() {
         try (Chromium chromium = Chromium.start();
-                Terminal terminal =
-                        Terminal.start(List.of("testbed", "--transport", "libp2p", "--peers", "3", "--port", "0"))) {
+                Terminal terminal = Terminal.start(List.of("testbed", "--peers", "3", "--port", "0"))) {
             Page page = chromium.page(1440, 900, ColorScheme.LIGHT);
             page.navigate(terminal.page());
             for (String lesson : List.of("lesson-snapshot", "lesson-server", "lesson-nat")) {

@@ -31,7 +31,7 @@ final class LooksTest {
     @Test
     void the_picture_of_the_readme() {
         try (Chromium chromium = Chromium.start();
-                Terminal terminal = Terminal.start(List.of("testbed", "--transport", "libp2p"))) {
+                Terminal terminal = Terminal.start(List.of("testbed"))) {
             // A small window keeps the text readable at the README's width of 830 pixels.
             Page page = chromium.page(
                     Browsers.selected(Host.LOCAL),

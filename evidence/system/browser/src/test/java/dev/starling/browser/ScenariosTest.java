@@ -30,7 +30,16 @@ final class ScenariosTest {
         Path recording = folder.resolve("run.jsonl");
         try (Chromium chromium = Chromium.start();
                 Terminal terminal = Terminal.start(List.of(
-                        "testbed", "--simulated", "--peers", "4", "--port", "0", "--record", recording.toString()))) {
+                        "testbed",
+                        "--transport",
+                        "srp",
+                        "--simulated",
+                        "--peers",
+                        "4",
+                        "--port",
+                        "0",
+                        "--record",
+                        recording.toString()))) {
             Page page = chromium.page(1440, 900, ColorScheme.LIGHT);
             page.setDefaultTimeout(60_000);
             page.navigate(terminal.page());

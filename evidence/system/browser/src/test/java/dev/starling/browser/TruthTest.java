@@ -47,7 +47,8 @@ final class TruthTest {
         Terminal.output("testbed", "run", scenario.toString(), "--simulated", "--record", recording.toString());
         try (Chromium chromium = Chromium.start()) {
             Page page = chromium.page(1440, 900, ColorScheme.LIGHT);
-            try (Terminal terminal = Terminal.start(List.of("testbed", "--simulated", "--peers", "4", "--port", "0"))) {
+            try (Terminal terminal = Terminal.start(
+                    List.of("testbed", "--transport", "srp", "--simulated", "--peers", "4", "--port", "0"))) {
                 page.navigate(terminal.page());
                 page.click("#share");
                 page.waitForSelector("#dialog-share[open]");
