@@ -7,7 +7,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What adding a protocol, a transport and a relay has touched: those of the package {@code sample}, whose own tests show that they work. */
+/** The protocol, the transport and the relay of the package {@code sample} need no change to Starling. */
 @Tag("large")
 final class NewProtocolTest {
     private static final String SAMPLE = House.ROOT + ".sample";

@@ -1,6 +1,11 @@
 /**
- * A protocol as somebody outside would write it: two classes that use what the modules export, and no change anywhere else. Where
- * these need more one day, so does every protocol.
+ * Three extensions that use only Starling's public API.
+ *
+ * <ul>
+ *   <li>{@link dev.starling.sample.StatusProtocol} is a protocol whose streams are served by state machines.
+ *   <li>{@link dev.starling.sample.MemoryTransport} connects the peers of one process.
+ *   <li>{@link dev.starling.sample.RelayTransport} tunnels a connection through a third peer.
+ * </ul>
  */
 @NullMarked
 package dev.starling.sample;
