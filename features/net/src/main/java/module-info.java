@@ -18,6 +18,8 @@ module dev.starling.net {
     exports dev.starling.net.tunnel;
     exports dev.starling.net.web;
     exports dev.starling.net.torrent;
+    exports dev.starling.net.torrent.access to
+            dev.starling.apps;
     exports dev.starling.net.torrent.store to
             dev.starling.apps;
 }

@@ -13,6 +13,7 @@ import dev.starling.cli.transfer.TransferProgressLine;
 import dev.starling.core.Endpoint;
 import dev.starling.net.torrent.TorrentDownload;
 import dev.starling.net.torrent.TorrentOptions;
+import dev.starling.net.torrent.access.TorrentAccess;
 import dev.starling.net.torrent.store.TorrentLinks;
 import dev.starling.peer.PeerException;
 import dev.starling.programs.bittorrent.Torrent;
@@ -92,7 +93,7 @@ public final class GetTorrentCommand extends CliCommand {
             }
             if (seeds) {
                 console.note("seeding; press Ctrl-C to stop");
-                session.await("others", download.torrent().whenFailed());
+                session.await("others", TorrentAccess.torrent(download).whenFailed());
             }
             return ExitCode.DONE;
         } catch (PeerException e) {
@@ -114,9 +115,10 @@ public final class GetTorrentCommand extends CliCommand {
         Path path = destination.path();
         Path folder = destination.folder() ? path : path.resolveSibling("");
         Consumer<TorrentOptions> configure = download -> {
-            options.applyTo(download)
-                    .onMetadata(known -> console.result(
-                            () -> TorrentFormatter.json("torrent", known), () -> TorrentFormatter.text(known)))
+            TorrentAccess.onMetadata(
+                            options.applyTo(download),
+                            known -> console.result(
+                                    () -> TorrentFormatter.json("torrent", known), () -> TorrentFormatter.text(known)))
                     .onNotice(console::note)
                     .onStall((stalled, idle) -> reportStall(stalled, idle.toSeconds(), console));
             peers.forEach(download::peer);
@@ -154,7 +156,7 @@ public final class GetTorrentCommand extends CliCommand {
     }
 
     private static void received(TorrentDownload download, Path saved, Console console) {
-        Torrent fetched = download.torrent();
+        Torrent fetched = TorrentAccess.torrent(download);
         Torrent.Progress end = fetched.progress();
         int kept = fetched.whenInitialCheckDone().await(Duration.ZERO).orElseThrow();
         console.result(

@@ -11,13 +11,14 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.display.SizeText;
 import dev.starling.net.torrent.TorrentOptions;
+import dev.starling.net.torrent.access.TorrentAccess;
 import dev.starling.net.torrent.store.FileMessages;
 import dev.starling.net.torrent.store.TorrentFiles;
 import dev.starling.net.torrent.store.TorrentLinks;
 import dev.starling.net.torrent.store.TorrentListing;
 import dev.starling.peer.PeerException;
 import dev.starling.programs.bittorrent.Torrent;
-import dev.starling.programs.bittorrent.TorrentClient;
+import dev.starling.programs.bittorrent.TorrentEngine;
 import dev.starling.transfer.Listing;
 import dev.starling.transfer.Store;
 import java.nio.file.Files;
@@ -91,8 +92,8 @@ public final class SeedTorrentCommand extends CliCommand {
             throw new CommandFailed("cannot find the torrent's data: \"" + given + "\" does not exist" + FILES_HINT);
         }
         try (TorrentSession session = TorrentSession.open(shell(), console);
-                TorrentClient client = options.applyTo(new TorrentOptions().onNotice(console::note))
-                        .openClient(session.world())) {
+                TorrentEngine client = TorrentAccess.openEngine(
+                        options.applyTo(new TorrentOptions().onNotice(console::note)), session.world())) {
             Torrent seeded =
                     client.add(torrent, known -> shell().worlds().files().openExisting(given, listing, known.pieces()));
             verify(session, seeded, torrent, given);

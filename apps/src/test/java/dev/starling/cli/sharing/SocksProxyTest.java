@@ -7,7 +7,7 @@ import dev.starling.bittorrent.swarm.TorrentConfig;
 import dev.starling.cli.Cli;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.net.RealWorld;
-import dev.starling.programs.bittorrent.TorrentClient;
+import dev.starling.programs.bittorrent.TorrentEngine;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -50,9 +50,9 @@ final class SocksProxyTest {
     void a_torrent_client_opens_only_if_the_caller_accepts_direct_connections() {
         Multiaddr listen = Multiaddr.parse("/ip4/127.0.0.1/tcp/0");
         try (RealWorld world = RealWorld.open()) {
-            assertThatThrownBy(() -> TorrentClient.open(world, listen, TorrentConfig.DEFAULT))
+            assertThatThrownBy(() -> TorrentEngine.open(world, listen, TorrentConfig.DEFAULT))
                     .hasMessageContaining("names a SOCKS proxy");
-            TorrentClient.openBypassingProxy(world, listen, TorrentConfig.DEFAULT)
+            TorrentEngine.openBypassingProxy(world, listen, TorrentConfig.DEFAULT)
                     .close();
         }
     }

@@ -34,7 +34,8 @@ record Snippet(
             import static java.nio.charset.StandardCharsets.UTF_8;
             import static org.assertj.core.api.Assertions.assertThat;
 
-            %simport java.nio.file.Path;
+            %simport java.nio.file.Files;
+            import java.nio.file.Path;
             import java.time.Duration;
             import java.util.*;
             import java.util.concurrent.CopyOnWriteArrayList;
@@ -49,8 +50,10 @@ record Snippet(
     private static final List<String> PACKAGES = List.of(
             "core",
             "datagram",
+            "dht",
             "document",
             "documents",
+            "encoding",
             "http",
             "inspector",
             "ipfs",

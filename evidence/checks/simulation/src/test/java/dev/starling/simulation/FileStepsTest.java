@@ -21,6 +21,7 @@ import dev.starling.net.files.FolderContents;
 import dev.starling.net.files.IpfsFiles;
 import dev.starling.net.torrent.TorrentDownload;
 import dev.starling.net.torrent.TorrentOptions;
+import dev.starling.net.torrent.access.TorrentAccess;
 import dev.starling.node.host.ContactNetwork;
 import dev.starling.node.host.ProfileHost;
 import dev.starling.node.inbox.Delivery;
@@ -262,7 +263,7 @@ final class FileStepsTest {
                     try (TorrentDownload seeding =
                             TorrentDownload.start(simulation.world(), file, node.folder(), settings)) {
                         seeding.await();
-                        seeding.torrent().whenFailed().await(ofDays(1));
+                        TorrentAccess.torrent(seeding).whenFailed().await(ofDays(1));
                         throw new IOException("the seeding has failed");
                     }
                 }));

@@ -10,10 +10,12 @@ import dev.starling.bittorrent.Metainfo;
 import dev.starling.core.Endpoint;
 import dev.starling.net.files.FolderContents;
 import dev.starling.net.files.SeededFiles;
+import dev.starling.net.torrent.TorrentClient;
 import dev.starling.net.torrent.TorrentDownload;
 import dev.starling.net.torrent.TorrentOptions;
+import dev.starling.net.torrent.access.TorrentAccess;
 import dev.starling.peer.PeerException;
-import dev.starling.programs.bittorrent.TorrentClient;
+import dev.starling.programs.bittorrent.TorrentEngine;
 import dev.starling.programs.bittorrent.TorrentMaker;
 import dev.starling.sim.SimulatedWorld;
 import java.io.IOException;
@@ -34,14 +36,14 @@ class TorrentDownloadTest {
     private final byte[] content = new byte[1_000_000];
     private final Path folder;
     private final Path torrentFile;
-    private final TorrentClient seeder;
+    private final TorrentEngine seeder;
     private final String link;
 
     TorrentDownloadTest(@TempDir Path root) throws IOException {
         folder = root.resolve("new/downloads");
         new SplittableRandom(1).nextBytes(content);
         Path original = Files.write(root.resolve("talk.bin"), content);
-        seeder = new TorrentOptions().dht(false).uploadLimit(200_000).openClient(world);
+        seeder = TorrentAccess.openEngine(new TorrentOptions().dht(false).uploadLimit(200_000), world);
         try (FolderContents files = FolderContents.of(original)) {
             Metainfo metainfo = TorrentMaker.make(files, 32 << 10, List.of(), false, read -> {});
             seeder.add(metainfo, known -> SeededFiles.of(original, files.listing(), known.pieces()));
@@ -87,7 +89,7 @@ class TorrentDownloadTest {
         try (TorrentDownload second = TorrentDownload.start(
                 world, torrentFile, folder, options -> options.peer(peer).onNotice(notices::add))) {
             assertThat(second.await()).hasBinaryContent(content);
-            assertThat(second.torrent().resumedBytes())
+            assertThat(TorrentAccess.torrent(second).resumedBytes())
                     .isGreaterThanOrEqualTo(first.progress().verifiedBytes());
         }
         assertThat(notices).singleElement().asString().startsWith("resuming: ");
@@ -130,8 +132,26 @@ class TorrentDownloadTest {
                 world, torrentFile, folder, options -> options.onStall((stalled, idle) -> stalls.add(idle)))) {
             assertThat(download.whenComplete().await(ofMinutes(10))).isEmpty();
             assertThat(stalls).containsExactly(ofSeconds(10));
-            download.torrent().addPeers(List.of(seeder.listenAddress()), true);
+            TorrentAccess.torrent(download).addPeers(List.of(seeder.listenAddress()), true);
             assertThat(download.await()).hasBinaryContent(content);
+        }
+    }
+
+    @Test
+    void a_client_downloads_on_its_own_port_and_takes_each_torrent_once() {
+        Endpoint peer = seeder.listenAddress();
+        try (TorrentClient client =
+                TorrentClient.open(world, options -> options.dht(false).peer(peer))) {
+            assertThat(client.download(torrentFile, folder).await()).hasBinaryContent(content);
+            assertThatThrownBy(() -> client.download(link, folder)).isInstanceOf(IllegalStateException.class);
+        }
+    }
+
+    @Test
+    void a_client_refuses_to_seed_changed_data() throws IOException {
+        Path changed = Files.write(torrentFile.resolveSibling("changed.bin"), new byte[content.length]);
+        try (TorrentClient client = TorrentClient.open(world, options -> options.dht(false))) {
+            assertThatThrownBy(() -> client.seed(torrentFile, changed)).hasMessageContaining("cannot seed");
         }
     }
 

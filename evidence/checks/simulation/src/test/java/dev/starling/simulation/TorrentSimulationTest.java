@@ -14,6 +14,7 @@ import dev.starling.junit.SimulationTest;
 import dev.starling.net.files.FolderContents;
 import dev.starling.net.torrent.TorrentDownload;
 import dev.starling.net.torrent.TorrentOptions;
+import dev.starling.net.torrent.access.TorrentAccess;
 import dev.starling.peer.PeerException;
 import dev.starling.programs.bittorrent.Torrent;
 import dev.starling.programs.bittorrent.TorrentMaker;
@@ -181,7 +182,7 @@ class TorrentSimulationTest {
                 if (downloads) {
                     folder.acknowledge(node);
                 }
-                Torrent torrent = download.torrent();
+                Torrent torrent = TorrentAccess.torrent(download);
                 assertThat(torrent.progress().banned()).as("the banned peers").isEmpty();
                 simulation.sometimes(
                         "a download resumes", torrent.resumedBytes() > 0 && torrent.resumedBytes() < metainfo.bytes());

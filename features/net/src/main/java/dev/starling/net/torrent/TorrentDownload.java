@@ -2,6 +2,7 @@ package dev.starling.net.torrent;
 
 import dev.starling.bittorrent.Magnet;
 import dev.starling.bittorrent.Metainfo;
+import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.display.SettingHint;
 import dev.starling.display.SizeText;
@@ -18,7 +19,7 @@ import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.runner.HostLookup;
 import dev.starling.peer.spi.InternalWorld;
 import dev.starling.programs.bittorrent.Torrent;
-import dev.starling.programs.bittorrent.TorrentClient;
+import dev.starling.programs.bittorrent.TorrentEngine;
 import dev.starling.programs.bittorrent.TorrentSource;
 import dev.starling.transfer.Listing;
 import java.nio.file.Path;
@@ -28,6 +29,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The download of one torrent into a folder, in either world. This class is thread-safe.
@@ -68,7 +70,8 @@ public final class TorrentDownload implements AutoCloseable {
     private final TorrentOptions options;
     private final FileSelection selection;
     private final DownloadTarget target;
-    private final TorrentClient client;
+    private final TorrentEngine client;
+    private final boolean ownsClient;
     private final Torrent torrent;
     private final DownloadMonitor monitor;
     private final Pending<Path> saved;
@@ -80,8 +83,9 @@ public final class TorrentDownload implements AutoCloseable {
             World world,
             Path folder,
             TorrentOptions options,
+            @Nullable TorrentEngine shared,
             FileSelection selection,
-            BiFunction<TorrentClient, DownloadTarget, Torrent> join) {
+            BiFunction<TorrentEngine, DownloadTarget, Torrent> join) {
         this.world = world;
         this.options = options;
         this.selection = selection;
@@ -89,12 +93,15 @@ public final class TorrentDownload implements AutoCloseable {
         target.createFolder();
         saved = world.pending();
         monitor = new DownloadMonitor(world, this, options);
-        client = options.openClient(world).onNotice(this::clientNotice);
+        ownsClient = shared == null;
+        client = shared == null ? options.openEngine(world).onNotice(this::clientNotice) : shared;
         try {
             torrent = join.apply(client, target);
             torrent.addPeers(List.copyOf(options.peers), true);
         } catch (RuntimeException | Error e) {
-            client.close();
+            if (ownsClient) {
+                client.close();
+            }
             throw e;
         }
     }
@@ -115,20 +122,27 @@ public final class TorrentDownload implements AutoCloseable {
      *     code of the failure to fetch a URL
      */
     public static TorrentDownload start(World world, String link, Path folder, Consumer<TorrentOptions> configure) {
-        TorrentOptions options = optionsOf(configure);
+        return begin(world, link, folder, optionsOf(configure), null);
+    }
+
+    /** Starts to download a link, on a shared engine or else on one of its own. */
+    static TorrentDownload begin(
+            World world, String link, Path folder, TorrentOptions options, @Nullable TorrentEngine shared) {
         if (TorrentLinks.isUrl(link)) {
             Metainfo metainfo = TorrentFiles.fetch(world, TorrentLinks.url(link), options.allowsPrivateAddresses());
-            return begin(world, metainfo, folder, options);
+            return begin(world, metainfo, folder, options, shared);
         }
         String text = TorrentLinks.magnet(link)
                 .orElseThrow(() -> new IllegalArgumentException("\"" + link
                         + "\" is not a magnet link, an info hash or an HTTP URL; pass a torrent file as a Path"));
         Magnet magnet = Magnet.parse(text);
         FileSelection selection = FileSelection.parse(Magnet.parameter(text, "so"));
+        requireNew(shared, magnet.infoHash());
         TorrentDownload download = new TorrentDownload(
                 world,
                 folder,
                 options,
+                shared,
                 selection,
                 (client, target) ->
                         client.add(magnet, Magnet.parameter(text, "ws"), selection::unwantedPieces, target::open));
@@ -151,20 +165,31 @@ public final class TorrentDownload implements AutoCloseable {
      */
     public static TorrentDownload start(
             World world, Path torrentFile, Path folder, Consumer<TorrentOptions> configure) {
-        return begin(world, TorrentFiles.read(torrentFile), folder, optionsOf(configure));
+        return begin(world, TorrentFiles.read(torrentFile), folder, optionsOf(configure), null);
     }
 
-    private static TorrentOptions optionsOf(Consumer<TorrentOptions> configure) {
+    static TorrentOptions optionsOf(Consumer<TorrentOptions> configure) {
         TorrentOptions options = new TorrentOptions();
         configure.accept(options);
         return options;
     }
 
-    private static TorrentDownload begin(World world, Metainfo metainfo, Path folder, TorrentOptions options) {
+    /** Throws if a shared engine already has the torrent, because its files are in another place or closed. */
+    static void requireNew(@Nullable TorrentEngine shared, Bytes infoHash) {
+        if (shared != null && shared.contains(infoHash)) {
+            throw new IllegalStateException("the torrent " + infoHash.hex()
+                    + " has already been added to this client; open another client to add it again");
+        }
+    }
+
+    static TorrentDownload begin(
+            World world, Metainfo metainfo, Path folder, TorrentOptions options, @Nullable TorrentEngine shared) {
+        requireNew(shared, metainfo.infoHash());
         return new TorrentDownload(
                         world,
                         folder,
                         options,
+                        shared,
                         FileSelection.ALL,
                         (client, target) -> client.add(metainfo, target::open))
                 .supervise();
@@ -351,7 +376,7 @@ public final class TorrentDownload implements AutoCloseable {
     }
 
     /** Returns the underlying torrent, which has the metadata and further statistics. */
-    public Torrent torrent() {
+    Torrent torrent() {
         return torrent;
     }
 
@@ -363,7 +388,11 @@ public final class TorrentDownload implements AutoCloseable {
     public void close() {
         if (closed.compareAndSet(false, true)) {
             saved.fail(cancelled());
-            client.close();
+            if (ownsClient) {
+                client.close();
+            } else {
+                torrent.close();
+            }
         }
     }
 

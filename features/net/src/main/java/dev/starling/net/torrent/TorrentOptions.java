@@ -8,7 +8,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.hostname.HostAndPort;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
-import dev.starling.programs.bittorrent.TorrentClient;
+import dev.starling.programs.bittorrent.TorrentEngine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of a {@link TorrentDownload}. The defaults suit a public torrent. Each setter modifies and returns this object. This class
+ * The settings of a {@link TorrentDownload} or a {@link TorrentClient}. The defaults suit a public torrent. Each setter modifies and returns this object. This class
  * is not thread-safe. The listeners run on a task of the download, one at a time, and should return soon.
  */
 public final class TorrentOptions {
@@ -125,7 +125,7 @@ public final class TorrentOptions {
     }
 
     /** Sets a listener for the torrent's name and files. For a magnet link, it is called when a peer has sent them. */
-    public TorrentOptions onMetadata(Consumer<? super Metainfo> listener) {
+    TorrentOptions onMetadata(Consumer<? super Metainfo> listener) {
         metadataListener = Objects.requireNonNull(listener, "listener");
         return this;
     }
@@ -159,8 +159,8 @@ public final class TorrentOptions {
      * @throws PeerException with {@code CANNOT_BIND} if the port is not available, or {@code UNSUPPORTED} if the client would
      *     {@linkplain #bypassProxy bypass a SOCKS proxy}
      */
-    public TorrentClient openClient(World world) {
-        TorrentClient client = listen(world).onNotice(noticeListener);
+    TorrentEngine openEngine(World world) {
+        TorrentEngine client = listen(world).onNotice(noticeListener);
         if (dhtReadOnly) {
             client.makeDhtReadOnly();
         }
@@ -179,7 +179,7 @@ public final class TorrentOptions {
         return this;
     }
 
-    private TorrentClient listen(World world) {
+    private TorrentEngine listen(World world) {
         if (port != null) {
             return listen(world, port);
         }
@@ -190,11 +190,11 @@ public final class TorrentOptions {
         }
     }
 
-    private TorrentClient listen(World world, int at) {
+    private TorrentEngine listen(World world, int at) {
         Multiaddr listen = Multiaddr.of(new Endpoint(host, at), "tcp");
         TorrentConfig chosen = dht ? config.dht(true) : config;
         return bypassesProxy
-                ? TorrentClient.openBypassingProxy(world, listen, chosen)
-                : TorrentClient.open(world, listen, chosen);
+                ? TorrentEngine.openBypassingProxy(world, listen, chosen)
+                : TorrentEngine.open(world, listen, chosen);
     }
 }

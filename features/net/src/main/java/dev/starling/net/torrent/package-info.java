@@ -11,7 +11,8 @@
  * }
  * }</pre>
  *
- * <p>Each download has its own port. To run many torrents on one port, or to create torrents, use {@link dev.starling.programs.bittorrent}.
+ * <p>Each download has its own port. To run many torrents on one port, or to create torrents, use
+ * {@link dev.starling.net.torrent.TorrentClient}.
  *
  * <p><b>Application API.</b>
  */

@@ -34,7 +34,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One torrent that a {@link TorrentClient} downloads or seeds. Thread-safe. No method blocks; the results are
+ * One torrent that a {@link TorrentEngine} downloads or seeds. Thread-safe. No method blocks; the results are
  * {@link Pending}.
  */
 public final class Torrent implements AutoCloseable {

@@ -1,7 +1,7 @@
 /**
  * A BitTorrent client and tracker that run on the real network or in the simulator.
  *
- * <p>Start with {@link dev.starling.programs.bittorrent.TorrentClient}, which owns a port and returns a {@link
+ * <p>Start with {@link dev.starling.programs.bittorrent.TorrentEngine}, which owns a port and returns a {@link
  * dev.starling.programs.bittorrent.Torrent} for each torrent file or magnet link. {@link
  * dev.starling.programs.bittorrent.TorrentMaker} creates torrents, and {@link dev.starling.programs.bittorrent.TrackerServer} is a
  * small tracker. This example seeds a folder:
@@ -10,7 +10,7 @@
  * Path folder = Path.of("photos");
  * Multiaddr listen = Multiaddr.parse("/ip4/0.0.0.0/tcp/6881");
  * try (Contents files = FolderContents.of(folder).published();
- *         TorrentClient client = TorrentClient.open(world, listen, dev.starling.bittorrent.swarm.TorrentConfig.DEFAULT)) {
+ *         TorrentEngine client = TorrentEngine.open(world, listen, dev.starling.bittorrent.swarm.TorrentConfig.DEFAULT)) {
  *     int pieceBytes = TorrentMaker.pieceBytes(files.listing().bytes());
  *     var trackers = List.of(List.of("udp://tracker.example.org:6969"));
  *     var metainfo = TorrentMaker.make(files, pieceBytes, trackers, false, bytesRead -> {});

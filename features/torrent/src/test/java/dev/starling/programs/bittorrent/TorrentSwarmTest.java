@@ -43,12 +43,12 @@ class TorrentSwarmTest {
         world.close();
     }
 
-    private TorrentClient client() {
-        return TorrentClient.open(world, Multiaddr.parse("/ip4/0.0.0.0/tcp/6881"), TorrentConfig.DEFAULT);
+    private TorrentEngine client() {
+        return TorrentEngine.open(world, Multiaddr.parse("/ip4/0.0.0.0/tcp/6881"), TorrentConfig.DEFAULT);
     }
 
     private Endpoint seed(MemoryFiles files) {
-        TorrentClient client = client();
+        TorrentEngine client = client();
         client.add(torrent, known -> files);
         return client.listenAddress();
     }
@@ -80,12 +80,12 @@ class TorrentSwarmTest {
     @Test
     void many_give_it_to_each_other() {
         world.bandwidth(8_000_000, 256 << 10);
-        TorrentClient first = client();
+        TorrentEngine first = client();
         Torrent given = first.add(torrent, known -> MemoryFiles.of(film, PIECE));
         List<Torrent> all = new ArrayList<>();
         List<Endpoint> where = new ArrayList<>(List.of(first.listenAddress()));
         for (int i = 0; i < 8; i++) {
-            TorrentClient client = client();
+            TorrentEngine client = client();
             all.add(client.add(torrent, known -> new MemoryFiles(BYTES)));
             all.getLast().addPeers(where, false);
             where.add(client.listenAddress());
@@ -103,7 +103,7 @@ class TorrentSwarmTest {
     void a_full_torrent_counts_each_declined_peer_and_logs_one_notice_with_the_limit() {
         List<String> notices = new ArrayList<>();
         TorrentConfig twoPeers = TorrentConfig.DEFAULT.peersMax(2).uploadPerSecond(1024);
-        TorrentClient seeder = TorrentClient.open(world, Multiaddr.parse("/ip4/0.0.0.0/tcp/6881"), twoPeers)
+        TorrentEngine seeder = TorrentEngine.open(world, Multiaddr.parse("/ip4/0.0.0.0/tcp/6881"), twoPeers)
                 .onNotice(notices::add);
         Torrent seeded = seeder.add(torrent, known -> MemoryFiles.of(film, PIECE));
         for (int i = 0; i < 5; i++) {
@@ -170,7 +170,7 @@ class TorrentSwarmTest {
     @Test
     void files_that_change_are_given_to_nobody() {
         MemoryFiles files = MemoryFiles.of(film, PIECE);
-        TorrentClient client = client();
+        TorrentEngine client = client();
         Torrent given = client.add(torrent, known -> files);
         assertThat(given.whenComplete().await(Duration.ofMinutes(1))).isPresent();
         files.changed = true;
@@ -206,7 +206,7 @@ class TorrentSwarmTest {
         DatagramRun<Void> tracker = tracker(heard);
         Metainfo told = TorrentMaker.make(
                 MemoryFiles.of(film, PIECE), PIECE, List.of(List.of("udp://" + tracker.local(0))), false, read -> {});
-        TorrentClient client = client();
+        TorrentEngine client = client();
         Torrent fetched = client.add(told, known -> new MemoryFiles(BYTES));
         // After a minute our address has to be proven to the tracker again.
         world.run(Duration.ofSeconds(70));

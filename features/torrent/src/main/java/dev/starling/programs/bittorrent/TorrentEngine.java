@@ -40,7 +40,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A BitTorrent client that downloads and seeds any number of torrents on one port, over TCP and uTP. Thread-safe. */
-public final class TorrentClient implements AutoCloseable {
+public final class TorrentEngine implements AutoCloseable {
     /** The peer id prefix that identifies the client (BEP 20). */
     private static final String PROGRAM = "-SG0100-";
 
@@ -64,7 +64,7 @@ public final class TorrentClient implements AutoCloseable {
     private volatile Consumer<? super String> noticeListener =
             notice -> System.getLogger("dev.starling.torrent").log(System.Logger.Level.INFO, notice);
 
-    private TorrentClient(World world, Multiaddr listen, TorrentConfig config) {
+    private TorrentEngine(World world, Multiaddr listen, TorrentConfig config) {
         this.world = world;
         closed = world.pending();
         peerLimitLog = PeerLimitReport.newLog(world, config.peersMax(), this::notice);
@@ -110,7 +110,7 @@ public final class TorrentClient implements AutoCloseable {
      * @param listen the address, such as {@code /ip4/0.0.0.0/tcp/6881}; this wildcard includes IPv6
      * @throws PeerException with CANNOT_BIND if the port is not available, or UNSUPPORTED if the environment names a SOCKS proxy
      */
-    public static TorrentClient open(World world, Multiaddr listen, TorrentConfig config) {
+    public static TorrentEngine open(World world, Multiaddr listen, TorrentConfig config) {
         ProxyBypass.refuse(world, "torrent");
         return openBypassingProxy(world, listen, config);
     }
@@ -119,15 +119,15 @@ public final class TorrentClient implements AutoCloseable {
      * Opens a client like {@link #open}, even if the environment names a SOCKS proxy. Peers, UDP trackers and the DHT are contacted directly,
      * and learn this machine's address.
      */
-    public static TorrentClient openBypassingProxy(World world, Multiaddr listen, TorrentConfig config) {
-        return new TorrentClient(world, listen, config);
+    public static TorrentEngine openBypassingProxy(World world, Multiaddr listen, TorrentConfig config) {
+        return new TorrentEngine(world, listen, config);
     }
 
     /**
      * Sets a listener for human-readable notices, such as that a torrent has reached its connection limit. It runs on a task of the
      * world. By default, they are logged to the system logger {@code dev.starling.torrent}.
      */
-    public TorrentClient onNotice(Consumer<? super String> listener) {
+    public TorrentEngine onNotice(Consumer<? super String> listener) {
         noticeListener = Objects.requireNonNull(listener, "listener");
         return this;
     }
@@ -211,6 +211,11 @@ public final class TorrentClient implements AutoCloseable {
         return made;
     }
 
+    /** Returns whether a torrent has been added, even if it is now closed. */
+    public boolean contains(Bytes infoHash) {
+        return torrents.containsKey(infoHash);
+    }
+
     /** Returns the latest human-readable error of each failing tracker, by URL. */
     public Map<String, String> trackerProblems() {
         return trackers.problems();
@@ -235,7 +240,7 @@ public final class TorrentClient implements AutoCloseable {
     private final Torrent.ClientServices dials = new Torrent.ClientServices() {
         @Override
         public void dial(Torrent torrent, Endpoint at) {
-            TorrentClient.this.dial(torrent, at);
+            TorrentEngine.this.dial(torrent, at);
         }
 
         @Override
