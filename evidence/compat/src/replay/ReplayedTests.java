@@ -35,7 +35,11 @@ final class ReplayedTests {
             simulateThreads = false,
             seeds = 1,
             faults = FaultKind.KILL,
-            regressions = {"1001", "1002", "1003,none", "1004,crash:alice@2000+3000"})
+            // Upgrade: the first two codes were the bare seeds 1001 and 1002.
+            regressions = {"1001,kill:alice@1073+10383,kill:alice@13233+695,kill:alice@14466+4913,"
+                    + "kill:alice@22118+37882,kill:alice@37100+22900,kill:alice@44110+2505,kill:alice@58537+1463",
+                "1002,kill:alice@398+56681,kill:alice@512+596,kill:alice@36358+16893,kill:alice@56327+403",
+                "1003,none", "1004,crash:alice@2000+3000"})
     void regressions(Simulation simulation) {
         simulation.seedNode().excludeFaults(FaultKind.KILL);
         Duration began = simulation.now();

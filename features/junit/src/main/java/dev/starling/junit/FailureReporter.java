@@ -78,10 +78,7 @@ final class FailureReporter {
 
     /** Says whether a replay was the run that its user has in mind. */
     private static String remark(RunSpec spec, RunResult replayed) {
-        if (spec.faults() == null && !spec.search()) {
-            return "\nA seed alone has a fixed schedule. For the faults that a campaign gives this seed, replay "
-                    + RunSpec.searching(spec.seed()) + ".";
-        } else if (spec.trace().isEmpty()) {
+        if (spec.trace().isEmpty()) {
             return "";
         }
         return spec.trace().equals(replayed.trace())
@@ -134,7 +131,7 @@ final class FailureReporter {
     /** A trace belongs to the form of the code that has run, because the search also wakes up at times at which it injects nothing. */
     private RunSpec replayCode(RunResult result) {
         return settings.replay
-                .filter(RunSpec::search)
+                .filter(spec -> spec.faults() == null)
                 .orElse(result.spec())
                 .withTrace(isRepeatable(result) ? result.trace() : "");
     }

@@ -6,22 +6,21 @@ import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that determines a run. Its text form is the replay code: {@code SEED}, {@code SEED,search}, {@code SEED,none} or
- * {@code SEED,FAULT,FAULT…}, optionally followed by {@code ,trace=HASH}.
+ * Everything that determines a run. Its text form is the replay code: {@code SEED,search}, {@code SEED,none} or
+ * {@code SEED,FAULT,FAULT…}, optionally followed by {@code ,trace=HASH}. A seed alone means {@code SEED,search}.
  *
- * @param faults the schedule, or null to derive it from the seed
- * @param search whether {@link FaultSearch} derives it, and not {@link BareSeedSchedule}
+ * @param faults the schedule, or null to let {@link FaultSearch} derive it from the seed
  * @param trace the trace of the run that has produced this code, or an empty string
  */
-record RunSpec(long seed, @Nullable List<Fault> faults, boolean search, String trace) {
+record RunSpec(long seed, @Nullable List<Fault> faults, String trace) {
     private static final String TRACE = "trace=";
 
     RunSpec(long seed, List<Fault> faults) {
-        this(seed, faults, false, "");
+        this(seed, faults, "");
     }
 
     static RunSpec searching(long seed) {
-        return new RunSpec(seed, null, true, "");
+        return new RunSpec(seed, null, "");
     }
 
     static RunSpec parse(String code) {
@@ -39,7 +38,7 @@ record RunSpec(long seed, @Nullable List<Fault> faults, boolean search, String t
         }
         long seed = Long.parseLong(parts.removeFirst());
         if (parts.isEmpty() || parts.equals(List.of("search"))) {
-            return new RunSpec(seed, null, !parts.isEmpty(), trace);
+            return new RunSpec(seed, null, trace);
         }
         return new RunSpec(
                 seed,
@@ -47,22 +46,30 @@ record RunSpec(long seed, @Nullable List<Fault> faults, boolean search, String t
                         .filter(part -> !part.equals("none"))
                         .map(Fault::parse)
                         .toList(),
-                false,
                 trace);
     }
 
+    /** Parses a stored code. A seed alone is refused, because its faults change with the application and with Starling. */
+    static RunSpec parseRegression(String code) {
+        if (code.strip().matches("\\d+(\\s*,\\s*" + TRACE + ".*)?")) {
+            throw new IllegalArgumentException("the regression \"" + code + "\" is only a seed, whose faults can change;"
+                    + " use the replay code with its faults from the failure's report, or add \",search\" after the seed");
+        }
+        return parse(code);
+    }
+
     RunSpec withTrace(String value) {
-        return new RunSpec(seed, faults, search, value);
+        return new RunSpec(seed, faults, value);
     }
 
     @Override
     public String toString() {
         StringJoiner code = new StringJoiner(",").add(Long.toString(seed));
-        if (search) {
+        if (faults == null) {
             code.add("search");
-        } else if (faults != null && faults.isEmpty()) {
+        } else if (faults.isEmpty()) {
             code.add("none");
-        } else if (faults != null) {
+        } else {
             faults.forEach(fault -> code.add(fault.toString()));
         }
         return (trace.isEmpty() ? code : code.add(TRACE + trace)).toString();

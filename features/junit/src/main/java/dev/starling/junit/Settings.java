@@ -91,7 +91,7 @@ final class Settings {
         };
         chooseKinds(annotation);
         regressions =
-                Arrays.stream(annotation.regressions()).map(RunSpec::parse).toList();
+                Arrays.stream(annotation.regressions()).map(RunSpec::parseRegression).toList();
         replay = get("replay").map(RunSpec::parse);
         gradle = properties.apply("org.gradle.test.worker").isPresent();
         reports = Path.of(get("reports").orElse(gradle ? "build/starling" : "target/starling"))

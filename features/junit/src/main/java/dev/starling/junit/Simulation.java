@@ -287,11 +287,8 @@ public final class Simulation {
             stepListener.accept(steps);
             return steps;
         }
-        RandomGenerator random = world.simulator().random("schedule", 0);
-        return spec.search()
-                ? new FaultSearch(this, kinds, periodMs)
-                : new FixedSchedule(Objects.requireNonNullElseGet(
-                        spec.faults(), () -> new BareSeedSchedule(random, nodes(), periodMs).generate(kinds)));
+        List<Fault> faults = spec.faults();
+        return faults == null ? new FaultSearch(this, kinds, periodMs) : new FixedSchedule(faults);
     }
 
     /** Returns whether a task stands still at a fault point or a switch, where its state may be inconsistent or locked. */

@@ -74,7 +74,7 @@ public @interface SimulationTest {
      */
     boolean everyStep() default false;
 
-    /** The replay codes of earlier failures, which run before the seeds. */
+    /** The replay codes of earlier failures, which run before the seeds. A seed alone is refused, because its faults can change. */
     String[] regressions() default {};
 
     /**

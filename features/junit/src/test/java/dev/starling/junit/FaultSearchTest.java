@@ -70,6 +70,13 @@ final class FaultSearchTest {
     }
 
     @Test
+    void a_bare_seed_replays_the_search_and_is_refused_as_a_regression() {
+        assertThat(RunSpec.parse("17")).isEqualTo(RunSpec.searching(17));
+        assertThatThrownBy(() -> RunSpec.parseRegression("17")).hasMessageContaining("\"17\" is only a seed");
+        assertThat(RunSpec.parseRegression("17,search")).isEqualTo(RunSpec.searching(17));
+    }
+
+    @Test
     @Tag("large")
     void the_recorded_schedule_repeats_the_run_of_the_search_exactly() {
         ThrowingConsumer<Simulation> test = simulation -> replicas(simulation, /* connected= */ true);

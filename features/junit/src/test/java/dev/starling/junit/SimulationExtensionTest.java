@@ -326,7 +326,7 @@ class SimulationExtensionTest {
             assertThat(writer.folder().resolve("state")).exists();
         }
 
-        @SimulationTest(simulateThreads = false, seeds = 1, regressions = "99")
+        @SimulationTest(simulateThreads = false, seeds = 1, regressions = "99,none")
         void records_its_seed(Simulation simulation) {
             SEEDS.add(simulation.seed());
         }

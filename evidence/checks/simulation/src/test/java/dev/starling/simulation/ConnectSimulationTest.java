@@ -25,7 +25,12 @@ class ConnectSimulationTest {
 
     @SimulationTest(
             seeds = 2,
-            regressions = {"55", "263"})
+            regressions = {"55,clock-skew:client@0=200,clock-skew:client@0=-1800,packet-loss:client@429+7075=21,"
+                    + "pause:client@823+7147,slow-dns:client@14326+5674=9000,packet-loss:client@15671+1839=8,"
+                    + "connection-reset:client@18664,address-change:client@18950", "263,address-change:client@219,address-change:client@968,packet-delay:client@4621+13290=200,"
+                    + "connection-reset:client@7442,connection-reset:client@8058,"
+                    + "packet-delay:client@10982+6792=100,address-change:client@15108,address-change:client@19149,"
+                    + "address-change:client@19325"})
     void one_connect_by_peer_id_outlasts_all_faults_of_the_caller(Simulation simulation) {
         Node server = simulation.node("server", Node::openPeer).excludeFaults(FaultKind.values());
         simulation.seedNode().excludeFaults(FaultKind.values());
@@ -44,7 +49,12 @@ class ConnectSimulationTest {
 
     @SimulationTest(
             seeds = 2,
-            regressions = "99",
+            regressions = "99,clock-jump:client@1+62342=-466000,clock-jump:client@49+92404=78629000,"
+                    + "clock-jump:seed@219+1251=88429000,clock-jump:client@494+30783=23164000,"
+                    + "clock-jump:seed@3005+25331=-995000,clock-jump:seed@43518+1839=-7000,"
+                    + "clock-jump:client@56020+21144=-25000,clock-jump:seed@76782+43218=-7271000,"
+                    + "clock-jump:client@78052+30251=4071000,clock-jump:seed@83577+314=332000,"
+                    + "clock-jump:client@116378+3622=-4000,clock-jump:seed@117154+2846=-12000",
             faults = {FaultKind.CLOCK_SKEW, FaultKind.CLOCK_JUMP, FaultKind.SLOW_DNS})
     void wrong_clocks_and_slow_name_servers_fail_no_dial(Simulation simulation) {
         Multiaddr seed =
@@ -68,7 +78,10 @@ class ConnectSimulationTest {
 
     @SimulationTest(
             seeds = 2,
-            regressions = "11",
+            regressions = "11,outage:server@4+38923,outage:server@1603+706,outage:server@4908+40092,"
+                    + "pause:server@15197+8582,pause:server@24189+20322,pause:server@25361+2792,"
+                    + "outage:server@26569+18431,outage:server@28598+400,outage:server@29438+1571,"
+                    + "outage:server@32995+12005,outage:server@44999+1",
             faults = {FaultKind.SUSPENSION, FaultKind.PAUSE, FaultKind.OUTAGE})
     void a_connect_waits_for_a_silent_peer_that_has_a_reservation(Simulation simulation) {
         simulation.seedNode().excludeFaults(FaultKind.values());

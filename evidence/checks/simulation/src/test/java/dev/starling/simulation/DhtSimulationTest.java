@@ -61,7 +61,9 @@ class DhtSimulationTest {
         Baseline.check(simulation);
     }
 
-    @SimulationTest(seeds = 2, regressions = "13")
+    @SimulationTest(seeds = 2, regressions = "13,slow-dns:client@2+10444=3000,outage:client@5+15245,disk-error:client@2242+726=5,"
+                    + "disk-error:client@3912+47344=100,crash-during-write:client@51451+847=1,"
+                    + "pause:client@54576+5424")
     void one_query_outlasts_all_faults_of_the_caller(Simulation simulation) {
         Node seed = simulation.seedNode().excludeFaults(FaultKind.values());
         simulation.node("client", node -> {

@@ -53,7 +53,8 @@ class GroupSimulationTest {
     @SimulationTest(
             seeds = 2,
             regressions = {
-                "320",
+                "320,outage:ben@1+520,packet-delay:ben@2059+255=1300,slow-dns:cat@22569+21645=9000,"
+                    + "packet-delay:cat@42567+6774=100",
                 "227639638,crash:cat@46911+800:ann:disk:4,crash:ann@48492+1600:ann:task:1,disk-error:cat@54329+100=1:cat:receive:1,"
                         + "crash:cat@56435+100:ben:task:4,disk-error:cat@57243+100=21"
             })

@@ -82,7 +82,8 @@ class TorrentSimulationTest {
             requireSometimes = true,
             seeds = 2,
             regressions = {
-                "7",
+                "7,crash-during-write:tracker@2369+25616=6,crash-during-write:magnet@6351+23649=1,"
+                    + "kill:tracker@10342+928,kill:tracker@12534+2977,crash-during-write:magnet@29073+288=9",
                 "20270103030,crash:tracker@7186+4746,crash:tracker@11896+2469,crash:file@13217+3333,"
                         + "crash:magnet@13670+46,crash:magnet@16239+46,crash:magnet@17331+833,crash:magnet@18544+46,"
                         + "crash:file@19524+2412,crash:magnet@21352+4335,crash:seeder@22443+4712"
