@@ -54,6 +54,7 @@ import org.jspecify.annotations.Nullable;
  * <p>This class is not thread-safe. Use it only from the driving thread and from its handlers and tasks. While handlers
  * exist, events may run on an internal thread while the driving thread waits.
  */
+@SuppressWarnings("exports") // Only Starling's own modules use the members that name internal types.
 public final class SimulatedWorld implements InternalWorld {
     private static final Duration WATCHDOG = Duration.ofSeconds(10);
 

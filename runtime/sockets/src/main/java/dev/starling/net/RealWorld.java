@@ -65,6 +65,7 @@ import org.jspecify.annotations.Nullable;
  * <p>All threads are daemon threads, so a server ends its {@code main} with {@link #awaitClose}. Close the world before
  * the process exits, because a JVM whose threads are blocked in the kernel takes 300 ms longer to exit.
  */
+@SuppressWarnings("exports") // Only Starling's own modules use the members that name internal types.
 public final class RealWorld implements InternalWorld {
     private static final Duration FOR_EVER = Duration.ofDays(36_500);
 

@@ -7,6 +7,7 @@ import dev.starling.peer.observe.PeerObservers;
 import java.util.SortedMap;
 
 /** Carries a peer's observers to every part that has its driver, and passes the peer's warnings to them. */
+@SuppressWarnings("exports") // Only Starling's own modules use the members that name internal types.
 public record ObservedDriver(WorldDriver world, PeerObservers observers) implements WorldDriver {
     /** Returns the driver itself if it is already wrapped. */
     public static ObservedDriver of(WorldDriver driver) {

@@ -11,6 +11,7 @@ import java.util.function.Consumer;
  * The world's handle for the lifecycle of one peer. The world creates a driver, creates this host and calls
  * {@link #open()}. After it has shut the peer down, it calls {@link #closed}.
  */
+@SuppressWarnings("exports") // Only Starling's own modules use the members that name internal types.
 public final class PeerHost {
     private final WorldDriver driver;
     private final DefaultPeer peer;

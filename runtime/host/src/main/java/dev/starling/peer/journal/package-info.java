@@ -1,6 +1,6 @@
 /**
- * Defines append-only journals, which Starling's own stores offer in addition to the records of a {@code ProtocolStore}. This
- * package is not public API.
+ * Defines append-only journals, which each store offers in addition to the records of a {@code ProtocolStore}, and the store of a peer
+ * without a disk. This package is not public API.
  */
 @NullMarked
 package dev.starling.peer.journal;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Carries text messages over a libp2p stream instead of a WebSocket, so that a {@link TextServer} such as a mailbox server can be reached
- * wherever its peer can. The server's URL is {@code libp2p://PEER-ID/PROTOCOL-ID}, and {@link ProtocolHost#openWebSocket} accepts it.
+ * wherever its peer can. The server's URL is {@code libp2p://PEER-ID/PROTOCOL-ID}, and {@code InternalHost.openWebSocket} accepts it.
  */
 public final class TextStreams {
     private static final String SCHEME = "libp2p";

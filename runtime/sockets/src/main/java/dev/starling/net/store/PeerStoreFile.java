@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 
 /**
  * The file of the libp2p peer store: the line {@code starling book 1}, a
- * {@link dev.starling.peerstore.PeerBook#snapshot}, and a checksum line (see {@link AtomicFile}).
+ * {@link dev.starling.peerstore.DefaultPeerBook#snapshot}, and a checksum line (see {@link AtomicFile}).
  */
 final class PeerStoreFile {
     static final String NAME = "book";

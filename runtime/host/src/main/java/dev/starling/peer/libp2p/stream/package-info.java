@@ -1,4 +1,4 @@
-/** The parts that ordinary and resumable streams share, and the host's services for the latter. */
+/** The parts that ordinary and resumable streams share, including their buffers. */
 @NullMarked
 package dev.starling.peer.libp2p.stream;
 
