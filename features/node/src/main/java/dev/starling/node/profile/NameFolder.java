@@ -161,8 +161,10 @@ public record NameFolder(UserFolders profile, Kind kind, String name) {
                                     + files.stream()
                                             .map(file -> idOf(file) + " in " + file)
                                             .toList()
-                                    + "; delete those that you have left with 'starling " + kind.noun()
-                                    + "s --delete NAME --id ID'");
+                                    + "; delete those that you have left with "
+                                    + (kind == Kind.ROOM
+                                            ? "'starling rooms --delete NAME --id ID'"
+                                            : "'starling groups --delete NAME --id ID'"));
         }
         return read(files.getFirst());
     }
