@@ -15,39 +15,39 @@
   </licenses>
 
   <modules>
-    <module>protocols/core</module>
-    <module>features/compute</module>
+    <module>core</module>
     <module>protocols/nat</module>
     <module>protocols/srp</module>
     <module>protocols/libp2p</module>
-    <module>protocols/bittorrent</module>
-    <module>protocols/snapshot</module>
-    <module>runtime/host</module>
-    <module>runtime/sockets</module>
-    <module>runtime/simulator</module>
-    <module>features/documents</module>
+    <module>protocols/quic</module>
+    <module>host</module>
+    <module>worlds/simulator</module>
+    <module>worlds/store</module>
+    <module>worlds/http</module>
+    <module>worlds/sockets</module>
     <module>features/transfer</module>
+    <module>features/documents</module>
     <module>features/services</module>
     <module>features/ipfs</module>
     <module>features/torrent</module>
     <module>features/webrtc</module>
-    <module>protocols/overlays</module>
-    <module>features/net</module>
+    <module>features/tunnels</module>
     <module>features/seed</module>
-    <module>features/inspector</module>
-    <module>features/junit</module>
+    <module>features/micrometer</module>
     <module>dist/library</module>
-    <module>runtime/micrometer</module>
-    <module>dist/bom</module>
-    <module>runtime/trace</module>
-    <module>features/programs</module>
-    <module>features/chat</module>
-    <module>features/node</module>
+    <module>testing/inspector</module>
+    <module>testing/junit</module>
+    <module>cli/node</module>
+    <module>cli/commands</module>
+    <module>study/compute</module>
+    <module>study/overlays</module>
+    <module>study/filesharing</module>
     <module>study/lab</module>
-    <module>study/cluster</module>
     <module>study/testbed</module>
+    <module>study/commands</module>
     <module>launcher/prelinker</module>
     <module>apps</module>
+    <module>dist/bom</module>
     <module>evidence/checks/arch</module>
     <module>evidence/checks/conformance</module>
     <module>evidence/checks/fuzz</module>
@@ -133,14 +133,6 @@
         <version>${project.version}</version>
       </dependency>
       <dependency>
-        <!-- What tests of every module share. -->
-        <groupId>dev.starling</groupId>
-        <artifactId>starling-core</artifactId>
-        <version>${project.version}</version>
-        <type>test-jar</type>
-        <scope>test</scope>
-      </dependency>
-      <dependency>
         <groupId>dev.starling</groupId>
         <artifactId>starling-nat</artifactId>
         <version>${project.version}</version>
@@ -157,12 +149,7 @@
       </dependency>
       <dependency>
         <groupId>dev.starling</groupId>
-        <artifactId>starling-bittorrent</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.starling</groupId>
-        <artifactId>starling-snapshot</artifactId>
+        <artifactId>starling-quic</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -172,17 +159,22 @@
       </dependency>
       <dependency>
         <groupId>dev.starling</groupId>
-        <artifactId>starling-sockets</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.starling</groupId>
         <artifactId>starling-simulator</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>dev.starling</groupId>
-        <artifactId>starling-documents</artifactId>
+        <artifactId>starling-store</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>starling-http</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>starling-sockets</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -192,17 +184,12 @@
       </dependency>
       <dependency>
         <groupId>dev.starling</groupId>
+        <artifactId>starling-documents</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
         <artifactId>starling-services</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.starling</groupId>
-        <artifactId>starling-inspector</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.starling</groupId>
-        <artifactId>starling-junit</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -222,12 +209,32 @@
       </dependency>
       <dependency>
         <groupId>dev.starling</groupId>
+        <artifactId>starling-tunnels</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
         <artifactId>starling-seed</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>dev.starling</groupId>
-        <artifactId>starling-chat</artifactId>
+        <artifactId>starling-micrometer</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>starling</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>starling-inspector</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>starling-junit</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -237,17 +244,59 @@
       </dependency>
       <dependency>
         <groupId>dev.starling</groupId>
+        <artifactId>starling-commands</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>starling-programs</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
         <artifactId>starling-overlays</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>starling-filesharing</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>starling-lab</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>starling-testbed</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>starling-study-commands</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>starling-apps</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>starling-core</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
       </dependency>
       <dependency>
         <groupId>dev.starling</groupId>
         <artifactId>starling-nat</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
+        <scope>test</scope>
       </dependency>
       <dependency>
-        <!-- The contract tests for links. -->
         <groupId>dev.starling</groupId>
         <artifactId>starling-host</artifactId>
         <version>${project.version}</version>
@@ -256,13 +305,24 @@
       </dependency>
       <dependency>
         <groupId>dev.starling</groupId>
-        <artifactId>starling-net</artifactId>
+        <artifactId>starling-store</artifactId>
         <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
       </dependency>
       <dependency>
         <groupId>dev.starling</groupId>
-        <artifactId>starling-trace</artifactId>
+        <artifactId>starling-http</artifactId>
         <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>starling-commands</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
       </dependency>
       <dependency>
         <groupId>io.opentelemetry</groupId>
@@ -275,21 +335,6 @@
         <groupId>io.opentelemetry.proto</groupId>
         <artifactId>opentelemetry-proto</artifactId>
         <version>${opentelemetry.proto.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.starling</groupId>
-        <artifactId>starling-programs</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.starling</groupId>
-        <artifactId>starling-lab</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.starling</groupId>
-        <artifactId>starling-cluster</artifactId>
-        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>com.hazelcast</groupId>
@@ -307,24 +352,9 @@
         <version>${fabric8.version}</version>
       </dependency>
       <dependency>
-        <groupId>dev.starling</groupId>
-        <artifactId>starling-compute</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
         <groupId>com.dylibso.chicory</groupId>
         <artifactId>compiler</artifactId>
         <version>${chicory.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.starling</groupId>
-        <artifactId>starling-testbed</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.starling</groupId>
-        <artifactId>starling-apps</artifactId>
-        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>org.bouncycastle</groupId>
@@ -515,6 +545,8 @@
             <jit>-J-XX:TieredStopAtLevel=1</jit>
             <collector>-J-XX:+UseSerialGC</collector>
           </compilerArgs>
+          <!-- Tests compile on the class path, where they also run. -->
+          <useModulePath>false</useModulePath>
         </configuration>
       </plugin>
       <plugin>

@@ -18,20 +18,20 @@ step leaks alone 600 env LEAKS=paranoid evidence/system/endurance/run --connects
 # The gate has run the system tests, but two of them are larger with all seeds. The steps fresh-seeds run the simulation's module.
 tests=(evidence/test --isolated --check-tags --all-seeds --tags 'slow | !system')
 part library
-step protocols 110 1200 "${tests[@]}" protocols
-step runtime 90 1200 "${tests[@]}" runtime
-step features 100 1200 "${tests[@]}" features
+step protocols 110 1200 "${tests[@]}" core protocols
+step worlds 90 1200 "${tests[@]}" host worlds
+step features 100 1200 "${tests[@]}" features testing
 step sockets 120 600 evidence/test --isolated --all-seeds --tags 'system & !slow' StalledReadersTest,TransportsTest
 
 part programs
 step study 150 1200 "${tests[@]}" study
-step others 70 1200 "${tests[@]}" apps launcher dist evidence '!dev.starling.simulation.*'
+step others 70 1200 "${tests[@]}" cli apps launcher dist evidence '!dev.starling.simulation.*'
 
 # JDK 21 lacks the foreign function API that DatagramBatcherTest needs.
 part java21
 tests=(evidence/test --isolated --check-tags --java21 --tags '!slow')
-step runtime 90 1200 "${tests[@]}" runtime '!SmallDiskTest,!DatagramBatcherTest'
-step others 100 1200 "${tests[@]}" protocols features dist
+step worlds 90 1200 "${tests[@]}" host worlds '!SmallDiskTest,!DatagramBatcherTest'
+step others 100 1200 "${tests[@]}" core protocols features testing dist
 
 part simulation
 seeds=(env "STARLING_FIRST_SEED=$COMMIT_SEED" evidence/checks/simulation/run 100)

@@ -25,12 +25,12 @@ step writer 110 600 env STARLING_THREADS=1 evidence/checks/simulation/steps swit
 part junit
 tests=(.ci/german evidence/test --isolated --check-tags --tags '(large | system) & !slow')
 # system/crash in the full tier gives SmallDiskTest its disk.
-step runtime 70 1200 "${tests[@]}" runtime '!SmallDiskTest'
-step features 70 1200 "${tests[@]}" features
+step worlds 70 1200 "${tests[@]}" host worlds '!SmallDiskTest'
+step features 70 1200 "${tests[@]}" features testing
 # These tests encrypt little, and end before the optimizing compiler pays off.
 tests+=(-XX:TieredStopAtLevel=1)
-step apps 60 1200 "${tests[@]}" apps
-step others 100 1200 "${tests[@]}" protocols study launcher dist evidence '!dev.starling.simulation.*'
+step apps 60 1200 "${tests[@]}" cli apps
+step others 100 1200 "${tests[@]}" core protocols study launcher dist evidence '!dev.starling.simulation.*'
 
 part nat
 step conformance 30 900 evidence/checks/conformance/run

@@ -8,8 +8,8 @@
     <relativePath>../pom.xml</relativePath>
   </parent>
   <artifactId>starling-apps</artifactId>
-  <name>Starling Command Line</name>
-  <description>The starling command.</description>
+  <name>Starling Program</name>
+  <description>The main class and the table of commands. This module gathers all jars for the launcher.</description>
   <properties>
     <surefire.args>-Xmx1g --enable-native-access=ALL-UNNAMED</surefire.args>
     <surefire.forks>${surefire.forks.late}</surefire.forks>
@@ -22,78 +22,23 @@
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>starling-testbed</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.starling</groupId>
-      <artifactId>starling-compute</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.starling</groupId>
-      <artifactId>starling-cluster</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.starling</groupId>
-      <artifactId>starling-webrtc</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.starling</groupId>
-      <artifactId>starling-seed</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.starling</groupId>
-      <artifactId>starling-chat</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.starling</groupId>
-      <artifactId>starling-node</artifactId>
+      <artifactId>starling-study-commands</artifactId>
     </dependency>
     <dependency>
       <!-- No command uses it, but the tutorials take the command's jars as the class path of the whole library. -->
       <groupId>dev.starling</groupId>
-      <artifactId>starling-services</artifactId>
+      <artifactId>starling</artifactId>
       <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>tools.jackson.core</groupId>
-      <artifactId>jackson-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>tools.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.conscrypt</groupId>
-      <artifactId>conscrypt-openjdk-uber</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.jline</groupId>
-      <artifactId>jline-reader</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.jline</groupId>
-      <artifactId>jline-terminal-ffm</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.nayuki</groupId>
-      <artifactId>qrcodegen</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>redis.clients</groupId>
-      <artifactId>jedis</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-nop</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>
       <artifactId>starling-core</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>starling-commands</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

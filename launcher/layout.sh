@@ -24,7 +24,7 @@ readonly stamp=$app/built
 # Folders count as sources, because removing or renaming a file changes only its folder.
 build_is_stale() {
   [[ -e $stamp ]] || return 0
-  local sources=("$root"/{apps,{protocols,runtime,features,study,launcher}/*}/{pom.xml,src/main})
+  local sources=("$root"/{core,host,apps,dist/library,{protocols,worlds,features,testing,cli,study,launcher}/*}/{pom.xml,src/main})
   [[ -n $(find "$root/pom.xml" "${sources[@]}" -newer "$stamp" -print -quit 2>/dev/null) ]]
 }
 

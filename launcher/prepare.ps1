@@ -38,7 +38,7 @@ function Find-Jdk {
 # This is build_is_stale of layout.sh. A missing file has a time in the year 1601.
 function Test-Stale {
     $built = [IO.File]::GetLastWriteTimeUtc("$app/built")
-    $modules = @($root, "$root/apps") + @('protocols', 'runtime', 'features', 'study', 'launcher' |
+    $modules = @($root, "$root/core", "$root/host", "$root/apps", "$root/dist/library") + @('protocols', 'worlds', 'features', 'testing', 'cli', 'study', 'launcher' |
         Where-Object { [IO.Directory]::Exists("$root/$_") } | ForEach-Object { [IO.Directory]::GetDirectories("$root/$_") })
     foreach ($module in $modules) {
         foreach ($source in "$module/pom.xml", "$module/src/main") {

@@ -43,12 +43,7 @@
       </dependency>
       <dependency>
         <groupId>dev.starling</groupId>
-        <artifactId>starling-bittorrent</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.starling</groupId>
-        <artifactId>starling-snapshot</artifactId>
+        <artifactId>starling-quic</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -58,17 +53,22 @@
       </dependency>
       <dependency>
         <groupId>dev.starling</groupId>
-        <artifactId>starling-sockets</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.starling</groupId>
         <artifactId>starling-simulator</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>dev.starling</groupId>
-        <artifactId>starling-documents</artifactId>
+        <artifactId>starling-store</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>starling-http</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>starling-sockets</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -78,17 +78,12 @@
       </dependency>
       <dependency>
         <groupId>dev.starling</groupId>
+        <artifactId>starling-documents</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
         <artifactId>starling-services</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.starling</groupId>
-        <artifactId>starling-inspector</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.starling</groupId>
-        <artifactId>starling-junit</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -108,27 +103,12 @@
       </dependency>
       <dependency>
         <groupId>dev.starling</groupId>
+        <artifactId>starling-tunnels</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
         <artifactId>starling-seed</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.starling</groupId>
-        <artifactId>starling-chat</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.starling</groupId>
-        <artifactId>starling-node</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.starling</groupId>
-        <artifactId>starling-overlays</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.starling</groupId>
-        <artifactId>starling-net</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -138,32 +118,17 @@
       </dependency>
       <dependency>
         <groupId>dev.starling</groupId>
-        <artifactId>starling-trace</artifactId>
+        <artifactId>starling-inspector</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.starling</groupId>
+        <artifactId>starling-junit</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>dev.starling</groupId>
         <artifactId>starling-programs</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.starling</groupId>
-        <artifactId>starling-lab</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.starling</groupId>
-        <artifactId>starling-cluster</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.starling</groupId>
-        <artifactId>starling-compute</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.starling</groupId>
-        <artifactId>starling-testbed</artifactId>
         <version>${project.version}</version>
       </dependency>
     </dependencies>

@@ -16,11 +16,11 @@
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>starling-net</artifactId>
+      <artifactId>starling-simulator</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>starling-simulator</artifactId>
+      <artifactId>starling-documents</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>
@@ -28,7 +28,15 @@
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>starling-webrtc</artifactId>
+      <artifactId>starling-ipfs</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>starling-torrent</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>starling-tunnels</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>

@@ -11,11 +11,11 @@
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>starling-simulator</artifactId>
+      <artifactId>starling-testbed</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>starling-trace</artifactId>
+      <artifactId>starling-simulator</artifactId>
     </dependency>
     <dependency>
       <groupId>org.openjdk.jmh</groupId>

@@ -70,7 +70,7 @@ compile_driver() {
 # build_benchmarks MODULE: compiles a module of the profile `bench` with Maven, unless it is up to date. Its target/classpath lists its dependencies.
 build_benchmarks() {
   local stamp=$ROOT/$1/target/built
-  outdated "$stamp" "$ROOT/pom.xml" "$ROOT"/{{protocols,runtime,features}/*,"$1"}/{pom.xml,src/main} || return 0
+  outdated "$stamp" "$ROOT/pom.xml" "$ROOT"/{core,host,{protocols,worlds,features,testing,study}/*,"$1"}/{pom.xml,src/main} || return 0
   : >"$WORK/built"
   maven -Pbench -pl "$1" -am -Dmaven.test.skip=true compile || abort 'the benchmarks do not build'
   mv "$WORK/built" "$stamp"

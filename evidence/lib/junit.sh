@@ -106,6 +106,6 @@ junit() {
 
 # Prints the path of a jar that starts the agent of starling-junit from the class path.
 simulation_agent() {
-  printf 'Premain-Class: dev.starling.junit.agent.Agent\nCan-Retransform-Classes: true\n' >"$WORK/manifest" \
+  printf 'Premain-Class: dev.starling.internal.junit.agent.Agent\nCan-Retransform-Classes: true\n' >"$WORK/manifest" \
     && "$JAVA_HOME/bin/jar" --create --file "$WORK/agent.jar" --manifest "$WORK/manifest" && echo "$WORK/agent.jar"
 }

@@ -12,11 +12,12 @@
   <description>Shared documents that are compatible with Yjs, and their replication between peers.</description>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
+    <surefire.args>-Xmx1g --enable-native-access=ALL-UNNAMED -Dio.netty.leakDetection.level=paranoid</surefire.args>
   </properties>
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>starling-host</artifactId>
+      <artifactId>starling-http</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>
@@ -25,7 +26,23 @@
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>
+      <artifactId>starling-sockets</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>starling-transfer</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
       <artifactId>starling-core</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>starling-http</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

@@ -12,11 +12,12 @@
   <description>Adds, serves and fetches IPFS content with UnixFS, Bitswap and CAR files.</description>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
+    <surefire.args>-Xmx1g --enable-native-access=ALL-UNNAMED</surefire.args>
   </properties>
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>starling-host</artifactId>
+      <artifactId>starling-transfer</artifactId>
     </dependency>
     <dependency>
       <groupId>tools.jackson.core</groupId>
@@ -25,6 +26,11 @@
     <dependency>
       <groupId>dev.starling</groupId>
       <artifactId>starling-simulator</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>starling-sockets</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

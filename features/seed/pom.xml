@@ -17,7 +17,15 @@
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>starling-net</artifactId>
+      <artifactId>starling-sockets</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>starling-transfer</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>starling-webrtc</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>
@@ -26,7 +34,8 @@
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>starling-webrtc</artifactId>
+      <artifactId>starling-documents</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>

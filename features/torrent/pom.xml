@@ -9,31 +9,24 @@
   </parent>
   <artifactId>starling-torrent</artifactId>
   <name>Starling Torrents</name>
-  <description>A BitTorrent client and tracker that run on the real network or in the simulator.</description>
+  <description>BitTorrent: its state machines, the client, the tracker, and downloads into folders.</description>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
+    <surefire.args>-Xmx1g --enable-native-access=ALL-UNNAMED</surefire.args>
   </properties>
   <dependencies>
-    <dependency>
-      <groupId>dev.starling</groupId>
-      <artifactId>starling-host</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.starling</groupId>
-      <artifactId>starling-bittorrent</artifactId>
-    </dependency>
     <dependency>
       <groupId>dev.starling</groupId>
       <artifactId>starling-transfer</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>starling-sockets</artifactId>
+      <artifactId>starling-simulator</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>starling-simulator</artifactId>
+      <artifactId>starling-sockets</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

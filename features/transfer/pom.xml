@@ -12,11 +12,16 @@
   <description>Resumable file transfer by a short code, compatible with magic-wormhole.</description>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
+    <surefire.args>-Xmx1g --enable-native-access=ALL-UNNAMED -Dio.netty.leakDetection.level=paranoid</surefire.args>
   </properties>
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>starling-host</artifactId>
+      <artifactId>starling-store</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>starling-http</artifactId>
     </dependency>
     <dependency>
       <groupId>tools.jackson.core</groupId>

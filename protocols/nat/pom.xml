@@ -28,7 +28,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- The mock router, which the fuzz targets also use. -->
+        <!-- The test fixtures that other modules use. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
@@ -39,7 +39,8 @@
             </goals>
             <configuration>
               <includes>
-                <include>dev/starling/doors/**</include>
+                <include>dev/starling/internal/nat/portmapping/Home*.class</include>
+                <include>dev/starling/internal/nat/portmapping/PortMappingScript*.class</include>
               </includes>
             </configuration>
           </execution>

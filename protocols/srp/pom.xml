@@ -16,10 +16,6 @@
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>starling-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.starling</groupId>
       <artifactId>starling-nat</artifactId>
     </dependency>
     <dependency>

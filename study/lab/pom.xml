@@ -13,24 +13,39 @@
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>starling-overlays</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.starling</groupId>
       <artifactId>starling-simulator</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>starling-snapshot</artifactId>
+      <artifactId>starling-programs</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>starling-filesharing</artifactId>
     </dependency>
     <dependency>
       <groupId>org.knowm.xchart</groupId>
       <artifactId>xchart</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.hazelcast</groupId>
+      <artifactId>hazelcast</artifactId>
+    </dependency>
+    <dependency>
       <groupId>dev.starling</groupId>
       <artifactId>starling-core</artifactId>
       <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <!-- Kubernetes' types, and an API server in the process: what checks the manifest of the Job. -->
+      <groupId>io.fabric8</groupId>
+      <artifactId>kubernetes-client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.fabric8</groupId>
+      <artifactId>kubernetes-server-mock</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

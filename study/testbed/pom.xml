@@ -16,23 +16,11 @@
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>starling-overlays</artifactId>
+      <artifactId>starling-documents</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>starling-programs</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.starling</groupId>
-      <artifactId>starling-lab</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.starling</groupId>
-      <artifactId>starling-simulator</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.starling</groupId>
-      <artifactId>starling-net</artifactId>
+      <artifactId>starling-webrtc</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>
@@ -40,7 +28,7 @@
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>starling-webrtc</artifactId>
+      <artifactId>starling-lab</artifactId>
     </dependency>
     <dependency>
       <groupId>tools.jackson.core</groupId>
@@ -51,17 +39,42 @@
       <artifactId>jackson-dataformat-yaml</artifactId>
     </dependency>
     <dependency>
-      <groupId>dev.starling</groupId>
-      <artifactId>starling-trace</artifactId>
-    </dependency>
-    <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-sdk</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-exporter-otlp</artifactId>
+      <exclusions>
+        <!-- CollectorClient posts the spans. -->
+        <exclusion>
+          <groupId>io.opentelemetry</groupId>
+          <artifactId>opentelemetry-exporter-sender-okhttp</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>starling-sockets</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>
       <artifactId>starling-core</artifactId>
       <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.opentelemetry.proto</groupId>
+      <artifactId>opentelemetry-proto</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -1,8 +1,8 @@
 import dev.starling.encoding.Multiaddr;
+import dev.starling.internal.host.Perf;
 import dev.starling.net.RealWorld;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.Perf;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
+import dev.starling.internal.host.Perf;
 import dev.starling.net.RealWorld;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
-import dev.starling.peer.Perf;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;

@@ -14,7 +14,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>starling-net</artifactId>
+      <artifactId>starling-sockets</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.starling</groupId>

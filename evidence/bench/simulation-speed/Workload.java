@@ -1,8 +1,8 @@
+import dev.starling.config.RelayLimits;
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
 import dev.starling.peer.Peer;
 import dev.starling.reach.RelayService;
-import dev.starling.relay.RelayLimits;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
 import java.time.Duration;

@@ -11,6 +11,11 @@
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>
+      <artifactId>starling-documents</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
       <artifactId>starling-seed</artifactId>
     </dependency>
     <dependency>

@@ -11,10 +11,6 @@
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>starling-net</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.starling</groupId>
       <artifactId>starling-apps</artifactId>
     </dependency>
     <dependency>

@@ -35,14 +35,14 @@ when_it_builds() {
   expect 'the second start does not build' is "$(count builds)" 1
   expect 'and is silent' err_is_empty
   change "$tree/docs/page.md"
-  change "$tree/protocols/core/src/test"
+  change "$tree/core/src/test"
   in_box "$tree/starling" x
   expect 'documents and tests do not make it build' is "$(count builds)" 1
-  change "$tree/protocols/core/src/main/java/A.java"
+  change "$tree/core/src/main/java/A.java"
   in_box "$tree/starling" x
   expect 'a changed source makes it build' is "$(count builds)" 2
   change "$WORK/clock"
-  rm "$tree/protocols/core/src/main/java/A.java"
+  rm "$tree/core/src/main/java/A.java"
   in_box "$tree/starling" x
   expect 'a removed source makes it build' is "$(count builds)" 3
   change "$tree/apps/pom.xml"
@@ -100,7 +100,7 @@ edit_during_build() {
   start_long_build flock
   expect 'a running build shows its progress' eventually err_has 'module 1 of 2: Starling Core'
   touch "$WORK/clock"
-  eventually bash -c 'touch "$1" && [[ $1 -nt $2 ]]' _ "$tree/protocols/core/src/main/java/A.java" "$WORK/clock"
+  eventually bash -c 'touch "$1" && [[ $1 -nt $2 ]]' _ "$tree/core/src/main/java/A.java" "$WORK/clock"
   rm "$box/hold-build"
   await_exit
   in_box "$tree/starling" x

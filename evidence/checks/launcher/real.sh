@@ -141,7 +141,7 @@ hints_fit() {
     class=${hint#inline,} method=${hint##*::}
     class=${class%::*}
     # As for the JVM, a star reaches into the packages below.
-    [[ -n $(find "$ROOT"/{apps,*/*}/target/classes -path "*/${class//.//}.class" -exec grep -la "$method" {} +) ]] || return 1
+    [[ -n $(find "$ROOT"/{*,*/*}/target/classes -path "*/${class//.//}.class" -exec grep -la "$method" {} +) ]] || return 1
   done <<<"$hints"
 }
 

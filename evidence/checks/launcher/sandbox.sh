@@ -8,7 +8,7 @@ new_box() { # A sandbox with basic tools and sources, but without a JDK or Maven
   box=$WORK/box$((++boxes))
   tree="$box/a tree"
   app=$tree/apps/target/starling
-  mkdir -p "$box/bin" "$box/home" "$tree/protocols/core/src/main/java" "$tree/protocols/core/src/test" "$tree/apps/src/main" "$tree/docs"
+  mkdir -p "$box/bin" "$box/home" "$tree/core/src/main/java" "$tree/core/src/test" "$tree/apps/src/main" "$tree/docs"
   local tool file
   for tool in bash env find readlink dirname mkdir rm mv ln cat sleep grep awk tail touch renice flock perl; do
     file=$(type -P "$tool") && ln -s "$file" "$box/bin/$tool"
@@ -17,7 +17,7 @@ new_box() { # A sandbox with basic tools and sources, but without a JDK or Maven
   for file in jdk.sh build.sh; do
     sed -E "s#(^|[ \"])/(usr|opt|Library)/#\1$box/\2/#g" "$ROOT/launcher/$file" >"$tree/launcher/$file"
   done
-  touch "$tree/pom.xml" "$tree/protocols/core/pom.xml" "$tree/apps/pom.xml" "$tree/protocols/core/src/main/java/A.java" "$tree/docs/page.md"
+  touch "$tree/pom.xml" "$tree/core/pom.xml" "$tree/apps/pom.xml" "$tree/core/src/main/java/A.java" "$tree/docs/page.md"
 }
 
 # The mock JVM prints its arguments, including those in argument files. It logs each training and prelinking run.
@@ -67,7 +67,7 @@ echo '[INFO] Building Starling Core 0.1.0                      [1/2]'
 echo "build by $JAVA_HOME with $MAVEN_OPTS" >>"$BOX/builds"
 while [[ -e $BOX/hold-build ]]; do sleep 0.05; done
 if [[ -e $BOX/broken ]]; then
-  echo '[ERROR] /x/protocols/core/src/main/java/A.java:[3,7] error: this is what is wrong'
+  echo '[ERROR] /x/core/src/main/java/A.java:[3,7] error: this is what is wrong'
   exit 1
 fi
 touch "$app/lib/one.jar" "$app/lib/two.jar"

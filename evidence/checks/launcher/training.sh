@@ -42,7 +42,7 @@ background_training() {
   expect 'five commands at once: their cache is trained' trained general
   expect 'five commands at once: it is trained once' is "$(count trainings),$(count prelinks)" 2,1
 
-  change "$tree/protocols/core/src/main/java/A.java"
+  change "$tree/core/src/main/java/A.java"
   with_training "$tree/starling" --version
   expect 'a new build does not use the old cache' out_lacks 'AOTCache='
   expect 'a new build does not use the old prelinked jars' out_lacks "$app/prelinked/"

@@ -17,13 +17,13 @@ function Set-Maven([int] $ExitCode) {
     if (-not $onWindows) { chmod +x "$box/maven/bin/mvn" }
 }
 
-$null = New-Item -ItemType Directory "$box/launcher", "$box/maven/bin", "$box/apps/target/starling/lib", "$box/runtime/host/src/main/java"
+$null = New-Item -ItemType Directory "$box/launcher", "$box/maven/bin", "$box/apps/target/starling/lib", "$box/host/src/main/java"
 Push-Location $box
 try {
     Copy-Item "$source/starling", "$source/starling.ps1", "$source/starling.cmd" .
     Copy-Item -Recurse "$source/launcher/jvm", "$source/launcher/prepare.ps1" launcher
     if (-not $onWindows) { Remove-Item starling }
-    Set-Content pom.xml, runtime/host/src/main/java/A.java ''
+    Set-Content pom.xml, host/src/main/java/A.java ''
     & "$env:JAVA_HOME/bin/javac" -d classes "$PSScriptRoot/Starling.java"
     & "$env:JAVA_HOME/bin/jar" --create --file apps/target/starling/lib/program.jar -C classes .
     $env:MAVEN_HOME, $env:STARLING_NO_BUILD = "$box/maven", $null
@@ -55,12 +55,12 @@ try {
     }
 
     Assert-Equal 'unchanged sources are built once' 1 @(Get-Content builds).Count
-    Set-Content runtime/host/src/main/java/A.java 'changed'
+    Set-Content host/src/main/java/A.java 'changed'
     Set-Maven 1
     Assert-Equal 'an outdated build does not run after a failure' ' 1' "$(./starling a) $LASTEXITCODE"
     Set-Maven 0
     Assert-Equal 'a changed source is built' '[a] 3' "$(./starling a) $(@(Get-Content builds).Count)"
-    Remove-Item runtime/host/src/main/java/A.java
+    Remove-Item host/src/main/java/A.java
     Assert-Equal 'so is a removed one' '[a] 4' "$(./starling a) $(@(Get-Content builds).Count)"
 
     Remove-Item pom.xml

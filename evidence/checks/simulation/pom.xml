@@ -11,6 +11,16 @@
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>
+      <artifactId>starling-programs</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>starling-filesharing</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
       <artifactId>starling-junit</artifactId>
       <scope>test</scope>
     </dependency>

@@ -6,7 +6,7 @@ CACHE=${EVIDENCE_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/starling-evidence}/compa
 . "$COMPAT/lib/libraries.sh"
 
 # The published modules that have classes, but that the command line does not ship.
-UNSHIPPED_MODULES=(features/junit runtime/micrometer)
+UNSHIPPED_MODULES=(testing/junit features/micrometer)
 
 # Prints the releases, oldest first.
 releases() { cat "$COMPAT/releases/order.txt"; }

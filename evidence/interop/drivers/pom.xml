@@ -11,7 +11,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>starling-net</artifactId>
+      <artifactId>starling-sockets</artifactId>
     </dependency>
     <dependency>
       <groupId>tools.jackson.core</groupId>

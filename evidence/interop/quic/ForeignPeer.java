@@ -1,6 +1,6 @@
 import dev.starling.encoding.Multiaddr;
-import dev.starling.encoding.ProtoWriter;
-import dev.starling.encoding.Varint;
+import dev.starling.internal.core.encoding.ProtoWriter;
+import dev.starling.internal.core.encoding.Varint;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;

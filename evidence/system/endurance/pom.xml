@@ -11,7 +11,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>
-      <artifactId>starling-net</artifactId>
+      <artifactId>starling-sockets</artifactId>
     </dependency>
     <dependency>
       <!-- What objects hold, and forged certificates: here they are no tests but the evidence itself. -->

@@ -11,9 +11,14 @@
  * }</pre>
  */
 module dev.starling {
-    requires transitive dev.starling.net;
+    requires static transitive org.jspecify;
+    requires transitive dev.starling.documents;
+    requires transitive dev.starling.ipfs;
     requires transitive dev.starling.seed;
     requires transitive dev.starling.services;
     requires transitive dev.starling.simulator;
-    requires transitive dev.starling.webrtc;
+    requires transitive dev.starling.torrent;
+    requires transitive dev.starling.tunnels;
+
+    exports dev.starling.net.files;
 }

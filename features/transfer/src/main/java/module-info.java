@@ -1,19 +1,19 @@
 /** File transfer by a short code, compatible with magic-wormhole: client, mailbox server and transit relay. */
-@SuppressWarnings("module") // The modules named in the qualified exports are built after this one.
+@SuppressWarnings("module") // The targets of the qualified exports are compiled later.
 module dev.starling.transfer {
     requires static transitive org.jspecify;
-    requires transitive dev.starling.host;
+    requires transitive dev.starling.store;
+    requires transitive dev.starling.http;
     requires tools.jackson.core;
+    requires jdk.zipfs; // magic-wormhole sends folders as zip files with permissions.
 
-    exports dev.starling.wormhole;
-    exports dev.starling.wormhole.mailbox;
-    exports dev.starling.wormhole.transit;
     exports dev.starling.transfer;
-    exports dev.starling.transfer.address to
-            dev.starling.apps,
-            dev.starling.chat,
+    exports dev.starling.internal.transfer.address to
             dev.starling.seed;
-    exports dev.starling.wormhole.json to
-            dev.starling.apps,
-            dev.starling.chat;
+    exports dev.starling.internal.transfer.disk to
+            dev.starling,
+            dev.starling.ipfs,
+            dev.starling.torrent;
+    exports dev.starling.internal.transfer.web to
+            dev.starling.seed;
 }

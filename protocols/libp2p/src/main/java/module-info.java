@@ -7,47 +7,64 @@ module dev.starling.libp2p {
     requires static transitive org.jspecify;
     requires transitive dev.starling.core;
 
-    exports dev.starling.autonat to
-            dev.starling.host,
-            dev.starling.simulator;
-    exports dev.starling.datagramprotocol to
-            dev.starling.host,
-            dev.starling.net;
-    exports dev.starling.dcutr to
+    exports dev.starling.libp2p;
+    exports dev.starling.internal.libp2p.autonat to
             dev.starling.host;
-    exports dev.starling.discovery;
-    exports dev.starling.discovery.wire to
-            dev.starling.webrtc;
-    exports dev.starling.gossipsub;
-    exports dev.starling.identify;
-    exports dev.starling.kad;
-    exports dev.starling.kad.lookup to
-            dev.starling.lab;
-    exports dev.starling.kad.value;
-    exports dev.starling.kad.wire;
-    exports dev.starling.liveness to
+    exports dev.starling.internal.libp2p.datagram to
             dev.starling.host,
-            dev.starling.node;
-    exports dev.starling.mux;
-    exports dev.starling.peerstore;
-    exports dev.starling.ping;
-    exports dev.starling.quic to
+            dev.starling.tunnels;
+    exports dev.starling.internal.libp2p.dcutr to
+            dev.starling.host;
+    exports dev.starling.internal.libp2p.discovery to
             dev.starling.host,
             dev.starling.simulator,
             dev.starling.sockets;
-    exports dev.starling.quic.stream to
-            dev.starling.host;
-    exports dev.starling.relay;
-    exports dev.starling.rendezvous;
-    exports dev.starling.resources;
-    exports dev.starling.resumableprotocol to
+    exports dev.starling.internal.libp2p.discovery.wire to
+            dev.starling.webrtc;
+    exports dev.starling.internal.libp2p.gossipsub to
             dev.starling.host,
-            dev.starling.net,
-            dev.starling.simulator;
-    exports dev.starling.secure;
-    exports dev.starling.swarm;
-    exports dev.starling.secure.handshake to
+            dev.starling.inspector;
+    exports dev.starling.internal.libp2p.identify to
             dev.starling.host;
-    exports dev.starling.secure.struct to
+    exports dev.starling.internal.libp2p.kad to
+            dev.starling.host,
+            dev.starling.ipfs;
+    exports dev.starling.internal.libp2p.kad.value to
+            dev.starling.host,
+            dev.starling.ipfs,
+            dev.starling.junit;
+    exports dev.starling.internal.libp2p.kad.wire to
+            dev.starling.host,
+            dev.starling.junit;
+    exports dev.starling.internal.libp2p.liveness to
+            dev.starling.host;
+    exports dev.starling.internal.libp2p.peerstore to
+            dev.starling.host;
+    exports dev.starling.internal.libp2p.ping to
+            dev.starling.host;
+    exports dev.starling.internal.libp2p.relay to
+            dev.starling.host;
+    exports dev.starling.internal.libp2p.rendezvous to
+            dev.starling.host;
+    exports dev.starling.internal.libp2p.resources to
+            dev.starling.host;
+    exports dev.starling.internal.libp2p.resume to
+            dev.starling.host,
+            dev.starling.tunnels;
+    exports dev.starling.internal.libp2p.security to
+            dev.starling.host,
+            dev.starling.inspector,
+            dev.starling.webrtc;
+    exports dev.starling.internal.libp2p.security.handshake to
+            dev.starling.host,
+            dev.starling.quic;
+    exports dev.starling.internal.libp2p.security.struct to
+            dev.starling.webrtc;
+    exports dev.starling.internal.libp2p.swarm to
+            dev.starling.host,
+            dev.starling.inspector,
+            dev.starling.webrtc;
+    exports dev.starling.internal.libp2p.yamux to
+            dev.starling.host,
             dev.starling.webrtc;
 }

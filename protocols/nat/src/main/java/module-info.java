@@ -8,13 +8,22 @@ module dev.starling.nat {
     requires transitive dev.starling.core;
     requires java.xml;
 
-    exports dev.starling.doors;
-    exports dev.starling.nat;
-    exports dev.starling.nat.traversal to
+    exports dev.starling.internal.nat.behavior to
+            dev.starling.host,
             dev.starling.srp;
-    exports dev.starling.holepunch to
+    exports dev.starling.internal.nat.holepunch to
+            dev.starling.host;
+    exports dev.starling.internal.nat.portmapping to
             dev.starling.host,
             dev.starling.simulator;
-    exports dev.starling.stun;
-    exports dev.starling.turn;
+    exports dev.starling.internal.nat.stun to
+            dev.starling.host,
+            dev.starling.seed,
+            dev.starling.webrtc;
+    exports dev.starling.internal.nat.traversal to
+            dev.starling.srp;
+    exports dev.starling.internal.nat.turn to
+            dev.starling.host,
+            dev.starling.seed,
+            dev.starling.webrtc;
 }

@@ -7,7 +7,7 @@ import dev.starling.cli.frame.SecretFile;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.profile.Configuration;
 import dev.starling.cli.tunnel.DeclaredTunnels;
-import dev.starling.net.disk.StagedFile;
+import dev.starling.internal.store.disk.StagedFile;
 import dev.starling.node.profile.Mistake;
 import dev.starling.node.profile.Setting;
 import dev.starling.peer.PeerException;

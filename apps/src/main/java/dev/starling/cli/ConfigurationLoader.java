@@ -12,7 +12,7 @@ import dev.starling.cli.profile.FleetBootstrap;
 import dev.starling.cli.profile.ProfileUse;
 import dev.starling.cli.profile.SharedKey;
 import dev.starling.cli.profile.Strictness;
-import dev.starling.net.disk.HomeFolder;
+import dev.starling.internal.store.disk.HomeFolder;
 import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.FleetFile;
 import dev.starling.node.profile.Mistake;

@@ -10,7 +10,7 @@ import dev.starling.cli.frame.WebServer;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Identity;
-import dev.starling.identity.KeyFormat;
+import dev.starling.internal.core.crypto.KeyFormat;
 import dev.starling.node.host.EchoingHost;
 import dev.starling.node.profile.UserFolders;
 import dev.starling.peer.PeerException;

@@ -7,16 +7,16 @@ import dev.starling.cli.frame.RealEnvironment;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.profile.SharedKey;
 import dev.starling.cli.tunnel.DeclaredTunnels;
-import dev.starling.display.SettingHint;
-import dev.starling.net.KeyFile;
+import dev.starling.config.MailboxLimits;
+import dev.starling.config.RelayLimits;
+import dev.starling.config.TurnLimits;
+import dev.starling.internal.core.text.SettingHint;
+import dev.starling.internal.store.state.KeyFile;
 import dev.starling.net.torrent.TorrentOptions;
 import dev.starling.net.web.RoomServer;
 import dev.starling.peer.PeerOptions;
-import dev.starling.relay.RelayLimits;
 import dev.starling.transfer.Mailboxes;
 import dev.starling.transfer.TransitRelay;
-import dev.starling.turn.TurnLimits;
-import dev.starling.wormhole.mailbox.MailboxLimits;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -41,7 +41,8 @@ import picocli.CommandLine.Model.CommandSpec;
 class AdviceTest {
     /** The classes that serve the command line. All others belong to the library. */
     private static final Pattern COMMAND_CODE = Pattern.compile(
-            "dev/starling/(cli|node|chat|lab|cluster|testbed|compute|net/(ipfs|page)|overlayhost/(gnutella|napster))/.*");
+            "dev/starling/((cli|node(?!/control)|study|lab|testbed|compute|filesharing/\\w+/live|internal/(programs/(wasm|local)|ipfs/gateway|store/lines))/"
+                    + "|internal/\\w+/web/(?!MailboxWebServer)).*");
 
     /** {@code lab} takes a command line of {@code simulate}, and {@code seed} assembles one of {@code send} for its banner. */
     private static final Map<String, String> EMBEDDED = Map.of("lab", "simulate", "seed", "send");

@@ -2,12 +2,12 @@ package dev.starling.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.bittorrent.Metainfo;
 import dev.starling.core.Bytes;
-import dev.starling.net.disk.FileSync;
-import dev.starling.net.torrent.store.DownloadTarget;
-import dev.starling.net.torrent.store.FileSelection;
-import dev.starling.node.jobs.FolderUnits;
+import dev.starling.internal.programs.local.FolderUnits;
+import dev.starling.internal.store.disk.FileSync;
+import dev.starling.internal.torrent.disk.DownloadTarget;
+import dev.starling.internal.torrent.disk.FileSelection;
+import dev.starling.internal.torrent.metainfo.Metainfo;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;

@@ -3,12 +3,12 @@ package dev.starling.cli.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.cli.Cli;
+import dev.starling.internal.simulator.MemoryStore;
+import dev.starling.internal.srp.SrpPacket;
 import dev.starling.net.RealWorld;
 import dev.starling.peer.Peer;
 import dev.starling.peer.World;
-import dev.starling.sim.MemoryStore;
 import dev.starling.sim.SimulatedWorld;
-import dev.starling.srp.SrpPacket;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Tag;

@@ -15,7 +15,7 @@ import dev.starling.cli.frame.TextStyle;
 import dev.starling.cli.group.GroupOfProcessesTest;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
-import dev.starling.identify.IdentifyMessage;
+import dev.starling.libp2p.IdentifyMessage;
 import dev.starling.peer.Connection;
 import dev.starling.peer.ConnectionEvent;
 import dev.starling.peer.Pending;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.cli.Cli;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Identity;
-import dev.starling.net.KeyFile;
+import dev.starling.internal.store.state.KeyFile;
 import dev.starling.node.fleet.FleetSeeds;
 import dev.starling.node.fleet.FleetState;
 import dev.starling.node.profile.FleetFile;

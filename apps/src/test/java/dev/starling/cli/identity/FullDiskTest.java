@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.cli.Cli;
 import dev.starling.identity.Identity;
-import dev.starling.net.disk.StagedFile;
+import dev.starling.internal.store.disk.StagedFile;
 import dev.starling.node.fleet.Membership;
 import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.FleetFile;

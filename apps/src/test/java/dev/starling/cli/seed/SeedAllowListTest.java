@@ -3,7 +3,6 @@ package dev.starling.cli.seed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.starling.admission.AllowList;
 import dev.starling.cli.Cli;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.ExitCode;
@@ -12,6 +11,7 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.operations.LogFormat;
 import dev.starling.cli.operations.LogLevel;
 import dev.starling.cli.profile.Configuration;
+import dev.starling.config.AllowList;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.PeerId;
 import dev.starling.node.profile.TomlFile;

@@ -2,7 +2,6 @@ package dev.starling.cli.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.chat.ChatRoom;
 import dev.starling.cli.Cli;
 import dev.starling.cli.Cli.Result;
 import dev.starling.cli.Cli.Running;
@@ -10,6 +9,7 @@ import dev.starling.cli.Json;
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
 import dev.starling.net.RealWorld;
+import dev.starling.node.rooms.ChatRoom;
 import dev.starling.peer.Peer;
 import java.io.ByteArrayInputStream;
 import java.io.PipedInputStream;

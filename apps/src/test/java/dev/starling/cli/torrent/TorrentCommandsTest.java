@@ -2,12 +2,12 @@ package dev.starling.cli.torrent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.bittorrent.Bencode;
 import dev.starling.cli.Cli;
 import dev.starling.cli.Cli.Result;
 import dev.starling.cli.Cli.Running;
 import dev.starling.cli.Json;
-import dev.starling.identity.Hashes;
+import dev.starling.internal.core.crypto.Hashes;
+import dev.starling.internal.torrent.metainfo.Bencode;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

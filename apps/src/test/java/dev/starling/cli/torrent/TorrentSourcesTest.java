@@ -2,13 +2,13 @@ package dev.starling.cli.torrent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.bittorrent.Bencode;
-import dev.starling.bittorrent.Metainfo;
 import dev.starling.cli.Cli;
 import dev.starling.cli.Cli.Result;
 import dev.starling.cli.Cli.Running;
 import dev.starling.cli.Json;
-import dev.starling.identity.Hashes;
+import dev.starling.internal.core.crypto.Hashes;
+import dev.starling.internal.torrent.metainfo.Bencode;
+import dev.starling.internal.torrent.metainfo.Metainfo;
 import dev.starling.testing.Eventually;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;

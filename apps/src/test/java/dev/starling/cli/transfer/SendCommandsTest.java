@@ -6,7 +6,7 @@ import dev.starling.cli.Cli;
 import dev.starling.cli.Cli.Result;
 import dev.starling.cli.Cli.Running;
 import dev.starling.cli.Json;
-import dev.starling.platform.Platform;
+import dev.starling.internal.host.platform.Platform;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -5,7 +5,7 @@ import dev.starling.core.LayerInput;
 import dev.starling.core.LayerOutput;
 import dev.starling.core.Machine;
 import dev.starling.core.Span;
-import dev.starling.secure.Secured;
+import dev.starling.internal.libp2p.security.Secured;
 import java.nio.ByteBuffer;
 import java.util.random.RandomGenerator;
 

@@ -1,6 +1,6 @@
 package dev.starling.bench;
 
-import dev.starling.sim.EventQueue;
+import dev.starling.internal.simulator.EventQueue;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;

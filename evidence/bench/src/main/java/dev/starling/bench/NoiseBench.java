@@ -1,10 +1,10 @@
 package dev.starling.bench;
 
-import dev.starling.identity.ChaCha20Poly1305;
 import dev.starling.identity.Identity;
-import dev.starling.secure.NoiseLimits;
-import dev.starling.secure.NoiseMachine;
-import dev.starling.secure.NoiseSetup;
+import dev.starling.internal.core.crypto.ChaCha20Poly1305;
+import dev.starling.internal.libp2p.security.NoiseLimits;
+import dev.starling.internal.libp2p.security.NoiseMachine;
+import dev.starling.internal.libp2p.security.NoiseSetup;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package dev.starling.bench;
 
 import dev.starling.core.Bytes;
-import dev.starling.srp.SrpCodec;
-import dev.starling.srp.SrpPacket;
-import dev.starling.srp.SrpType;
+import dev.starling.internal.srp.SrpCodec;
+import dev.starling.internal.srp.SrpPacket;
+import dev.starling.internal.srp.SrpType;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;

@@ -1,11 +1,11 @@
 package dev.starling.bench;
 
-import dev.starling.identity.HostCertificates;
 import dev.starling.identity.Identity;
-import dev.starling.identity.ProofVerifier;
-import dev.starling.secure.TlsLimits;
-import dev.starling.secure.TlsMachine;
-import dev.starling.secure.TlsSetup;
+import dev.starling.internal.core.crypto.HostCertificates;
+import dev.starling.internal.core.crypto.ProofVerifier;
+import dev.starling.internal.libp2p.security.TlsLimits;
+import dev.starling.internal.libp2p.security.TlsMachine;
+import dev.starling.internal.libp2p.security.TlsSetup;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;

@@ -2,8 +2,8 @@ package dev.starling.bench;
 
 import dev.starling.core.Tracing;
 import dev.starling.sim.SimulatedWorld;
-import dev.starling.trace.TraceStore;
-import dev.starling.trace.Tracer;
+import dev.starling.testbed.trace.TraceStore;
+import dev.starling.testbed.trace.Tracer;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.openjdk.jmh.annotations.Param;

@@ -1,9 +1,9 @@
 package dev.starling.document;
 
-import dev.starling.document.wire.ByteReader;
-import dev.starling.document.wire.ByteWriter;
-import dev.starling.document.wire.Json;
-import dev.starling.util.Callbacks;
+import dev.starling.internal.core.util.Callbacks;
+import dev.starling.internal.documents.wire.ByteReader;
+import dev.starling.internal.documents.wire.ByteWriter;
+import dev.starling.internal.documents.wire.Json;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -173,7 +173,7 @@ public final class Awareness {
     /**
      * Applies a remote awareness update. For each client, the state with the higher clock wins.
      *
-     * @throws dev.starling.document.wire.MalformedUpdate if the bytes are not an awareness update
+     * @throws dev.starling.internal.documents.wire.MalformedUpdate if the bytes are not an awareness update
      */
     public void apply(byte[] update, @Nullable Object origin, long nowMs) {
         ByteReader in = new ByteReader(update);

@@ -1,7 +1,7 @@
 package dev.starling.document;
 
-import dev.starling.document.wire.StructReader;
-import dev.starling.document.wire.StructWriter;
+import dev.starling.internal.documents.wire.StructReader;
+import dev.starling.internal.documents.wire.StructWriter;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,12 +1,12 @@
 package dev.starling.document;
 
 import dev.starling.core.Bytes;
-import dev.starling.document.wire.ByteReader;
-import dev.starling.document.wire.ByteWriter;
-import dev.starling.document.wire.MalformedUpdate;
-import dev.starling.document.wire.MalformedUpdate.DocumentFull;
-import dev.starling.document.wire.StructReader;
-import dev.starling.document.wire.StructWriter;
+import dev.starling.internal.documents.wire.ByteReader;
+import dev.starling.internal.documents.wire.ByteWriter;
+import dev.starling.internal.documents.wire.MalformedUpdate;
+import dev.starling.internal.documents.wire.MalformedUpdate.DocumentFull;
+import dev.starling.internal.documents.wire.StructReader;
+import dev.starling.internal.documents.wire.StructWriter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -561,7 +561,7 @@ public final class Document {
      * Applies an update in format 1 from another replica. If any dependency is missing, all of the update is held back until that
      * has arrived, and is not part of {@link #encodeState} meanwhile. Applying an update twice has no effect.
      *
-     * @throws dev.starling.document.wire.MalformedUpdate if the update is invalid; none of it is then applied
+     * @throws dev.starling.internal.documents.wire.MalformedUpdate if the update is invalid; none of it is then applied
      * @throws DocumentFull if the document would exceed {@link #memoryBytesMax()}
      */
     public void apply(byte[] update) {
@@ -765,7 +765,7 @@ public final class Document {
      * Returns the update, in format 1, that the replica with the given {@link #stateVector} lacks. It contains all
      * deletions, because a state vector does not cover them.
      *
-     * @throws dev.starling.document.wire.MalformedUpdate if the state vector is invalid
+     * @throws dev.starling.internal.documents.wire.MalformedUpdate if the state vector is invalid
      */
     public byte[] encodeDiff(byte[] stateVector) {
         return difference(StructWriter.format1(), readVector(new ByteReader(stateVector)));

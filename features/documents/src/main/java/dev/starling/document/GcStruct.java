@@ -1,6 +1,6 @@
 package dev.starling.document;
 
-import dev.starling.document.wire.StructWriter;
+import dev.starling.internal.documents.wire.StructWriter;
 
 /** A garbage-collected range of clocks, whose content and position are gone ({@code GC} in Yjs). */
 final class GcStruct extends Struct {

@@ -1,7 +1,7 @@
 package dev.starling.document;
 
 import dev.starling.core.Bytes;
-import dev.starling.document.wire.StructWriter;
+import dev.starling.internal.documents.wire.StructWriter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

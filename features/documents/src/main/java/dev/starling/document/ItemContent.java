@@ -1,10 +1,10 @@
 package dev.starling.document;
 
 import dev.starling.core.Bytes;
-import dev.starling.document.wire.Json;
-import dev.starling.document.wire.StructWriter;
-import dev.starling.document.wire.Undefined;
-import dev.starling.document.wire.Values;
+import dev.starling.internal.documents.wire.Json;
+import dev.starling.internal.documents.wire.StructWriter;
+import dev.starling.internal.documents.wire.Undefined;
+import dev.starling.internal.documents.wire.Values;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;

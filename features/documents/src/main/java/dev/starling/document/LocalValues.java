@@ -1,8 +1,8 @@
 package dev.starling.document;
 
-import dev.starling.document.wire.Json;
-import dev.starling.document.wire.Undefined;
-import dev.starling.document.wire.Values;
+import dev.starling.internal.documents.wire.Json;
+import dev.starling.internal.documents.wire.Undefined;
+import dev.starling.internal.documents.wire.Values;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.starling.document;
 
-import dev.starling.document.wire.ByteReader;
-import dev.starling.document.wire.ByteWriter;
-import dev.starling.document.wire.MalformedUpdate;
+import dev.starling.internal.documents.wire.ByteReader;
+import dev.starling.internal.documents.wire.ByteWriter;
+import dev.starling.internal.documents.wire.MalformedUpdate;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

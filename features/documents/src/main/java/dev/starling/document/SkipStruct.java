@@ -1,6 +1,6 @@
 package dev.starling.document;
 
-import dev.starling.document.wire.StructWriter;
+import dev.starling.internal.documents.wire.StructWriter;
 
 /**
  * A gap in a merged update: a range of clocks for which it has no content ({@code Skip} in Yjs). It never occurs in a

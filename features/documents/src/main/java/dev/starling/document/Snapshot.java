@@ -1,6 +1,6 @@
 package dev.starling.document;
 
-import dev.starling.document.wire.ByteWriter;
+import dev.starling.internal.documents.wire.ByteWriter;
 
 /**
  * A Yjs snapshot: the delete set and the state vector of a document at one moment.

@@ -1,8 +1,8 @@
 package dev.starling.document;
 
-import dev.starling.document.sync.IdRanges;
-import dev.starling.document.wire.MalformedUpdate;
-import dev.starling.document.wire.MalformedUpdate.DocumentFull;
+import dev.starling.internal.documents.sync.IdRanges;
+import dev.starling.internal.documents.wire.MalformedUpdate;
+import dev.starling.internal.documents.wire.MalformedUpdate.DocumentFull;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.starling.document;
 
-import dev.starling.document.wire.StructWriter;
+import dev.starling.internal.documents.wire.StructWriter;
 
 /** The unit of the Yjs data model: {@code length} consecutive clocks of one client, starting at {@code clock}. */
 abstract sealed class Struct permits Item, GcStruct, SkipStruct {

@@ -1,8 +1,8 @@
 package dev.starling.document;
 
-import dev.starling.document.wire.MalformedUpdate;
-import dev.starling.document.wire.StructReader;
-import dev.starling.document.wire.StructWriter;
+import dev.starling.internal.documents.wire.MalformedUpdate;
+import dev.starling.internal.documents.wire.StructReader;
+import dev.starling.internal.documents.wire.StructWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

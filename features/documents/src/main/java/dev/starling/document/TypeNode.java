@@ -1,6 +1,6 @@
 package dev.starling.document;
 
-import dev.starling.document.wire.StructWriter;
+import dev.starling.internal.documents.wire.StructWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

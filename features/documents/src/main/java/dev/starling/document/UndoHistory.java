@@ -1,6 +1,6 @@
 package dev.starling.document;
 
-import dev.starling.core.ImmutableSettings;
+import dev.starling.config.ImmutableSettings;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;

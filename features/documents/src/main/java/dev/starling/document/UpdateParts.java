@@ -1,9 +1,9 @@
 package dev.starling.document;
 
-import dev.starling.document.sync.IdRanges;
-import dev.starling.document.sync.PartSource;
-import dev.starling.document.wire.ByteReader;
-import dev.starling.document.wire.StructWriter;
+import dev.starling.internal.documents.sync.IdRanges;
+import dev.starling.internal.documents.sync.PartSource;
+import dev.starling.internal.documents.wire.ByteReader;
+import dev.starling.internal.documents.wire.StructWriter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

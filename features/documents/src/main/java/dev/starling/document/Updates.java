@@ -1,13 +1,13 @@
 package dev.starling.document;
 
 import dev.starling.core.Bytes;
-import dev.starling.document.sync.Digest;
-import dev.starling.document.sync.IdRanges;
-import dev.starling.document.sync.PartSource;
-import dev.starling.document.wire.ByteReader;
-import dev.starling.document.wire.ByteWriter;
-import dev.starling.document.wire.StructReader;
-import dev.starling.document.wire.StructWriter;
+import dev.starling.internal.documents.sync.Digest;
+import dev.starling.internal.documents.sync.IdRanges;
+import dev.starling.internal.documents.sync.PartSource;
+import dev.starling.internal.documents.wire.ByteReader;
+import dev.starling.internal.documents.wire.ByteWriter;
+import dev.starling.internal.documents.wire.StructReader;
+import dev.starling.internal.documents.wire.StructWriter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,7 +17,7 @@ import java.util.function.Function;
 
 /**
  * Operations on encoded updates, for servers that only store and forward them, and for providers that compare replicas. The methods
- * without a document are thread-safe. All throw {@link dev.starling.document.wire.MalformedUpdate} for an invalid update.
+ * without a document are thread-safe. All throw {@code MalformedUpdate} for an invalid update.
  */
 public final class Updates {
     private Updates() {}

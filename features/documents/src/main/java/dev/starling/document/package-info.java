@@ -15,8 +15,6 @@
  * ben.apply(ann.encodeDiff(ben.stateVector()));
  * System.out.println(ben.text("plan"));
  * }</pre>
- *
- * <p><b>Application API.</b>
  */
 @NullMarked
 package dev.starling.document;

@@ -2,14 +2,14 @@ package dev.starling.documents;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
+import dev.starling.internal.documents.rooms.RoomInput;
+import dev.starling.internal.documents.rooms.RoomRefusal;
+import dev.starling.internal.host.problems.Limit;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.link.LinkLoop;
-import dev.starling.peer.problems.Limit;
 import dev.starling.peer.protocol.Inbox;
+import dev.starling.peer.protocol.LinkLoop;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.rooms.RoomInput;
-import dev.starling.rooms.RoomRefusal;
 import dev.starling.topics.Gossip;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,6 +1,6 @@
 package dev.starling.documents;
 
-import dev.starling.rooms.RoomConfig;
+import dev.starling.config.RoomConfig;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BiFunction;

@@ -1,13 +1,13 @@
 package dev.starling.documents;
 
-import static dev.starling.util.Millis.DAY_MS;
+import static dev.starling.internal.core.util.Millis.DAY_MS;
 
 import dev.starling.core.Bytes;
+import dev.starling.internal.host.spi.InternalProtocolStore;
+import dev.starling.internal.host.spi.InternalStore;
+import dev.starling.internal.host.store.Journal;
 import dev.starling.peer.PeerStore;
 import dev.starling.peer.ProtocolStore;
-import dev.starling.peer.journal.Journal;
-import dev.starling.peer.spi.InternalProtocolStore;
-import dev.starling.peer.spi.InternalStore;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Comparator;

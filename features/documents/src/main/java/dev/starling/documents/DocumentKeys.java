@@ -1,14 +1,14 @@
 package dev.starling.documents;
 
 import dev.starling.core.Bytes;
-import dev.starling.document.wire.MalformedUpdate;
-import dev.starling.identity.Hashes;
-import dev.starling.identity.PasswordSeal;
-import dev.starling.identity.simulation.ResultCache;
+import dev.starling.internal.core.crypto.Hashes;
+import dev.starling.internal.core.crypto.PasswordSeal;
+import dev.starling.internal.core.crypto.simulation.ResultCache;
+import dev.starling.internal.documents.wire.MalformedUpdate;
+import dev.starling.internal.host.faults.SimulatedLoop;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
-import dev.starling.peer.faults.SimulatedLoop;
-import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.protocol.LinkLoop;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;

@@ -1,7 +1,10 @@
 package dev.starling.documents;
 
 import dev.starling.core.Bytes;
-import dev.starling.document.wire.MalformedUpdate;
+import dev.starling.internal.documents.wire.MalformedUpdate;
+import dev.starling.internal.host.rendezvous.RendezvousPoint;
+import dev.starling.internal.host.serving.InFlight;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerStore;
@@ -9,10 +12,7 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.peer.serving.InFlight;
-import dev.starling.peer.spi.InternalHost;
 import dev.starling.topics.Gossip;
-import dev.starling.topics.RendezvousPoint;
 import dev.starling.topics.TopicOptions;
 import java.time.Duration;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.starling.documents;
 
+import dev.starling.internal.host.serving.Linger;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
-import dev.starling.peer.serving.Linger;
 import dev.starling.topics.Topic;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;

@@ -1,16 +1,16 @@
 package dev.starling.documents;
 
 import dev.starling.core.Bytes;
-import dev.starling.document.wire.MalformedUpdate;
 import dev.starling.encoding.PeerId;
+import dev.starling.internal.documents.rooms.RoomInput;
+import dev.starling.internal.documents.rooms.RoomMachine;
+import dev.starling.internal.documents.wire.MalformedUpdate;
+import dev.starling.internal.host.problems.Limit;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
-import dev.starling.peer.problems.Limit;
 import dev.starling.peer.protocol.Inbox;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.rooms.RoomInput;
-import dev.starling.rooms.RoomMachine;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,14 +2,14 @@ package dev.starling.documents;
 
 import dev.starling.core.Bytes;
 import dev.starling.document.Updates;
-import dev.starling.document.wire.ByteReader;
-import dev.starling.document.wire.ByteWriter;
+import dev.starling.internal.documents.wire.ByteReader;
+import dev.starling.internal.documents.wire.ByteWriter;
+import dev.starling.internal.host.serving.Linger;
+import dev.starling.internal.host.store.Journal;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerStore;
 import dev.starling.peer.Publication;
-import dev.starling.peer.journal.Journal;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.peer.serving.Linger;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

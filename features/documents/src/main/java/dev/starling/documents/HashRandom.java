@@ -1,6 +1,6 @@
 package dev.starling.documents;
 
-import dev.starling.identity.Hashes;
+import dev.starling.internal.core.crypto.Hashes;
 import dev.starling.peer.Pending;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.nio.ByteBuffer;

@@ -1,12 +1,12 @@
 package dev.starling.documents;
 
-import dev.starling.document.sync.Digest;
-import dev.starling.document.wire.MalformedUpdate;
 import dev.starling.encoding.PeerId;
+import dev.starling.internal.documents.sync.Digest;
+import dev.starling.internal.documents.wire.MalformedUpdate;
+import dev.starling.internal.host.serving.Succession;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
-import dev.starling.peer.serving.Succession;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;

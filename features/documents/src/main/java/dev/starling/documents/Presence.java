@@ -1,19 +1,19 @@
 package dev.starling.documents;
 
+import dev.starling.config.RoomConfig;
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.document.Document;
-import dev.starling.document.wire.Json;
-import dev.starling.document.wire.Values;
 import dev.starling.encoding.PeerId;
-import dev.starling.peer.link.LinkLoop;
+import dev.starling.internal.core.util.Callbacks;
+import dev.starling.internal.documents.rooms.RoomInput;
+import dev.starling.internal.documents.rooms.RoomMachine;
+import dev.starling.internal.documents.rooms.RoomOutput;
+import dev.starling.internal.documents.wire.Json;
+import dev.starling.internal.documents.wire.Values;
 import dev.starling.peer.protocol.Inbox;
+import dev.starling.peer.protocol.LinkLoop;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.rooms.RoomConfig;
-import dev.starling.rooms.RoomInput;
-import dev.starling.rooms.RoomMachine;
-import dev.starling.rooms.RoomOutput;
-import dev.starling.util.Callbacks;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.starling.documents;
 
-import dev.starling.peer.problems.Limit;
-import dev.starling.peer.problems.ProblemLog;
+import dev.starling.internal.host.problems.Limit;
+import dev.starling.internal.host.problems.ProblemLog;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.util.EnumSet;
 import java.util.Locale;

@@ -1,9 +1,9 @@
 package dev.starling.documents;
 
-import dev.starling.document.sync.IdRanges;
-import dev.starling.document.wire.ByteReader;
-import dev.starling.document.wire.ByteWriter;
-import dev.starling.document.wire.MalformedUpdate;
+import dev.starling.internal.documents.sync.IdRanges;
+import dev.starling.internal.documents.wire.ByteReader;
+import dev.starling.internal.documents.wire.ByteWriter;
+import dev.starling.internal.documents.wire.MalformedUpdate;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

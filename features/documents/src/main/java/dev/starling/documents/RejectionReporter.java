@@ -1,7 +1,7 @@
 package dev.starling.documents;
 
+import dev.starling.internal.documents.rooms.RoomRefusal;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.rooms.RoomRefusal;
 import org.jspecify.annotations.Nullable;
 
 /** Reports the messages that a room or the signalling server has rejected. */

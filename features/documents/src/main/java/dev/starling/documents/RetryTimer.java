@@ -1,7 +1,7 @@
 package dev.starling.documents;
 
 import dev.starling.core.Env;
-import dev.starling.retry.Backoff;
+import dev.starling.internal.core.retry.Backoff;
 
 /** Schedules repeated requests for missing data, with a backoff that starts at one second. */
 final class RetryTimer {

@@ -1,9 +1,9 @@
 package dev.starling.documents;
 
-import dev.starling.peer.problems.Limit;
-import dev.starling.retry.Timeouts;
-import dev.starling.rooms.RoomConfig;
-import dev.starling.rooms.RoomRefusal;
+import dev.starling.config.RoomConfig;
+import dev.starling.internal.core.retry.Timeouts;
+import dev.starling.internal.documents.rooms.RoomRefusal;
+import dev.starling.internal.host.problems.Limit;
 import java.util.Optional;
 
 /** Describes the limits of browser rooms and of presence for the peer's limit log. */

@@ -1,8 +1,8 @@
 package dev.starling.documents;
 
 import dev.starling.core.Bytes;
-import dev.starling.peer.journal.Journal;
-import dev.starling.peer.spi.InternalProtocolStore;
+import dev.starling.internal.host.spi.InternalProtocolStore;
+import dev.starling.internal.host.store.Journal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

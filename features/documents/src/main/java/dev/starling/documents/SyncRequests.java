@@ -1,9 +1,9 @@
 package dev.starling.documents;
 
 import dev.starling.core.Bytes;
+import dev.starling.internal.documents.rooms.RoomInput;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.rooms.RoomInput;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

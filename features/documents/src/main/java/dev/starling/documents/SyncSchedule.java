@@ -1,11 +1,11 @@
 package dev.starling.documents;
 
-import static dev.starling.util.Nanos.SECOND;
+import static dev.starling.internal.core.util.Nanos.SECOND;
 
 import dev.starling.core.Env;
-import dev.starling.document.sync.Digest;
 import dev.starling.encoding.PeerId;
-import dev.starling.retry.Backoff;
+import dev.starling.internal.core.retry.Backoff;
+import dev.starling.internal.documents.sync.Digest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

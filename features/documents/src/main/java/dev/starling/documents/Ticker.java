@@ -1,9 +1,9 @@
 package dev.starling.documents;
 
 import dev.starling.core.Env;
-import dev.starling.peer.link.LinkLoop;
-import dev.starling.util.Callbacks;
-import dev.starling.util.Nanos;
+import dev.starling.internal.core.util.Callbacks;
+import dev.starling.internal.core.util.Nanos;
+import dev.starling.peer.protocol.LinkLoop;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

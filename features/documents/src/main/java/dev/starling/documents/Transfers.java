@@ -1,6 +1,6 @@
 package dev.starling.documents;
 
-import static dev.starling.util.Nanos.SECOND;
+import static dev.starling.internal.core.util.Nanos.SECOND;
 
 import dev.starling.core.Env;
 import dev.starling.document.StagedUpdate;

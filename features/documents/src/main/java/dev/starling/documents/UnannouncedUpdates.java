@@ -2,7 +2,7 @@ package dev.starling.documents;
 
 import dev.starling.core.Env;
 import dev.starling.document.Updates;
-import dev.starling.document.wire.MalformedUpdate;
+import dev.starling.internal.documents.wire.MalformedUpdate;
 import java.util.ArrayList;
 import java.util.List;
 

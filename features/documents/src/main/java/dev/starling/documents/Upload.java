@@ -1,12 +1,12 @@
 package dev.starling.documents;
 
 import dev.starling.document.Updates;
-import dev.starling.document.sync.Digest;
-import dev.starling.document.sync.IdRanges;
-import dev.starling.document.sync.PartSource;
-import dev.starling.document.wire.ByteReader;
-import dev.starling.document.wire.MalformedUpdate;
 import dev.starling.documents.SyncChannel.Kind;
+import dev.starling.internal.documents.sync.Digest;
+import dev.starling.internal.documents.sync.IdRanges;
+import dev.starling.internal.documents.sync.PartSource;
+import dev.starling.internal.documents.wire.ByteReader;
+import dev.starling.internal.documents.wire.MalformedUpdate;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;

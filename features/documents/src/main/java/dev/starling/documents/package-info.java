@@ -13,8 +13,6 @@
  *     boolean replicated = plan.awaitSynced(Duration.ofSeconds(10));
  * }
  * }</pre>
- *
- * <p><b>Application API.</b>
  */
 @NullMarked
 package dev.starling.documents;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.core.Bytes;
-import dev.starling.document.wire.MalformedUpdate;
-import dev.starling.document.wire.MalformedUpdate.DocumentFull;
-import dev.starling.document.wire.StructWriter;
+import dev.starling.internal.documents.wire.MalformedUpdate;
+import dev.starling.internal.documents.wire.MalformedUpdate.DocumentFull;
+import dev.starling.internal.documents.wire.StructWriter;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.starling.document.wire.MalformedUpdate;
+import dev.starling.internal.documents.crdt.SyncMessages;
+import dev.starling.internal.documents.wire.MalformedUpdate;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

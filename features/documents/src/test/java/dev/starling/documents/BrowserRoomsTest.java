@@ -2,15 +2,15 @@ package dev.starling.documents;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.config.RoomConfig;
 import dev.starling.core.Bytes;
 import dev.starling.document.Awareness;
 import dev.starling.document.Document;
-import dev.starling.document.SyncMessages;
-import dev.starling.document.wire.ByteReader;
-import dev.starling.document.wire.ByteWriter;
+import dev.starling.internal.documents.crdt.SyncMessages;
+import dev.starling.internal.documents.wire.ByteReader;
+import dev.starling.internal.documents.wire.ByteWriter;
+import dev.starling.internal.simulator.MemoryStore;
 import dev.starling.peer.Peer;
-import dev.starling.rooms.RoomConfig;
-import dev.starling.sim.MemoryStore;
 import dev.starling.sim.SimulatedWorld;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

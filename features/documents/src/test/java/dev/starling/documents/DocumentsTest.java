@@ -3,9 +3,9 @@ package dev.starling.documents;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.document.Document;
+import dev.starling.internal.simulator.MemoryStore;
 import dev.starling.peer.Peer;
 import dev.starling.peer.ProtocolStore;
-import dev.starling.sim.MemoryStore;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.topics.Gossip;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package dev.starling.documents;
 
-import static dev.starling.util.Nanos.HOUR;
+import static dev.starling.internal.core.util.Nanos.HOUR;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.encoding.PeerId;

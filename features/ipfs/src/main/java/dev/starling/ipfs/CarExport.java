@@ -2,11 +2,11 @@ package dev.starling.ipfs;
 
 import dev.starling.encoding.Cid;
 import dev.starling.encoding.Multihash;
-import dev.starling.ipld.CarWriter;
-import dev.starling.ipld.Link;
-import dev.starling.unixfs.Hamt;
-import dev.starling.unixfs.UnixFsCodec;
-import dev.starling.unixfs.UnixFsNode;
+import dev.starling.internal.ipfs.ipld.CarWriter;
+import dev.starling.internal.ipfs.ipld.Link;
+import dev.starling.internal.ipfs.unixfs.Hamt;
+import dev.starling.internal.ipfs.unixfs.UnixFsCodec;
+import dev.starling.internal.ipfs.unixfs.UnixFsNode;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package dev.starling.ipfs;
 
 import dev.starling.encoding.Cid;
 import dev.starling.encoding.Multihash;
-import dev.starling.ipld.CarReader;
+import dev.starling.internal.ipfs.ipld.CarReader;
 import dev.starling.peer.PeerException;
 import java.io.BufferedInputStream;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.starling.ipfs;
 
+import dev.starling.internal.ipfs.unixfs.UnixFsNode;
 import dev.starling.peer.PeerException;
-import dev.starling.unixfs.UnixFsNode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;

@@ -1,6 +1,6 @@
 package dev.starling.ipfs;
 
-import dev.starling.core.ImmutableSettings;
+import dev.starling.config.ImmutableSettings;
 import dev.starling.peer.PeerException;
 
 /**

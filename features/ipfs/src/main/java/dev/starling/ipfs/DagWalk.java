@@ -2,9 +2,9 @@ package dev.starling.ipfs;
 
 import dev.starling.core.Bytes;
 import dev.starling.encoding.Cid;
-import dev.starling.ipfs.exchange.Session;
-import dev.starling.ipld.Blocks;
-import dev.starling.ipld.Link;
+import dev.starling.internal.ipfs.exchange.Session;
+import dev.starling.internal.ipfs.ipld.Blocks;
+import dev.starling.internal.ipfs.ipld.Link;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,8 +1,8 @@
 package dev.starling.ipfs;
 
 import dev.starling.encoding.Cid;
-import dev.starling.unixfs.UnixFsNode;
-import dev.starling.util.BoundedMap;
+import dev.starling.internal.core.util.BoundedMap;
+import dev.starling.internal.ipfs.unixfs.UnixFsNode;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.Map;

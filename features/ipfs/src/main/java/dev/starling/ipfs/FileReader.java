@@ -1,7 +1,7 @@
 package dev.starling.ipfs;
 
-import dev.starling.ipld.Blocks;
-import dev.starling.unixfs.UnixFsNode;
+import dev.starling.internal.ipfs.ipld.Blocks;
+import dev.starling.internal.ipfs.unixfs.UnixFsNode;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;

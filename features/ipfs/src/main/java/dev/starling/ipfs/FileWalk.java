@@ -1,8 +1,8 @@
 package dev.starling.ipfs;
 
 import dev.starling.encoding.Cid;
-import dev.starling.ipld.Blocks;
-import dev.starling.unixfs.UnixFsNode;
+import dev.starling.internal.ipfs.ipld.Blocks;
+import dev.starling.internal.ipfs.unixfs.UnixFsNode;
 import java.nio.ByteBuffer;
 import java.util.NavigableMap;
 import java.util.TreeMap;

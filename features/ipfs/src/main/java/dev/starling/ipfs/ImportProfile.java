@@ -1,6 +1,6 @@
 package dev.starling.ipfs;
 
-import dev.starling.unixfs.Layout;
+import dev.starling.internal.ipfs.unixfs.Layout;
 import java.util.Locale;
 
 /** The parameters with which content is split into blocks (IPIP-499). The same content and profile give the same CID as in Kubo. */

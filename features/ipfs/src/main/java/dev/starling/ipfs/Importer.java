@@ -2,13 +2,13 @@ package dev.starling.ipfs;
 
 import dev.starling.core.Bytes;
 import dev.starling.encoding.Cid;
-import dev.starling.ipld.Link;
+import dev.starling.internal.ipfs.ipld.Link;
+import dev.starling.internal.ipfs.unixfs.DagBuilder;
+import dev.starling.internal.ipfs.unixfs.Layout;
+import dev.starling.internal.ipfs.unixfs.UnixFsCodec;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.unixfs.DagBuilder;
-import dev.starling.unixfs.Layout;
-import dev.starling.unixfs.UnixFsCodec;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

@@ -2,7 +2,7 @@ package dev.starling.ipfs;
 
 import dev.starling.core.Bytes;
 import dev.starling.encoding.Cid;
-import dev.starling.unixfs.UnixFsNode;
+import dev.starling.internal.ipfs.unixfs.UnixFsNode;
 
 /**
  * A file, directory or symbolic link. Instances are immutable and thread-safe.

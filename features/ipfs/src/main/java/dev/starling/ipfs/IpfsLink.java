@@ -1,7 +1,7 @@
 package dev.starling.ipfs;
 
 import dev.starling.encoding.Cid;
-import dev.starling.ipld.Link;
+import dev.starling.internal.ipfs.ipld.Link;
 
 /**
  * An entry as its directory describes it, which is known without fetching the entry itself. Instances are immutable and thread-safe.

@@ -1,11 +1,11 @@
 package dev.starling.ipfs;
 
 import dev.starling.dht.Dht;
-import dev.starling.ipfs.exchange.Routing;
+import dev.starling.internal.host.flow.HeapBudgets;
+import dev.starling.internal.host.http.UrlText;
+import dev.starling.internal.host.link.LinkDriver;
+import dev.starling.internal.ipfs.exchange.Routing;
 import dev.starling.peer.Peer;
-import dev.starling.peer.flow.HeapBudgets;
-import dev.starling.peer.http.UrlText;
-import dev.starling.peer.link.LinkDriver;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;

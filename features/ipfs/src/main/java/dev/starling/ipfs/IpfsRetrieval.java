@@ -2,8 +2,8 @@ package dev.starling.ipfs;
 
 import dev.starling.core.Bytes;
 import dev.starling.encoding.Cid;
-import dev.starling.ipld.Blocks;
-import dev.starling.ipld.Link;
+import dev.starling.internal.ipfs.ipld.Blocks;
+import dev.starling.internal.ipfs.ipld.Link;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -2,7 +2,7 @@ package dev.starling.ipfs;
 
 import dev.starling.encoding.Cid;
 import dev.starling.encoding.Multihash;
-import dev.starling.ipld.Blocks;
+import dev.starling.internal.ipfs.ipld.Blocks;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;

@@ -2,8 +2,8 @@ package dev.starling.ipfs;
 
 import dev.starling.encoding.Cid;
 import dev.starling.encoding.Multihash;
-import dev.starling.ipfs.exchange.LocalBlocks;
-import dev.starling.ipld.Blocks;
+import dev.starling.internal.ipfs.exchange.LocalBlocks;
+import dev.starling.internal.ipfs.ipld.Blocks;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.nio.ByteBuffer;

@@ -2,12 +2,12 @@ package dev.starling.ipfs;
 
 import dev.starling.core.Bytes;
 import dev.starling.encoding.Cid;
-import dev.starling.ipld.Codecs;
-import dev.starling.ipld.Link;
-import dev.starling.ipld.Value;
+import dev.starling.internal.ipfs.ipld.Codecs;
+import dev.starling.internal.ipfs.ipld.Link;
+import dev.starling.internal.ipfs.ipld.Value;
+import dev.starling.internal.ipfs.unixfs.Hamt;
+import dev.starling.internal.ipfs.unixfs.UnixFsNode;
 import dev.starling.peer.PeerException;
-import dev.starling.unixfs.Hamt;
-import dev.starling.unixfs.UnixFsNode;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.starling.ipfs;
 
 import dev.starling.encoding.Multihash;
-import dev.starling.unixfs.UnixFsCodec;
+import dev.starling.internal.ipfs.unixfs.UnixFsCodec;
 import java.nio.ByteBuffer;
 
 /** The location of a block of content that is served in place. */

@@ -2,11 +2,11 @@ package dev.starling.ipfs;
 
 import dev.starling.core.Bytes;
 import dev.starling.encoding.Cid;
-import dev.starling.ipld.Link;
+import dev.starling.internal.ipfs.ipld.Link;
+import dev.starling.internal.ipfs.unixfs.Hamt;
+import dev.starling.internal.ipfs.unixfs.TarWriter;
+import dev.starling.internal.ipfs.unixfs.UnixFsNode;
 import dev.starling.peer.PeerException;
-import dev.starling.unixfs.Hamt;
-import dev.starling.unixfs.TarWriter;
-import dev.starling.unixfs.UnixFsNode;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.HashSet;

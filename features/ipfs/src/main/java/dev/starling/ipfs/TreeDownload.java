@@ -2,9 +2,9 @@ package dev.starling.ipfs;
 
 import dev.starling.core.Bytes;
 import dev.starling.encoding.Cid;
-import dev.starling.ipld.Codecs;
-import dev.starling.ipld.Link;
-import dev.starling.unixfs.UnixFsNode;
+import dev.starling.internal.ipfs.ipld.Codecs;
+import dev.starling.internal.ipfs.ipld.Link;
+import dev.starling.internal.ipfs.unixfs.UnixFsNode;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

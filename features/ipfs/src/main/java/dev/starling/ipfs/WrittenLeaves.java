@@ -2,9 +2,9 @@ package dev.starling.ipfs;
 
 import dev.starling.encoding.Cid;
 import dev.starling.encoding.Multihash;
-import dev.starling.ipld.Blocks;
-import dev.starling.unixfs.UnixFsCodec;
-import dev.starling.util.BoundedMap;
+import dev.starling.internal.core.util.BoundedMap;
+import dev.starling.internal.ipfs.ipld.Blocks;
+import dev.starling.internal.ipfs.unixfs.UnixFsCodec;
 import java.nio.ByteBuffer;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;

@@ -2,18 +2,18 @@ package dev.starling.ipfs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.bitswap.BitswapCodec;
-import dev.starling.bitswap.BitswapMessage;
-import dev.starling.bitswap.BitswapVersion;
 import dev.starling.encoding.Cid;
-import dev.starling.ipfs.exchange.Exchange;
-import dev.starling.ipfs.exchange.Routing;
-import dev.starling.ipld.Blocks;
+import dev.starling.internal.host.flow.HeapBudgets;
+import dev.starling.internal.host.spi.InternalHost;
+import dev.starling.internal.ipfs.bitswap.BitswapCodec;
+import dev.starling.internal.ipfs.bitswap.BitswapMessage;
+import dev.starling.internal.ipfs.bitswap.BitswapVersion;
+import dev.starling.internal.ipfs.exchange.Exchange;
+import dev.starling.internal.ipfs.exchange.Routing;
+import dev.starling.internal.ipfs.ipld.Blocks;
 import dev.starling.peer.Peer;
 import dev.starling.peer.Stream;
-import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.peer.spi.InternalHost;
 import dev.starling.sim.LinkModel;
 import dev.starling.testing.accounts.StillUses;
 import java.io.IOException;

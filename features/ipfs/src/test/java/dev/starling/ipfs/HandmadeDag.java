@@ -2,11 +2,11 @@ package dev.starling.ipfs;
 
 import dev.starling.core.Bytes;
 import dev.starling.encoding.Cid;
-import dev.starling.encoding.ProtoWriter;
-import dev.starling.ipld.Blocks;
-import dev.starling.ipld.CarWriter;
-import dev.starling.ipld.DagPb;
-import dev.starling.ipld.Link;
+import dev.starling.internal.core.encoding.ProtoWriter;
+import dev.starling.internal.ipfs.ipld.Blocks;
+import dev.starling.internal.ipfs.ipld.CarWriter;
+import dev.starling.internal.ipfs.ipld.DagPb;
+import dev.starling.internal.ipfs.ipld.Link;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.core.Bytes;
 import dev.starling.encoding.Cid;
-import dev.starling.identity.Hashes;
-import dev.starling.ipld.Link;
+import dev.starling.internal.core.crypto.Hashes;
+import dev.starling.internal.ipfs.ipld.Link;
 import dev.starling.peer.PeerException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

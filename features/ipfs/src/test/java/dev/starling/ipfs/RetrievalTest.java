@@ -7,7 +7,7 @@ import dev.starling.core.Bytes;
 import dev.starling.dht.Dht;
 import dev.starling.dht.DhtOptions;
 import dev.starling.encoding.Cid;
-import dev.starling.ipld.Link;
+import dev.starling.internal.ipfs.ipld.Link;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;

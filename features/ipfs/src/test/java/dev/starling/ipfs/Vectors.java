@@ -1,7 +1,7 @@
 package dev.starling.ipfs;
 
 import dev.starling.core.Bytes;
-import dev.starling.identity.Hashes;
+import dev.starling.internal.core.crypto.Hashes;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;

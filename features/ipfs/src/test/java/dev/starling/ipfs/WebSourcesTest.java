@@ -3,12 +3,12 @@ package dev.starling.ipfs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.encoding.Cid;
+import dev.starling.internal.host.http.HttpStatusException;
+import dev.starling.internal.host.http.TimedFetcher;
+import dev.starling.internal.host.link.LinkDriver;
+import dev.starling.internal.host.link.WebQuestion;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.http.HttpStatusException;
-import dev.starling.peer.http.TimedFetcher;
-import dev.starling.peer.link.LinkDriver;
-import dev.starling.peer.link.WebQuestion;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

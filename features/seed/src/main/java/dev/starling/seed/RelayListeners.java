@@ -1,18 +1,18 @@
 package dev.starling.seed;
 
+import dev.starling.config.SwarmConfig;
+import dev.starling.config.YamuxConfig;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
-import dev.starling.mux.YamuxConfig;
+import dev.starling.internal.host.listen.DualStack;
+import dev.starling.internal.host.listen.OptionalListeners;
+import dev.starling.internal.host.rendezvous.RendezvousPoint;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
-import dev.starling.peer.listen.DualStack;
-import dev.starling.peer.listen.OptionalListeners;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.reach.RelayService;
-import dev.starling.swarm.SwarmConfig;
-import dev.starling.topics.RendezvousPoint;
 import dev.starling.webrtc.WebRtc;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,19 +1,19 @@
 package dev.starling.seed;
 
-import dev.starling.admission.Refusal;
-import dev.starling.admission.ServicePolicy;
+import dev.starling.config.CircuitLimit;
+import dev.starling.config.MailboxLimits;
+import dev.starling.config.Refusal;
+import dev.starling.config.RelayLimits;
+import dev.starling.config.ServicePolicy;
+import dev.starling.config.TurnLimits;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.core.Subnet;
 import dev.starling.identity.Identity;
-import dev.starling.peer.Addresses;
+import dev.starling.internal.host.Addresses;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
-import dev.starling.relay.CircuitLimit;
-import dev.starling.relay.RelayLimits;
 import dev.starling.transfer.TransitRelay;
-import dev.starling.turn.TurnLimits;
-import dev.starling.wormhole.mailbox.MailboxLimits;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;

@@ -2,9 +2,9 @@ package dev.starling.seed;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
-import dev.starling.net.socket.FreePort;
+import dev.starling.internal.host.bootstrap.ServiceDirectory;
+import dev.starling.internal.sockets.socket.FreePort;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.bootstrap.ServiceDirectory;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -9,7 +9,7 @@
  * }
  * }</pre>
  *
- * <p><b>Application API.</b> A seed is thread-safe. Starting and closing it block, so do not call them on an event loop.
+ * <p>A seed is thread-safe. Starting and closing it block, so do not call them on an event loop.
  */
 @NullMarked
 package dev.starling.seed;

@@ -1,8 +1,8 @@
 package dev.starling.http;
 
+import dev.starling.internal.host.spi.InternalStream;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
-import dev.starling.peer.spi.InternalStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,14 +1,14 @@
 package dev.starling.http;
 
 import dev.starling.encoding.Multibase;
-import dev.starling.gnutella.head.Head;
+import dev.starling.internal.core.headers.Head;
+import dev.starling.internal.services.Deadline;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
-import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.HostConnection;
+import dev.starling.peer.protocol.LinkLoop;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.services.Deadline;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.starling.http;
 
-import dev.starling.gnutella.head.Head;
-import dev.starling.services.Failures;
+import dev.starling.internal.core.headers.Head;
+import dev.starling.internal.services.Failures;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;

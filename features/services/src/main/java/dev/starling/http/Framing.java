@@ -1,6 +1,6 @@
 package dev.starling.http;
 
-import dev.starling.gnutella.head.Head;
+import dev.starling.internal.core.headers.Head;
 import dev.starling.peer.PeerException;
 import java.util.Optional;
 

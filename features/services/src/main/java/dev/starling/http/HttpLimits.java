@@ -1,6 +1,6 @@
 package dev.starling.http;
 
-import dev.starling.services.Deadline;
+import dev.starling.internal.services.Deadline;
 import java.time.Duration;
 
 /** The limits that a client or a server applies to the other side. Instances are immutable and thread-safe. */

@@ -1,9 +1,9 @@
 package dev.starling.http;
 
-import dev.starling.gnutella.head.Head;
-import dev.starling.gnutella.head.HeadReader;
+import dev.starling.internal.core.headers.Head;
+import dev.starling.internal.core.headers.HeadReader;
+import dev.starling.internal.services.Failures;
 import dev.starling.peer.PeerException;
-import dev.starling.services.Failures;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Supplier;

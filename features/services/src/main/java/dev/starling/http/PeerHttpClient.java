@@ -1,6 +1,8 @@
 package dev.starling.http;
 
 import dev.starling.encoding.Multiaddr;
+import dev.starling.internal.host.serving.StarlingPeers;
+import dev.starling.internal.services.Deadline;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -8,8 +10,6 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.peer.serving.StarlingPeers;
-import dev.starling.services.Deadline;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.starling.http;
 
 import dev.starling.encoding.PeerId;
-import dev.starling.gnutella.head.Head;
+import dev.starling.internal.core.headers.Head;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;

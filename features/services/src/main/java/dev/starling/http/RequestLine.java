@@ -1,6 +1,6 @@
 package dev.starling.http;
 
-import dev.starling.peer.http.UrlText;
+import dev.starling.internal.host.http.UrlText;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;

@@ -1,14 +1,14 @@
 package dev.starling.http;
 
-import dev.starling.display.VisibleText;
-import dev.starling.gnutella.head.Head;
+import dev.starling.internal.core.headers.Head;
+import dev.starling.internal.core.text.VisibleText;
+import dev.starling.internal.host.problems.Limit;
+import dev.starling.internal.host.problems.LimitLog;
+import dev.starling.internal.services.Deadline;
+import dev.starling.internal.services.Failures;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
-import dev.starling.peer.problems.Limit;
-import dev.starling.peer.problems.LimitLog;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.services.Deadline;
-import dev.starling.services.Failures;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -13,8 +13,6 @@
  *     System.out.println(response.status() + " " + response.text());
  * }
  * }</pre>
- *
- * <p><b>Application API.</b>
  */
 @NullMarked
 package dev.starling.http;

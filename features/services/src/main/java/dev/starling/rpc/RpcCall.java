@@ -1,10 +1,10 @@
 package dev.starling.rpc;
 
 import dev.starling.encoding.PeerId;
+import dev.starling.internal.host.spi.InternalHost;
+import dev.starling.internal.services.Deadline;
 import dev.starling.peer.Connection;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.peer.spi.InternalHost;
-import dev.starling.services.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.starling.rpc;
 
-import dev.starling.services.Failures;
+import dev.starling.internal.services.Failures;
 import java.util.regex.Pattern;
 
 /**

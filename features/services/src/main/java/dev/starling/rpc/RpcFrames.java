@@ -1,11 +1,11 @@
 package dev.starling.rpc;
 
-import dev.starling.encoding.ProtoReader;
-import dev.starling.encoding.ProtoWriter;
-import dev.starling.encoding.Varint;
+import dev.starling.internal.core.encoding.ProtoReader;
+import dev.starling.internal.core.encoding.ProtoWriter;
+import dev.starling.internal.core.encoding.Varint;
+import dev.starling.internal.services.Deadline;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
-import dev.starling.services.Deadline;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -2,14 +2,14 @@ package dev.starling.rpc;
 
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
+import dev.starling.internal.host.spi.InternalConnection;
+import dev.starling.internal.services.Deadline;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.peer.spi.InternalConnection;
-import dev.starling.services.Deadline;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.OptionalInt;

@@ -9,8 +9,6 @@
  * greet.serve(peer, caller -> true, (name, call) -> "Hello, " + name + " at " + call.caller());
  * String greeting = greet.call(peer, peerId, "Ann", Duration.ofSeconds(2));
  * }</pre>
- *
- * <p><b>Application API.</b>
  */
 @NullMarked
 package dev.starling.rpc;

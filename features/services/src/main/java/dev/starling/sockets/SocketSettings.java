@@ -1,6 +1,6 @@
 package dev.starling.sockets;
 
-import dev.starling.services.Deadline;
+import dev.starling.internal.services.Deadline;
 import java.net.SocketOption;
 import java.net.StandardSocketOptions;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package dev.starling.sockets;
 
+import dev.starling.internal.core.text.Times;
+import dev.starling.internal.services.Deadline;
+import dev.starling.internal.services.Signal;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.services.Deadline;
-import dev.starling.services.Signal;
-import dev.starling.text.Times;
 import java.io.IOException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;

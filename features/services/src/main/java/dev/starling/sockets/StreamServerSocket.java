@@ -1,17 +1,17 @@
 package dev.starling.sockets;
 
 import dev.starling.encoding.PeerId;
+import dev.starling.internal.core.text.Times;
+import dev.starling.internal.host.problems.Limit;
+import dev.starling.internal.host.problems.LimitLog;
+import dev.starling.internal.services.Signal;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
 import dev.starling.peer.Subscription;
-import dev.starling.peer.problems.Limit;
-import dev.starling.peer.problems.LimitLog;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.services.Signal;
-import dev.starling.text.Times;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;

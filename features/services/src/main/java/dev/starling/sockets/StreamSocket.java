@@ -1,12 +1,12 @@
 package dev.starling.sockets;
 
 import dev.starling.encoding.Multiaddr;
+import dev.starling.internal.services.Deadline;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.services.Deadline;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

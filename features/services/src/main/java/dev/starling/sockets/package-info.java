@@ -27,8 +27,6 @@
  * </ul>
  *
  * <p>The sockets work in a simulation, but a library that starts its own threads or reads the system clock does not.
- *
- * <p><b>Application API.</b>
  */
 @NullMarked
 package dev.starling.sockets;

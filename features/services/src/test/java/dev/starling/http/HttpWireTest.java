@@ -3,10 +3,10 @@ package dev.starling.http;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.internal.services.TwoPeers;
 import dev.starling.peer.PeerException.Code;
 import dev.starling.peer.Stream;
 import dev.starling.peer.Subscription;
-import dev.starling.services.TwoPeers;
 import dev.starling.testing.accounts.StillUses;
 import java.time.Duration;
 import java.util.Map;

@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.encoding.Multibase;
+import dev.starling.internal.services.TwoPeers;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerException.Code;
 import dev.starling.peer.Pending;
-import dev.starling.services.TwoPeers;
 import dev.starling.sockets.PeerSocketAddress;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -7,13 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.starling.internal.host.flow.ByteBudget;
+import dev.starling.internal.host.flow.HeapBudgets;
+import dev.starling.internal.services.TwoPeers;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
-import dev.starling.peer.flow.ByteBudget;
-import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.services.TwoPeers;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;

@@ -3,14 +3,14 @@ package dev.starling.rpc;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.mux.YamuxConfig;
+import dev.starling.config.YamuxConfig;
+import dev.starling.internal.host.spi.InternalConnection;
+import dev.starling.internal.services.TwoPeers;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
-import dev.starling.peer.spi.InternalConnection;
-import dev.starling.services.TwoPeers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

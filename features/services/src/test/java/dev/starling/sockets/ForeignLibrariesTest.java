@@ -1,6 +1,6 @@
 package dev.starling.sockets;
 
-import static dev.starling.services.TwoPeers.randomBytes;
+import static dev.starling.internal.services.TwoPeers.randomBytes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

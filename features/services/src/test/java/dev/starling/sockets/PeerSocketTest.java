@@ -3,8 +3,8 @@ package dev.starling.sockets;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.starling.internal.services.TwoPeers;
 import dev.starling.peer.Pending;
-import dev.starling.services.TwoPeers;
 import dev.starling.testing.accounts.StillUses;
 import java.io.IOException;
 import java.lang.reflect.Method;

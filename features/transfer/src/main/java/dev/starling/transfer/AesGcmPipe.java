@@ -1,9 +1,9 @@
 package dev.starling.transfer;
 
-import dev.starling.identity.AesGcm;
-import dev.starling.identity.Hashes;
+import dev.starling.internal.core.crypto.AesGcm;
+import dev.starling.internal.core.crypto.Hashes;
+import dev.starling.internal.transfer.wormhole.WormholeKeys;
 import dev.starling.peer.PeerException;
-import dev.starling.wormhole.WormholeKeys;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;

@@ -1,7 +1,7 @@
 package dev.starling.transfer;
 
 import dev.starling.core.Bytes;
-import dev.starling.identity.Hashes;
+import dev.starling.internal.core.crypto.Hashes;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,8 +1,8 @@
 package dev.starling.transfer;
 
+import dev.starling.internal.host.liveness.DirectConnections;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
-import dev.starling.peer.liveness.DirectConnections;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,14 +1,14 @@
 package dev.starling.transfer;
 
 import dev.starling.core.Env;
+import dev.starling.internal.host.MessageQueue;
+import dev.starling.internal.host.link.DetachableLink;
+import dev.starling.internal.host.link.DetachedLink;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
-import dev.starling.peer.host.MessageQueue;
-import dev.starling.peer.link.DetachableLink;
-import dev.starling.peer.link.DetachedLink;
-import dev.starling.peer.link.Link;
-import dev.starling.peer.link.LinkHandler;
-import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.protocol.Link;
+import dev.starling.peer.protocol.LinkHandler;
+import dev.starling.peer.protocol.LinkLoop;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package dev.starling.transfer;
 
-import dev.starling.encoding.ProtoReader;
-import dev.starling.encoding.ProtoWriter;
+import dev.starling.internal.core.encoding.ProtoReader;
+import dev.starling.internal.core.encoding.ProtoWriter;
 import java.nio.ByteBuffer;
 import java.util.AbstractList;
 import java.util.ArrayList;

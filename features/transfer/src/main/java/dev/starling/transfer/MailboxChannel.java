@@ -1,12 +1,10 @@
 package dev.starling.transfer;
 
 import dev.starling.core.Bytes;
+import dev.starling.internal.transfer.wormhole.WormholeFailure;
+import dev.starling.internal.transfer.wormhole.WormholeKeys;
+import dev.starling.internal.transfer.wormhole.WormholeOutput;
 import dev.starling.peer.PeerException;
-import dev.starling.wormhole.Code;
-import dev.starling.wormhole.WormholeFailure;
-import dev.starling.wormhole.WormholeKeys;
-import dev.starling.wormhole.WormholeOutput;
-import dev.starling.wormhole.transit.Hints;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

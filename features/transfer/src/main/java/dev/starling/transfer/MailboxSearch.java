@@ -1,14 +1,13 @@
 package dev.starling.transfer;
 
 import dev.starling.encoding.Multiaddr;
+import dev.starling.internal.host.protocol.TextStreams;
+import dev.starling.internal.transfer.address.MailboxUrl;
+import dev.starling.internal.transfer.wormhole.WormholePlan;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.peer.protocol.TextStreams;
-import dev.starling.transfer.address.MailboxUrl;
-import dev.starling.wormhole.Code;
-import dev.starling.wormhole.WormholePlan;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,28 +1,28 @@
 package dev.starling.transfer;
 
-import dev.starling.admission.AllowList;
-import dev.starling.admission.Refusal;
-import dev.starling.admission.ServicePolicy;
+import dev.starling.config.AllowList;
+import dev.starling.config.MailboxLimits;
+import dev.starling.config.Refusal;
+import dev.starling.config.ServicePolicy;
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
-import dev.starling.display.SettingHint;
+import dev.starling.internal.core.text.SettingHint;
+import dev.starling.internal.host.link.LoopEnv;
+import dev.starling.internal.host.problems.Limit;
+import dev.starling.internal.host.problems.LimitLog;
+import dev.starling.internal.host.serving.BandwidthLimiter;
+import dev.starling.internal.host.serving.FairShare;
+import dev.starling.internal.host.serving.ServiceMonitor;
+import dev.starling.internal.host.spi.InternalProtocolStore;
+import dev.starling.internal.transfer.wormhole.mailbox.MailboxInput;
+import dev.starling.internal.transfer.wormhole.mailbox.MailboxOutput;
+import dev.starling.internal.transfer.wormhole.mailbox.MailboxServer;
 import dev.starling.peer.Peer;
 import dev.starling.peer.ProtocolStore;
-import dev.starling.peer.link.LinkLoop;
-import dev.starling.peer.link.LoopEnv;
-import dev.starling.peer.link.TextServer;
-import dev.starling.peer.problems.Limit;
-import dev.starling.peer.problems.LimitLog;
+import dev.starling.peer.protocol.LinkLoop;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.peer.serving.BandwidthLimiter;
-import dev.starling.peer.serving.FairShare;
-import dev.starling.peer.serving.ServiceMonitor;
-import dev.starling.peer.spi.InternalProtocolStore;
-import dev.starling.wormhole.mailbox.MailboxInput;
-import dev.starling.wormhole.mailbox.MailboxLimits;
-import dev.starling.wormhole.mailbox.MailboxOutput;
-import dev.starling.wormhole.mailbox.MailboxServer;
+import dev.starling.peer.protocol.TextServer;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -33,7 +33,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * A magic-wormhole mailbox server that runs on a peer. A server such as {@code dev.starling.net.web.MailboxWebServer} owns
+ * A magic-wormhole mailbox server that runs on a peer. A server such as {@code dev.starling.internal.transfer.web.MailboxWebServer} owns
  * the connections and passes their messages in. Waiting messages are persisted in the peer's store. This class is
  * thread-safe, and its methods do not block. Refusals are logged to the {@link System.Logger}
  * {@code dev.starling.mailbox} at the level DEBUG.

@@ -1,6 +1,6 @@
 package dev.starling.transfer;
 
-import dev.starling.wormhole.transit.Offer;
+import dev.starling.internal.transfer.wormhole.transit.Offer;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package dev.starling.transfer;
 
-import dev.starling.display.VisibleText;
-import dev.starling.encoding.ProtoReader;
-import dev.starling.encoding.ProtoWriter;
+import dev.starling.internal.core.encoding.ProtoReader;
+import dev.starling.internal.core.encoding.ProtoWriter;
+import dev.starling.internal.core.text.VisibleText;
+import dev.starling.internal.host.problems.Subcode;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.problems.Subcode;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,12 +1,11 @@
 package dev.starling.transfer;
 
 import dev.starling.core.Bytes;
+import dev.starling.internal.host.MessageQueue;
+import dev.starling.internal.transfer.wormhole.WormholePlan;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
-import dev.starling.peer.host.MessageQueue;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.wormhole.Code;
-import dev.starling.wormhole.WormholePlan;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.starling.transfer;
 
-import dev.starling.identity.Hashes;
+import dev.starling.internal.core.crypto.Hashes;
 
 /** Computes the SHA-256 hashes of a listing's pieces. It is not thread-safe. */
 final class PieceHashes {

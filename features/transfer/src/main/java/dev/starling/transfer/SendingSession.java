@@ -1,15 +1,14 @@
 package dev.starling.transfer;
 
 import dev.starling.core.Bytes;
-import dev.starling.identity.Hashes;
+import dev.starling.internal.core.crypto.Hashes;
+import dev.starling.internal.host.MessageQueue;
+import dev.starling.internal.transfer.wormhole.WormholePlan;
+import dev.starling.internal.transfer.wormhole.json.JsonValues;
+import dev.starling.internal.transfer.wormhole.transit.Offer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
-import dev.starling.peer.host.MessageQueue;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.wormhole.Code;
-import dev.starling.wormhole.WormholePlan;
-import dev.starling.wormhole.json.JsonValues;
-import dev.starling.wormhole.transit.Offer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

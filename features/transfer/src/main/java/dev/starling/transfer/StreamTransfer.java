@@ -1,11 +1,11 @@
 package dev.starling.transfer;
 
 import dev.starling.core.Bytes;
+import dev.starling.internal.host.flow.ByteBudget;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
 import dev.starling.peer.World;
-import dev.starling.peer.flow.ByteBudget;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -1,10 +1,9 @@
 package dev.starling.transfer;
 
+import dev.starling.internal.transfer.wormhole.WormholeOutput;
+import dev.starling.internal.transfer.wormhole.WormholePlan;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
-import dev.starling.wormhole.Code;
-import dev.starling.wormhole.WormholeOutput;
-import dev.starling.wormhole.WormholePlan;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Consumer;

@@ -1,9 +1,7 @@
 package dev.starling.transfer;
 
 import dev.starling.encoding.Multiaddr;
-import dev.starling.peer.host.MessageQueue;
-import dev.starling.wormhole.Code;
-import dev.starling.wormhole.transit.Hints;
+import dev.starling.internal.host.MessageQueue;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.starling.transfer;
 
+import dev.starling.internal.host.flow.ByteBudget;
+import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;
-import dev.starling.peer.flow.ByteBudget;
-import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.protocol.ProtocolHost;
 
 /** The threads, the clock and the memory of a transfer. They come from a peer, or from a world if the transfer has only a stream. */

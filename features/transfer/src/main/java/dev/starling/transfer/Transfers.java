@@ -2,15 +2,14 @@ package dev.starling.transfer;
 
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
+import dev.starling.internal.host.serving.Succession;
+import dev.starling.internal.transfer.wormhole.WormholeKeys;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.peer.serving.Succession;
-import dev.starling.wormhole.Code;
-import dev.starling.wormhole.WormholeKeys;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

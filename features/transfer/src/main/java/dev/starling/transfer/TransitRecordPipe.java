@@ -1,8 +1,8 @@
 package dev.starling.transfer;
 
+import dev.starling.internal.transfer.wormhole.transit.Records;
+import dev.starling.internal.transfer.wormhole.transit.TransitKeys;
 import dev.starling.peer.PeerException;
-import dev.starling.wormhole.transit.Records;
-import dev.starling.wormhole.transit.TransitKeys;
 import java.nio.ByteBuffer;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;

@@ -5,7 +5,7 @@
  * {@link dev.starling.transfer.IncomingTransfer}. The two sides exchange keys through a mailbox server, and then send the data
  * over a libp2p stream or a TCP connection. Several receivers also exchange pieces with each other.
  * {@link dev.starling.transfer.Contents} and {@link dev.starling.transfer.Store} abstract the disk;
- * {@code dev.starling.net.files} implements them. The protocol is described in docs/protocol/transfer.md.
+ * {@code dev.starling.internal.transfer.disk} implements them. The protocol is described in docs/protocol/transfer.md.
  *
  * <pre>{@code
  * try (OutgoingTransfer transfer = Transfers.on(peer).sendFiles(FolderContents.of(Path.of("holiday")), options -> {})) {
@@ -13,8 +13,6 @@
  *     transfer.await();
  * }
  * }</pre>
- *
- * <p><b>Application API.</b>
  */
 @NullMarked
 package dev.starling.transfer;

@@ -3,8 +3,8 @@ package dev.starling.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.starling.internal.transfer.wormhole.WormholeKeys;
 import dev.starling.peer.PeerException;
-import dev.starling.wormhole.WormholeKeys;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;

@@ -3,8 +3,7 @@ package dev.starling.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
-import dev.starling.wormhole.json.JsonValues;
-import dev.starling.wormhole.transit.Hints;
+import dev.starling.internal.transfer.wormhole.json.JsonValues;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.LinkedHashMap;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.core.Bytes;
-import dev.starling.peer.flow.ByteBudget;
+import dev.starling.internal.host.flow.ByteBudget;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.BitSet;

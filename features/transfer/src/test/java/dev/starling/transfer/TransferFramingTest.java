@@ -3,7 +3,7 @@ package dev.starling.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.starling.peer.flow.ByteBudget;
+import dev.starling.internal.host.flow.ByteBudget;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

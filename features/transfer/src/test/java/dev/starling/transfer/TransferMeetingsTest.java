@@ -3,11 +3,10 @@ package dev.starling.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.starling.config.MailboxLimits;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.sim.SimulatedWorld;
-import dev.starling.wormhole.Code;
-import dev.starling.wormhole.mailbox.MailboxLimits;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;

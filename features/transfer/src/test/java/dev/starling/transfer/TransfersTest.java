@@ -3,16 +3,14 @@ package dev.starling.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.starling.config.MailboxLimits;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
-import dev.starling.identity.Hashes;
+import dev.starling.internal.core.crypto.Hashes;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
-import dev.starling.wormhole.Code;
-import dev.starling.wormhole.mailbox.MailboxLimits;
-import dev.starling.wormhole.transit.Hints;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;

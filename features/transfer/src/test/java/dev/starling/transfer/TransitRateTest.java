@@ -2,13 +2,12 @@ package dev.starling.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.admission.ServicePolicy;
+import dev.starling.config.MailboxLimits;
+import dev.starling.config.ServicePolicy;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Peer;
 import dev.starling.peer.Pending;
 import dev.starling.sim.SimulatedWorld;
-import dev.starling.wormhole.mailbox.MailboxLimits;
-import dev.starling.wormhole.transit.Hints;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Arrays;

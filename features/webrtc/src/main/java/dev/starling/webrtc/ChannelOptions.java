@@ -1,8 +1,8 @@
 package dev.starling.webrtc;
 
 import dev.starling.core.Bytes;
-import dev.starling.datachannel.Session;
-import dev.starling.sctp.Delivery;
+import dev.starling.internal.webrtc.datachannel.Session;
+import dev.starling.internal.webrtc.sctp.Delivery;
 import java.time.Duration;
 
 /** The guarantees of a {@link DataChannel}, which apply in both directions. Instances are immutable. */

@@ -1,7 +1,7 @@
 package dev.starling.webrtc;
 
 import dev.starling.core.Bytes;
-import dev.starling.datachannel.Channel;
+import dev.starling.internal.webrtc.datachannel.Channel;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.time.Duration;

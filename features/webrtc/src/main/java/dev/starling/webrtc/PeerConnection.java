@@ -1,18 +1,18 @@
 package dev.starling.webrtc;
 
 import dev.starling.core.Endpoint;
-import dev.starling.datachannel.Session;
-import dev.starling.ice.Candidate;
-import dev.starling.ice.CandidateLine;
+import dev.starling.internal.host.Uninterrupted;
+import dev.starling.internal.webrtc.datachannel.Session;
+import dev.starling.internal.webrtc.ice.Candidate;
+import dev.starling.internal.webrtc.ice.CandidateLine;
+import dev.starling.internal.webrtc.loop.IceSession;
+import dev.starling.internal.webrtc.loop.SocketLoop;
+import dev.starling.internal.webrtc.loop.Sockets;
+import dev.starling.internal.webrtc.sdp.SessionDescription;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
-import dev.starling.peer.host.Uninterrupted;
-import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.protocol.LinkLoop;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.sdp.SessionDescription;
-import dev.starling.webrtc.loop.IceSession;
-import dev.starling.webrtc.loop.SocketLoop;
-import dev.starling.webrtc.loop.Sockets;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -1,8 +1,8 @@
 package dev.starling.webrtc;
 
-import dev.starling.peer.flow.ByteBudget;
-import dev.starling.sctp.SctpConfig;
-import dev.starling.util.Nanos;
+import dev.starling.internal.core.util.Nanos;
+import dev.starling.internal.host.flow.ByteBudget;
+import dev.starling.internal.webrtc.sctp.SctpConfig;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

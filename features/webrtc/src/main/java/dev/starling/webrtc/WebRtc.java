@@ -1,7 +1,13 @@
 package dev.starling.webrtc;
 
 import dev.starling.core.IpAddress;
-import dev.starling.ice.IceCredentials;
+import dev.starling.internal.webrtc.ice.IceCredentials;
+import dev.starling.internal.webrtc.libp2p.WebRtcProtocol;
+import dev.starling.internal.webrtc.loop.IceServers;
+import dev.starling.internal.webrtc.loop.IceSession;
+import dev.starling.internal.webrtc.loop.SocketLoop;
+import dev.starling.internal.webrtc.loop.Sockets;
+import dev.starling.internal.webrtc.sdp.SessionDescription;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
@@ -9,12 +15,6 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.sdp.SessionDescription;
-import dev.starling.webrtc.libp2p.WebRtcProtocol;
-import dev.starling.webrtc.loop.IceServers;
-import dev.starling.webrtc.loop.IceSession;
-import dev.starling.webrtc.loop.SocketLoop;
-import dev.starling.webrtc.loop.Sockets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,12 +1,12 @@
 package dev.starling.webrtc;
 
+import dev.starling.config.TurnCredentials;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
-import dev.starling.peer.Addresses;
+import dev.starling.internal.host.Addresses;
+import dev.starling.internal.webrtc.loop.IceServers;
+import dev.starling.libp2p.PeerBook;
 import dev.starling.peer.PeerException;
-import dev.starling.peerstore.PeerBook;
-import dev.starling.turn.TurnCredentials;
-import dev.starling.webrtc.loop.IceServers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

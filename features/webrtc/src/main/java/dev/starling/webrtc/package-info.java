@@ -13,7 +13,7 @@
  * }
  * }</pre>
  *
- * <p><b>Application API.</b> Its types are thread-safe. Methods that block must not be called on an event loop.
+ * <p>Its types are thread-safe. Methods that block must not be called on an event loop.
  */
 @NullMarked
 package dev.starling.webrtc;

@@ -1,7 +1,7 @@
 package dev.starling.lab;
 
-import dev.starling.sim.crowd.Crowd;
-import dev.starling.sim.crowd.RunSeeds;
+import dev.starling.lab.crowd.Crowd;
+import dev.starling.lab.crowd.RunSeeds;
 import java.util.SplittableRandom;
 
 /** Selects the failed peers and the source peers of a run, using a dedicated random stream. */

@@ -1,6 +1,6 @@
 package dev.starling.lab;
 
-import dev.starling.epidemic.antientropy.AntiEntropyConfig.Mode;
+import dev.starling.overlay.epidemic.antientropy.AntiEntropyConfig.Mode;
 
 /** Theoretical predictions, as closed forms or as equations solved by fixed-point iteration. */
 public final class Theory {

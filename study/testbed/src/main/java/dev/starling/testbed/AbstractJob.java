@@ -4,7 +4,7 @@ import dev.starling.peer.World;
 import dev.starling.testbed.MainJob.Settings;
 import dev.starling.testbed.clock.JobClock;
 import dev.starling.testbed.observe.Watch;
-import dev.starling.trace.TraceStore;
+import dev.starling.testbed.trace.TraceStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

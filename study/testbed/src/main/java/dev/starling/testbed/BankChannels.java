@@ -1,7 +1,7 @@
 package dev.starling.testbed;
 
 import dev.starling.core.Bytes;
-import dev.starling.snapshot.SnapshotMessage;
+import dev.starling.overlay.snapshot.SnapshotMessage;
 
 /** The channels of a {@link BankPeer}. The methods are called under the bank's lock and must not block. */
 interface BankChannels {

@@ -1,8 +1,8 @@
 package dev.starling.testbed;
 
-import dev.starling.snapshot.SnapshotMessage;
-import dev.starling.srp.SrpPacket;
-import dev.starling.util.BoundedMap;
+import dev.starling.internal.core.util.BoundedMap;
+import dev.starling.internal.srp.SrpPacket;
+import dev.starling.overlay.snapshot.SnapshotMessage;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Optional;

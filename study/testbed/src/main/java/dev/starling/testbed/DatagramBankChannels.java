@@ -1,14 +1,14 @@
 package dev.starling.testbed;
 
 import dev.starling.core.Bytes;
-import dev.starling.encoding.Varint;
-import dev.starling.identity.Hashes;
+import dev.starling.internal.core.crypto.Hashes;
+import dev.starling.internal.core.encoding.Varint;
+import dev.starling.overlay.snapshot.SnapshotCodec;
+import dev.starling.overlay.snapshot.SnapshotMessage;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerGroup;
 import dev.starling.peer.StreamMessage;
 import dev.starling.peer.Subscription;
-import dev.starling.snapshot.SnapshotCodec;
-import dev.starling.snapshot.SnapshotMessage;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.ArrayDeque;

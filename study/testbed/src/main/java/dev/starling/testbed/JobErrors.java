@@ -1,6 +1,6 @@
 package dev.starling.testbed;
 
-import dev.starling.snapshot.SnapshotReport;
+import dev.starling.overlay.snapshot.SnapshotReport;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Optional;

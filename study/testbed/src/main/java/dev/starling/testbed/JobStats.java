@@ -1,10 +1,10 @@
 package dev.starling.testbed;
 
 import dev.starling.core.Bytes;
+import dev.starling.internal.core.util.BoundedMap;
+import dev.starling.internal.core.util.Statistics;
 import dev.starling.peer.World;
 import dev.starling.testbed.clock.JobClock;
-import dev.starling.util.BoundedMap;
-import dev.starling.util.Statistics;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package dev.starling.testbed;
 import dev.starling.peer.World;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.testbed.observe.Watch;
-import dev.starling.trace.TraceStore;
+import dev.starling.testbed.trace.TraceStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

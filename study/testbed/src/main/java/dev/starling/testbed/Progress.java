@@ -1,6 +1,6 @@
 package dev.starling.testbed;
 
-import dev.starling.testbed.lab.Steps;
+import dev.starling.lab.experiment.Steps;
 
 /** A progress callback for scenarios. An implementation may ignore every call. */
 public interface Progress extends Steps {

@@ -4,7 +4,7 @@ import dev.starling.core.Bytes;
 import dev.starling.lab.bank.ChannelContentsChecker;
 import dev.starling.lab.bank.ConservationChecker;
 import dev.starling.lab.bank.ConsistentCutChecker;
-import dev.starling.snapshot.SnapshotReport;
+import dev.starling.overlay.snapshot.SnapshotReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

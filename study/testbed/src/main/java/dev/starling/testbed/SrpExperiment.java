@@ -1,13 +1,13 @@
 package dev.starling.testbed;
 
+import dev.starling.config.SrpConfig;
 import dev.starling.core.Bytes;
+import dev.starling.internal.srp.ClusterKeys;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerGroup;
 import dev.starling.peer.PeerOptions;
 import dev.starling.sim.NatProfile;
 import dev.starling.sim.SimulatedWorld;
-import dev.starling.srp.ClusterKeys;
-import dev.starling.srp.SrpConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

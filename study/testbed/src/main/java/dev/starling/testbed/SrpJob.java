@@ -1,7 +1,9 @@
 package dev.starling.testbed;
 
+import dev.starling.config.SrpConfig;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
+import dev.starling.internal.host.spi.PeerSettings;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerGroup;
@@ -9,9 +11,7 @@ import dev.starling.peer.PeerOptions;
 import dev.starling.peer.PeerStatus;
 import dev.starling.peer.Publication;
 import dev.starling.peer.World;
-import dev.starling.peer.spi.PeerSettings;
 import dev.starling.sim.SimulatedWorld;
-import dev.starling.srp.SrpConfig;
 import dev.starling.testbed.clock.JobClock;
 import dev.starling.testbed.observe.Watch;
 import java.time.Duration;

@@ -2,14 +2,14 @@ package dev.starling.testbed;
 
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
-import dev.starling.encoding.Varint;
+import dev.starling.internal.core.encoding.Varint;
+import dev.starling.internal.core.util.VarintDecoder;
+import dev.starling.overlay.snapshot.SnapshotCodec;
+import dev.starling.overlay.snapshot.SnapshotMessage;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
-import dev.starling.snapshot.SnapshotCodec;
-import dev.starling.snapshot.SnapshotMessage;
-import dev.starling.util.VarintDecoder;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

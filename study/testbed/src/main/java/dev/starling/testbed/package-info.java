@@ -1,8 +1,6 @@
 /**
  * Jobs that start and connect peers and check invariants, on real sockets or in the simulator, and experiments that
  * measure the protocols in the simulator.
- *
- * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.testbed;

@@ -12,7 +12,7 @@ import dev.starling.peer.World;
 import dev.starling.testbed.MainJob.Settings;
 import dev.starling.testbed.MainJob.Transport;
 import dev.starling.testbed.observe.Watch;
-import dev.starling.trace.SpanSink;
+import dev.starling.testbed.trace.SpanSink;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

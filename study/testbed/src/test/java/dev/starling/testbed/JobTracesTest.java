@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.starling.core.SpanRecord;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.testbed.trace.SpanSink;
 import dev.starling.testing.Eventually;
-import dev.starling.trace.SpanSink;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

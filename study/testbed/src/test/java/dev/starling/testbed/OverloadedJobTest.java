@@ -4,9 +4,9 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.internal.host.spi.InternalWorld;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;
-import dev.starling.peer.spi.InternalWorld;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.testbed.clock.JobClock;
 import java.lang.reflect.InvocationTargetException;

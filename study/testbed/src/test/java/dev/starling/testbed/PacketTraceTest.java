@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.testbed.MainJob.Transport;
-import dev.starling.trace.Trace;
-import dev.starling.trace.TraceStore;
+import dev.starling.testbed.trace.Trace;
+import dev.starling.testbed.trace.TraceStore;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

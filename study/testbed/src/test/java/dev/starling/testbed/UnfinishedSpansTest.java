@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.starling.core.SpanRecord;
-import dev.starling.peer.Traced;
+import dev.starling.internal.host.Traced;
 import dev.starling.peer.World;
 import dev.starling.testbed.MainJob.Settings;
 import dev.starling.testbed.MainJob.Transport;
 import dev.starling.testbed.observe.Observation;
 import dev.starling.testbed.observe.Watch;
+import dev.starling.testbed.trace.SpanSink;
 import dev.starling.testing.Eventually;
-import dev.starling.trace.SpanSink;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

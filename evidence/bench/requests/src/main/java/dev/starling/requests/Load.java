@@ -1,6 +1,6 @@
 package dev.starling.requests;
 
-import dev.starling.util.Statistics;
+import dev.starling.internal.core.util.Statistics;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;

@@ -1,8 +1,8 @@
 package dev.starling.bench.peersim;
 
-import dev.starling.sim.crowd.Graph;
-import dev.starling.sim.crowd.Graphs;
-import dev.starling.sim.crowd.RunSeeds;
+import dev.starling.lab.crowd.Graph;
+import dev.starling.lab.crowd.Graphs;
+import dev.starling.lab.crowd.RunSeeds;
 import peersim.config.Configuration;
 import peersim.core.Control;
 import peersim.core.Linkable;

@@ -24,12 +24,12 @@ import org.junit.jupiter.api.Test;
 /** Keeps the list of accounts, which the simulation tests check, in step with the product's counters. */
 @Tag("large")
 final class AccountsTest {
-    private static final String LEDGER = "protocols/core/src/test/resources/dev/starling/testing/accounts/accounts.txt";
+    private static final String LEDGER = "core/src/test/resources/dev/starling/testing/accounts/accounts.txt";
     private static final String PREFIX = House.ROOT + ".";
 
     /** The modules and packages whose code runs on simulated peers. */
     private static final Pattern SIMULATED =
-            Pattern.compile("(protocols|runtime/host|runtime/sockets/.*/net/store|features(?!/compute/))/.*");
+            Pattern.compile("(protocols|host|worlds/sockets/.*/net/store|features(?!/compute/))/.*");
 
     private static final Set<String> NUMBERS =
             Set.of("int", "long", "int[]", "long[]", "AtomicInteger", "AtomicLong", "LongAdder", "Semaphore");

@@ -15,14 +15,14 @@ import org.junit.jupiter.api.Test;
 final class CommandsTest {
     private static final Set<String> BUILDING_BLOCKS = Set.of(
             "dev.starling.core.Env",
-            "dev.starling.encoding.LengthPrefixed",
-            "dev.starling.encoding.ProtoReader",
-            "dev.starling.encoding.ProtoWriter",
-            "dev.starling.encoding.Varint",
-            "dev.starling.peer.link.DatagramJob",
-            "dev.starling.peer.link.Link",
-            "dev.starling.peer.link.LinkHandler",
-            "dev.starling.peer.link.TextLink",
+            "dev.starling.internal.core.encoding.LengthPrefixed",
+            "dev.starling.internal.core.encoding.ProtoReader",
+            "dev.starling.internal.core.encoding.ProtoWriter",
+            "dev.starling.internal.core.encoding.Varint",
+            "dev.starling.peer.protocol.DatagramJob",
+            "dev.starling.peer.protocol.Link",
+            "dev.starling.peer.protocol.LinkHandler",
+            "dev.starling.internal.host.link.TextLink",
             "dev.starling.webrtc.DataChannel",
             "java.nio.channels.FileLock");
 
@@ -33,7 +33,7 @@ final class CommandsTest {
             type -> BUILDING_BLOCKS.contains(type.getName()));
 
     private static ArchRule rule(String root) {
-        return Rules.avoid(EnumSet.of(Room.APPS), PROTOCOL_LOGIC, root);
+        return Rules.avoid(EnumSet.of(Layer.COMMANDS), PROTOCOL_LOGIC, root);
     }
 
     @Test

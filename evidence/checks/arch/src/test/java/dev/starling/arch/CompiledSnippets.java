@@ -103,7 +103,7 @@ final class CompiledSnippets {
     private void simulate(Snippet snippet) throws IOException, InterruptedException {
         Manifest manifest = new Manifest();
         manifest.getMainAttributes().putValue("Manifest-Version", "1.0");
-        manifest.getMainAttributes().putValue("Premain-Class", "dev.starling.junit.agent.Agent");
+        manifest.getMainAttributes().putValue("Premain-Class", "dev.starling.internal.junit.agent.Agent");
         manifest.getMainAttributes().putValue("Can-Retransform-Classes", "true");
         Path agent = folder.resolve(snippet.name() + "-agent.jar");
         new JarOutputStream(Files.newOutputStream(agent), manifest).close();

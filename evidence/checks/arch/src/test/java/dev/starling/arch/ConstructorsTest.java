@@ -23,7 +23,7 @@ final class ConstructorsTest {
 
     @Test
     void no_new_exported_constructor_has_more_than_six_parameters() {
-        Set<String> exported = ModulesTest.exported();
+        Set<String> exported = Modules.EXPORTED;
         List<String> exempt =
                 Sources.read(Sources.repositoryFile(EXEMPT)).lines().toList();
         assertThat(House.MAIN.stream()

@@ -5,7 +5,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import java.util.List;
 
 /**
- * A class that may do what its room may not.
+ * A class that may do what its layer may not.
  *
  * @param name the top-level class or the package, below the root package
  * @param forbidden what it may do
@@ -15,14 +15,17 @@ record Exemption(String name, Forbidden forbidden, String reason) {
     static final List<Exemption> ALL = List.of(
             new Exemption("peer.World", Forbidden.EXECUTORS, "only declares the executor that each world provides"),
             new Exemption("sim.SimulatedWorld", Forbidden.EXECUTORS, "returns an executor in virtual time"),
+            new Exemption("testbed.compare.DelayedWorld", Forbidden.EXECUTORS, "returns the executor of another world"),
             new Exemption(
-                    "sim.concurrent.VirtualExecutor", Forbidden.EXECUTORS, "runs its tasks as simulated handlers"),
+                    "internal.simulator.concurrent.VirtualExecutor",
+                    Forbidden.EXECUTORS,
+                    "runs its tasks as simulated handlers"),
             new Exemption(
-                    "sim.handler.HandlerWatchdog",
+                    "internal.simulator.handler.HandlerWatchdog",
                     Forbidden.EXECUTORS,
                     "ends a run whose handler waits for something real; no other outcome depends on it"),
             new Exemption(
-                    "sim.handler.SimHandler",
+                    "internal.simulator.handler.SimHandler",
                     Forbidden.EXECUTORS,
                     "before JDK 24 handlers run on platform threads, still exactly one at a time"),
             new Exemption(
@@ -42,11 +45,11 @@ record Exemption(String name, Forbidden forbidden, String reason) {
                     Forbidden.EXECUTORS,
                     "loads a library for all worlds; nobody waits for it"),
             new Exemption(
-                    "identity.simulation.SimulationScope",
+                    "internal.core.crypto.simulation.SimulationScope",
                     Forbidden.THREADS,
                     "marks the threads that may use caches; no result depends on it"),
             new Exemption(
-                    "identity.PasswordSeal",
+                    "internal.core.crypto.PasswordSeal",
                     Forbidden.THREADS,
                     "threads share a spare cipher; no result depends on it"),
             new Exemption(
@@ -74,42 +77,43 @@ record Exemption(String name, Forbidden forbidden, String reason) {
                     Forbidden.EXECUTORS,
                     "must end the process also when the world's threads are stuck or cannot load their classes"),
             new Exemption(
-                    "testbed.lab.Crew",
+                    "lab.experiment.Crew",
                     Forbidden.EXECUTORS,
                     "waits for other machines' answers, which virtual threads would hear only when a run here ends"),
             new Exemption(
-                    "compute.EngineMain",
+                    "internal.programs.wasm.EngineMain",
                     Forbidden.EXECUTORS,
                     "the process of a program has one thread, whose stack is as large as programs may need"),
             new Exemption(
-                    "identity.ChaCha20Poly1305",
+                    "internal.core.crypto.ChaCha20Poly1305",
                     Forbidden.THREADS,
                     "a cipher object for each thread, which every message sets up anew: no outcome depends on the thread"),
             new Exemption(
-                    "trace.CollectorClient",
+                    "testbed.trace.CollectorClient",
                     Forbidden.SOCKETS,
                     "posts spans that are over to the server that a user names; no peer speaks or waits there"),
             new Exemption("junit.SimulationExtension", Forbidden.EXECUTORS, "runs separate worlds on all processors"),
             new Exemption("junit.Campaign", Forbidden.EXECUTORS, "distributes seeds among those threads"),
             new Exemption(
-                    "junit.agent",
+                    "internal.junit.agent",
                     Forbidden.EXECUTORS,
                     "recognizes the JDK's pools, and copies them for the nodes that use them"),
-            new Exemption("junit.threads.JdkLocks", Forbidden.EXECUTORS, "recognizes the pool of carrier threads"),
             new Exemption(
-                    "identity.BouncyCastle",
+                    "internal.junit.threads.JdkLocks", Forbidden.EXECUTORS, "recognizes the pool of carrier threads"),
+            new Exemption(
+                    "internal.core.crypto.BouncyCastle",
                     Forbidden.OWN_RANDOMNESS,
                     "only clears thread-local parameters in the class that also supplies random numbers"),
             new Exemption(
-                    "identity.startup.JdkAlgorithms",
+                    "internal.core.crypto.startup.JdkAlgorithms",
                     Forbidden.OWN_RANDOMNESS,
                     "passes its caller's seed to the JDK in the form of a SecureRandom"),
             new Exemption("sim.SimulatedHost", Forbidden.FILES, "returns a path on the simulated disk"),
-            new Exemption("sim.disk", Forbidden.FILES, "implements a file system in memory"),
+            new Exemption("internal.simulator.disk", Forbidden.FILES, "implements a file system in memory"),
             new Exemption(
                     "node.service.JavaCommand", Forbidden.SOCKETS, "only turns the URL of its own jar into a path"),
-            socketTypes("sim.disk"),
-            socketTypes("junit.agent.FileStreamHooks"),
+            socketTypes("internal.simulator.disk"),
+            socketTypes("internal.junit.agent.FileStreamHooks"),
             socketTypes("sockets.ConfigurableSocket"),
             socketTypes("sockets.PeerServerSocketFactory"),
             socketTypes("sockets.PeerSocketAddress"),
@@ -138,7 +142,9 @@ record Exemption(String name, Forbidden forbidden, String reason) {
     /** Connections live on several loops and share one account; that is no machine, and blocks nobody. */
     private static Exemption counts(String name) {
         return new Exemption(
-                "resources." + name, Forbidden.THREADS, "counts for several loops at once, with atomic numbers");
+                "internal.libp2p.resources." + name,
+                Forbidden.THREADS,
+                "counts for several loops at once, with atomic numbers");
     }
 
     /** Whether this exemption is for {@code type} or a class inside it. */

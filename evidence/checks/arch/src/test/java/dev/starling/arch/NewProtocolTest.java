@@ -27,7 +27,7 @@ final class NewProtocolTest {
                         .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
                         .map(dependency -> dependency.getTargetClass().getPackageName())
                         .filter(name -> name.startsWith(House.ROOT) && !name.equals(SAMPLE)))
-                .contains("dev.starling.peer.protocol", "dev.starling.peer.link")
-                .isSubsetOf(ModulesTest.exported());
+                .contains("dev.starling.peer.protocol")
+                .isSubsetOf(Modules.EXPORTED);
     }
 }

@@ -14,6 +14,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Paths, ports, targets and host names each have one parser, so that no option or table reinterprets a value that the others refuse. */
 @NullMarked
 final class ParsersTest {
+    private static final String COMMANDS = "(apps|cli/commands|study/commands)/";
+
     /** Code that bypasses a parser. */
     enum Bypass {
         IDNA("HostNames", "", "\\bIDN\\.", "IDN.toASCII(name)", "HostNames"),
@@ -24,19 +26,19 @@ final class ParsersTest {
                 "InetAddress\\.get(All)?ByName\\((?!HostNames|\")",
                 "InetAddress.getByName(host)",
                 "TunnelAddress SystemResolver TcpConnector FreePort ListeningSocket"),
-        HOST_AND_PORT("HostAndPort", "apps", "lastIndexOf\\(':'\\)", "text.lastIndexOf(':')", ""),
-        PORT("Ports", "apps", "[<>=] 65_?535\\b|[<>]=? 65_?536\\b|parseInt\\(\\w*[pP]ort\\)", "port > 65_535", ""),
+        HOST_AND_PORT("HostAndPort", COMMANDS, "lastIndexOf\\(':'\\)", "text.lastIndexOf(':')", ""),
+        PORT("Ports", COMMANDS, "[<>=] 65_?535\\b|[<>]=? 65_?536\\b|parseInt\\(\\w*[pP]ort\\)", "port > 65_535", ""),
         PORT_OPTION(
                 "PortConverter",
-                "apps",
+                COMMANDS,
                 "(paramLabel = \"PORT\"|names = \"--([\\w-]+-)?port\")(?![^;]*PortConverter)",
                 "names = \"--port\") int port;",
                 ""),
-        TARGET("TunnelAddress.parse", "apps", "TunnelAddress\\.(tcp|udp|unix)\\(", "TunnelAddress.unix(path)", ""),
+        TARGET("TunnelAddress.parse", COMMANDS, "TunnelAddress\\.(tcp|udp|unix)\\(", "TunnelAddress.unix(path)", ""),
         // These get their paths from the launcher, from PATH or JAVA_HOME, or from the name of a local file.
         PATH(
                 "HomeFolder.expand",
-                "apps",
+                COMMANDS,
                 "\\bPath\\.of\\((?!\"|System\\.)|\\bPath::of|\\bPaths\\.get|new File\\((?!\\w+\\)\\.exists)",
                 "Path.of(text)",
                 "Starling ServiceCommand ServiceEnvironment ServiceInstaller CreateTorrentCommand");
@@ -56,7 +58,7 @@ final class ParsersTest {
         }
 
         boolean appliesTo(String file) {
-            return file.startsWith(folder)
+            return file.matches(folder + ".*")
                     && !file.startsWith("evidence")
                     && Arrays.stream(exempt.split(" "))
                             .noneMatch(name -> Path.of(file).endsWith(name + ".java"));

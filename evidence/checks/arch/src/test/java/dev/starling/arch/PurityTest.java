@@ -15,10 +15,17 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** What machines do not touch, so that a seed replays them, and what only the real world does. */
 @Tag("large")
 final class PurityTest {
-    static final Set<Room> ALL_BUT_NET = EnumSet.complementOf(EnumSet.of(Room.NET));
+    static final Set<Layer> ALL_BUT_NET = EnumSet.complementOf(EnumSet.of(Layer.NET));
     /** A program reads and writes the files that its user names; the laboratory, the testbed, the inspector and the JUnit extension write reports. */
-    static final Set<Room> WITHOUT_FILES = EnumSet.complementOf(EnumSet.of(
-            Room.PLATFORM, Room.NET, Room.NODE, Room.LAB, Room.TESTBED, Room.INSPECTOR, Room.JUNIT, Room.APPS));
+    static final Set<Layer> WITHOUT_FILES = EnumSet.complementOf(EnumSet.of(
+            Layer.PLATFORM,
+            Layer.NET,
+            Layer.NODE,
+            Layer.LAB,
+            Layer.TESTBED,
+            Layer.INSPECTOR,
+            Layer.JUNIT,
+            Layer.COMMANDS));
 
     static Stream<Forbidden> forbiddenToMachines() {
         return Stream.of(Forbidden.CLOCK, Forbidden.OWN_RANDOMNESS, Forbidden.THREADS, Forbidden.IO, Forbidden.LOGGING);
@@ -27,23 +34,23 @@ final class PurityTest {
     @ParameterizedTest
     @MethodSource("forbiddenToMachines")
     void no_machine_touches_what_is_outside(Forbidden forbidden) {
-        check(Room.MACHINES, forbidden);
+        check(Layer.MACHINES, forbidden);
     }
 
     @Test
     void no_machine_takes_a_lock() {
-        Rules.noSynchronizedMethods(Room.MACHINES, House.ROOT).check(House.MAIN);
+        Rules.noSynchronizedMethods(Layer.MACHINES, House.ROOT).check(House.MAIN);
     }
 
     @Test
     void the_simulated_world_draws_only_from_its_seed() {
-        Rules.avoid(EnumSet.of(Room.SIM), Forbidden.UNSEEDED_RANDOMNESS, House.ROOT)
+        Rules.avoid(EnumSet.of(Layer.SIM), Forbidden.UNSEEDED_RANDOMNESS, House.ROOT)
                 .check(House.MAIN);
     }
 
     @Test
     void the_simulated_world_reads_no_clock() {
-        Rules.avoid(EnumSet.of(Room.SIM), Forbidden.CLOCK, House.ROOT).check(House.MAIN);
+        Rules.avoid(EnumSet.of(Layer.SIM), Forbidden.CLOCK, House.ROOT).check(House.MAIN);
     }
 
     @Test
@@ -61,8 +68,8 @@ final class PurityTest {
         check(WITHOUT_FILES, Forbidden.FILES);
     }
 
-    private static void check(Set<Room> rooms, Forbidden forbidden) {
-        Rules.avoid(rooms, forbidden, House.ROOT).check(House.MAIN.that(Exemption.none(forbidden, House.ROOT)));
+    private static void check(Set<Layer> layers, Forbidden forbidden) {
+        Rules.avoid(layers, forbidden, House.ROOT).check(House.MAIN.that(Exemption.none(forbidden, House.ROOT)));
     }
 
     @Test

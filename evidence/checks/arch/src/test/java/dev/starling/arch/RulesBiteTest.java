@@ -22,36 +22,37 @@ final class RulesBiteTest {
 
     static Stream<Arguments> rulesAndWhoBreaksThem() {
         return Stream.of(
-                arguments(Rules.directions(Room.CORE, ROOT), "core.SeesPeer"),
-                arguments(Rules.directions(Room.CORE, ROOT), "core.SeesProtocol"),
-                arguments(Rules.directions(Room.PROTOCOLS, ROOT), "srp.SeesPeer"),
-                arguments(Rules.directions(Room.PROTOCOLS, ROOT), "srp.SeesNet"),
-                arguments(Rules.directions(Room.OVERLAYS, ROOT), "epidemic.SeesSim"),
-                arguments(Rules.directions(Room.PEER, ROOT), "peer.SeesNet"),
-                arguments(Rules.directions(Room.NET, ROOT), "net.SeesSim"),
-                arguments(Rules.directions(Room.SIM, ROOT), "sim.SeesNet"),
-                arguments(Rules.directions(Room.TRACE, ROOT), "trace.SeesProtocol"),
-                arguments(Rules.directions(Room.PROGRAMS, ROOT), "overlayhost.SeesSim"),
-                arguments(Rules.directions(Room.LAB, ROOT), "testbed.lab.SeesNet"),
-                arguments(Rules.directions(Room.TESTBED, ROOT), "testbed.SeesApps"),
-                arguments(Rules.directions(Room.APPS, ROOT), "cli.SeesOverlay"),
-                arguments(Rules.libraries(Room.CORE, ROOT), "core.UsesALibrary"),
-                arguments(machines(Forbidden.CLOCK), "srp.ReadsClock"),
-                arguments(machines(Forbidden.OWN_RANDOMNESS), "srp.MakesRandomNumbers"),
-                arguments(machines(Forbidden.THREADS), "srp.UsesThreads"),
-                arguments(machines(Forbidden.IO), "srp.DoesIo"),
-                arguments(machines(Forbidden.LOGGING), "srp.Logs"),
-                arguments(Rules.noSynchronizedMethods(Room.MACHINES, ROOT), "srp.TakesLocks"),
+                arguments(Rules.directions(Layer.CORE, ROOT), "core.SeesPeer"),
+                arguments(Rules.directions(Layer.CORE, ROOT), "core.SeesProtocol"),
+                arguments(Rules.directions(Layer.PROTOCOLS, ROOT), "internal.srp.SeesPeer"),
+                arguments(Rules.directions(Layer.PROTOCOLS, ROOT), "internal.srp.SeesNet"),
+                arguments(Rules.directions(Layer.OVERLAYS, ROOT), "overlay.SeesSim"),
+                arguments(Rules.directions(Layer.PEER, ROOT), "peer.SeesNet"),
+                arguments(Rules.directions(Layer.NET, ROOT), "net.SeesSim"),
+                arguments(Rules.directions(Layer.SIM, ROOT), "sim.SeesNet"),
+                arguments(Rules.directions(Layer.TRACE, ROOT), "testbed.trace.SeesProtocol"),
+                arguments(Rules.directions(Layer.PROGRAMS, ROOT), "overlay.live.SeesSim"),
+                arguments(Rules.directions(Layer.LAB, ROOT), "lab.SeesNet"),
+                arguments(Rules.directions(Layer.TESTBED, ROOT), "testbed.SeesApps"),
+                arguments(Rules.directions(Layer.COMMANDS, ROOT), "cli.SeesOverlay"),
+                arguments(Rules.libraries(Layer.CORE, ROOT), "core.UsesALibrary"),
+                arguments(machines(Forbidden.CLOCK), "internal.srp.ReadsClock"),
+                arguments(machines(Forbidden.OWN_RANDOMNESS), "internal.srp.MakesRandomNumbers"),
+                arguments(machines(Forbidden.THREADS), "internal.srp.UsesThreads"),
+                arguments(machines(Forbidden.IO), "internal.srp.DoesIo"),
+                arguments(machines(Forbidden.LOGGING), "internal.srp.Logs"),
+                arguments(Rules.noSynchronizedMethods(Layer.MACHINES, ROOT), "internal.srp.TakesLocks"),
                 arguments(
-                        Rules.avoid(EnumSet.of(Room.SIM), Forbidden.UNSEEDED_RANDOMNESS, ROOT), "sim.DrawsWithoutSeed"),
-                arguments(Rules.avoid(EnumSet.of(Room.SIM), Forbidden.CLOCK, ROOT), "sim.ReadsWallClock"),
+                        Rules.avoid(EnumSet.of(Layer.SIM), Forbidden.UNSEEDED_RANDOMNESS, ROOT),
+                        "sim.DrawsWithoutSeed"),
+                arguments(Rules.avoid(EnumSet.of(Layer.SIM), Forbidden.CLOCK, ROOT), "sim.ReadsWallClock"),
                 arguments(Rules.avoid(PurityTest.ALL_BUT_NET, Forbidden.SOCKETS, ROOT), "peer.OpensSockets"),
                 arguments(Rules.avoid(PurityTest.ALL_BUT_NET, Forbidden.EXECUTORS, ROOT), "peer.StartsThreads"),
                 arguments(Rules.avoid(PurityTest.WITHOUT_FILES, Forbidden.FILES, ROOT), "peer.TouchesFiles"));
     }
 
     private static ArchRule machines(Forbidden forbidden) {
-        return Rules.avoid(Room.MACHINES, forbidden, ROOT);
+        return Rules.avoid(Layer.MACHINES, forbidden, ROOT);
     }
 
     @ParameterizedTest
@@ -69,42 +70,28 @@ final class RulesBiteTest {
     }
 
     @Test
-    void a_class_without_a_room_is_found() {
-        assertThat(report(Rules.everyClassLiesInARoom(ROOT)))
-                .contains("attic.NoRoom")
-                .doesNotContain("srp.Thing");
+    void a_class_without_a_layer_is_found() {
+        assertThat(report(Rules.everyClassHasALayer(ROOT)))
+                .contains("attic.NoLayer")
+                .doesNotContain("internal.srp.Thing");
     }
 
     @Test
     void a_second_class_of_a_program_that_sees_a_world_is_found() {
-        assertThat(report(Rules.oneClassOfAppsSees(Room.NET, ROOT))).contains("cli.SeesNet", "cli.SeesNetToo");
-        assertThat(report(Rules.oneClassOfAppsSees(Room.SIM, ROOT))).contains("cli.SeesSim", "cli.SeesSimToo");
+        assertThat(report(Rules.oneCommandClassSees(Layer.NET, ROOT))).contains("cli.SeesNet", "cli.SeesNetToo");
+        assertThat(report(Rules.oneCommandClassSees(Layer.SIM, ROOT))).contains("cli.SeesSim", "cli.SeesSimToo");
     }
 
     @Test
     void a_circle_of_packages_is_found() {
-        assertThat(report(Rules.noCycles(ROOT + ".circle"))).contains("encoding.Circle", "identity.Circle");
+        assertThat(report(Rules.noCycles(ROOT + ".circle", Set.of()))).contains("encoding.Circle", "identity.Circle");
     }
 
     @Test
-    void one_public_type_too_many_is_found() {
-        assertThat(report(Rules.fewPublicTypes(ROOT, name -> true, name -> 2)))
-                .contains("kad shows 3 public types, more than 2: [One, Three, Two]");
-        assertThat(Rules.fewPublicTypes(ROOT, name -> true, name -> 3)
-                        .evaluate(House.FIXTURE)
-                        .hasViolation())
-                .isFalse();
-        assertThat(Rules.fewPublicTypes(ROOT, name -> !name.endsWith(".kad"), name -> 2)
-                        .evaluate(House.FIXTURE)
-                        .hasViolation())
-                .as("a package that nobody can import")
-                .isFalse();
-    }
-
-    @Test
-    void the_machines_rules_hold_for_every_room_of_machines() {
-        assertThat(Room.MACHINES).isEqualTo(Set.of(Room.CORE, Room.PROTOCOLS, Room.OVERLAYS));
-        assertThat(Room.patterns(Room.MACHINES, "r")).contains("r.core..", "r.srp..", "r.epidemic..");
+    void the_machines_rules_hold_for_every_layer_of_machines() {
+        assertThat(Layer.MACHINES).isEqualTo(Set.of(Layer.CORE, Layer.PROTOCOLS, Layer.OVERLAYS));
+        assertThat(Layer.of("r.internal.torrent.swarm.PiecePicker", "r")).contains(Layer.PROTOCOLS);
+        assertThat(Layer.of("r.internal.torrent.client.Client", "r")).contains(Layer.PEER);
     }
 
     private static String report(ArchRule rule) {

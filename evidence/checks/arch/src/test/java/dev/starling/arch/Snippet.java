@@ -46,34 +46,6 @@ record Snippet(
             %s    }
             %s}
             """;
-    /** The packages whose types a block may use without an import. */
-    private static final List<String> PACKAGES = List.of(
-            "core",
-            "datagram",
-            "dht",
-            "document",
-            "documents",
-            "encoding",
-            "http",
-            "inspector",
-            "ipfs",
-            "junit",
-            "net",
-            "net.files",
-            "net.torrent",
-            "net.tunnel",
-            "net.web",
-            "peer",
-            "reach",
-            "resumable",
-            "rpc",
-            "seed",
-            "sim",
-            "sockets",
-            "srp",
-            "topics",
-            "transfer",
-            "webrtc");
 
     /** Returns the snippets of the README, the tutorials, the how-to guides and the concepts. */
     static List<Snippet> ofManual() {
@@ -131,7 +103,7 @@ record Snippet(
         return TYPE_NAME
                 .matcher(code)
                 .results()
-                .flatMap(type -> PACKAGES.stream().map(name -> "dev.starling." + name + "." + type.group()))
+                .flatMap(type -> Modules.EXPORTED.stream().map(name -> name + "." + type.group()))
                 .distinct()
                 .filter(Snippet::isPublicType)
                 .sorted()

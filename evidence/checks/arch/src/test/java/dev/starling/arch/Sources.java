@@ -21,7 +21,7 @@ final class Sources {
         try {
             for (Path folder = Path.of("").toAbsolutePath(); folder != null; folder = folder.getParent()) {
                 Path pom = folder.resolve("pom.xml");
-                if (Files.exists(pom) && Files.readString(pom).contains("<module>protocols/core</module>")) {
+                if (Files.exists(pom) && Files.readString(pom).contains("<module>core</module>")) {
                     return folder;
                 }
             }

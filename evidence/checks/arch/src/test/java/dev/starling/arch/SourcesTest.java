@@ -2,7 +2,6 @@ package dev.starling.arch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,8 +22,8 @@ final class SourcesTest {
         assertThat(Sources.main())
                 .extracting(Sources::name)
                 .contains(
-                        "protocols/core/src/main/java/dev/starling/core/Machine.java",
-                        "protocols/srp/src/main/java/dev/starling/srp/SrpMachine.java");
+                        "core/src/main/java/dev/starling/core/Machine.java",
+                        "protocols/srp/src/main/java/dev/starling/internal/srp/SrpMachine.java");
         assertThat(Sources.all())
                 .extracting(Sources::name)
                 .contains("evidence/checks/arch/src/test/java/dev/starling/arch/SourcesTest.java");
@@ -86,20 +85,9 @@ final class SourcesTest {
     @Test
     void machines_have_no_synchronized_blocks() {
         assertThat(SCANS.entrySet().stream()
-                        .filter(scan -> isMachineRoom(scan.getKey()))
+                        .filter(scan -> isMachine(scan.getKey()))
                         .flatMap(scan -> scan.getValue().synchronizedBlocks.stream()))
                 .isEmpty();
-    }
-
-    @Test
-    void every_module_with_sources_has_a_descriptor() {
-        List<Path> modules = Sources.modules().stream()
-                .filter(module -> Files.isDirectory(module.resolve("src/main/java")))
-                .filter(module -> !Sources.name(module).startsWith("evidence"))
-                .toList();
-        assertThat(modules)
-                .isNotEmpty()
-                .allMatch(module -> Files.exists(module.resolve("src/main/java/module-info.java")));
     }
 
     @Test
@@ -173,13 +161,12 @@ final class SourcesTest {
         assertThat(scan.longMethods).isEmpty();
     }
 
-    private static boolean isMachineRoom(Path file) {
+    private static boolean isMachine(Path file) {
         String name = Sources.name(file);
         int at = name.indexOf("dev/starling/");
-        Optional<Room> room = at < 0
-                ? Optional.empty()
-                : Room.of(name.substring(at, name.lastIndexOf('/')).replace('/', '.'), House.ROOT);
-        return room.map(Room.MACHINES::contains).orElse(false);
+        Optional<Layer> layer =
+                at < 0 ? Optional.empty() : Layer.of(name.substring(at).replace('/', '.'), House.ROOT);
+        return layer.map(Layer.MACHINES::contains).orElse(false);
     }
 
     private static Stream<SourceScan> scans() {

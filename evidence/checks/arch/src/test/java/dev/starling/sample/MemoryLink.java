@@ -1,10 +1,10 @@
 package dev.starling.sample;
 
 import dev.starling.encoding.Multiaddr;
-import dev.starling.peer.link.Link;
-import dev.starling.peer.link.LinkAcceptor;
-import dev.starling.peer.link.LinkHandler;
-import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.protocol.Link;
+import dev.starling.peer.protocol.LinkAcceptor;
+import dev.starling.peer.protocol.LinkHandler;
+import dev.starling.peer.protocol.LinkLoop;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.function.Consumer;

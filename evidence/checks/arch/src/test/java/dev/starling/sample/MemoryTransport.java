@@ -2,13 +2,13 @@ package dev.starling.sample;
 
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
-import dev.starling.peer.link.Dialing;
-import dev.starling.peer.link.LinkAcceptor;
-import dev.starling.peer.link.LinkLoop;
-import dev.starling.peer.link.Listening;
-import dev.starling.peer.link.Transport;
+import dev.starling.peer.protocol.Dialing;
 import dev.starling.peer.protocol.HostProtocol;
+import dev.starling.peer.protocol.LinkAcceptor;
+import dev.starling.peer.protocol.LinkLoop;
+import dev.starling.peer.protocol.Listening;
 import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.peer.protocol.Transport;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -5,10 +5,10 @@ import static dev.starling.conformance.Case.timed;
 import static dev.starling.conformance.PeerPair.TIMEOUT;
 import static java.time.Duration.ofSeconds;
 
+import dev.starling.internal.host.spi.InternalConnection;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
-import dev.starling.peer.spi.InternalConnection;
 import java.util.Arrays;
 import java.util.List;
 

@@ -1,12 +1,12 @@
 package dev.starling.fuzz;
 
-import dev.starling.doors.DoorScript;
+import dev.starling.internal.nat.portmapping.PortMappingScript;
 import java.util.List;
 
 /** What home routers say to those who ask for port mappings. */
 final class DoorTargets {
     static final List<FuzzTarget> ALL = List.of(
-            new FuzzTarget("port-mapping-messages", DoorScript::messages),
+            new FuzzTarget("port-mapping-messages", PortMappingScript::messages),
             new FuzzTarget(
                     "port-mapping-texts",
                     List.of(
@@ -17,8 +17,8 @@ final class DoorTargets {
                             "<!DOCTYPE a [<!ENTITY b \"c\">]>",
                             "<service><serviceType>urn:schemas-upnp-org:service:WANIPConnection:1</serviceType>",
                             "<controlURL>/c</controlURL></service>"),
-                    DoorScript::texts),
-            new FuzzTarget("port-mapping-machine", DoorScript::run));
+                    PortMappingScript::texts),
+            new FuzzTarget("port-mapping-machine", PortMappingScript::run));
 
     private DoorTargets() {}
 }

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
-import dev.starling.datachannel.DirectListener;
-import dev.starling.dtls.DtlsCertificate;
-import dev.starling.dtls.DtlsCookies;
-import dev.starling.dtls.DtlsMachine;
-import dev.starling.dtls.Fingerprint;
+import dev.starling.internal.webrtc.datachannel.DirectListener;
+import dev.starling.internal.webrtc.dtls.DtlsCertificate;
+import dev.starling.internal.webrtc.dtls.DtlsCookies;
+import dev.starling.internal.webrtc.dtls.DtlsMachine;
+import dev.starling.internal.webrtc.dtls.Fingerprint;
 import dev.starling.testing.TestEnv;
 import java.util.ArrayDeque;
 import java.util.List;

@@ -12,7 +12,7 @@ import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.Multibase;
 import dev.starling.encoding.Multihash;
 import dev.starling.encoding.PeerId;
-import dev.starling.encoding.Varint;
+import dev.starling.internal.core.encoding.Varint;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
-import dev.starling.identity.Ed25519;
 import dev.starling.identity.PublicKey;
-import dev.starling.identity.SealedBox;
-import dev.starling.identity.X25519;
+import dev.starling.internal.core.crypto.Ed25519;
+import dev.starling.internal.core.crypto.SealedBox;
+import dev.starling.internal.core.crypto.X25519;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.Signature;

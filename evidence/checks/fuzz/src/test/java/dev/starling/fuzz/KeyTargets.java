@@ -3,7 +3,7 @@ package dev.starling.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.identity.Identity;
-import dev.starling.identity.KeyFormat;
+import dev.starling.internal.core.crypto.KeyFormat;
 import java.util.List;
 
 /** Files of secret keys, which people bring from elsewhere. */

@@ -3,10 +3,10 @@ package dev.starling.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
+import dev.starling.internal.quic.wire.TransportError;
+import dev.starling.internal.quic.wire.TransportException;
+import dev.starling.internal.quic.wire.TransportParameters;
 import dev.starling.quic.QuicScript;
-import dev.starling.quic.wire.TransportError;
-import dev.starling.quic.wire.TransportException;
-import dev.starling.quic.wire.TransportParameters;
 import java.util.List;
 
 /** The packets, frames and transport parameters that QUIC peers send. */

@@ -2,25 +2,25 @@ package dev.starling.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.autonat.AutoNatV1Stream;
-import dev.starling.autonat.DialBackStream;
-import dev.starling.autonat.DialRequestClient;
-import dev.starling.autonat.DialRequestServer;
 import dev.starling.core.Bytes;
 import dev.starling.core.DatagramInput;
 import dev.starling.core.Env;
 import dev.starling.core.LayerInput;
 import dev.starling.core.LayerOutput;
 import dev.starling.core.Machine;
-import dev.starling.dcutr.HolePunchStream;
-import dev.starling.encoding.LengthPrefixed;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
-import dev.starling.holepunch.ObservedAddressReply;
-import dev.starling.holepunch.PathCommand;
-import dev.starling.holepunch.PathConfig;
-import dev.starling.holepunch.PathMachine;
 import dev.starling.identity.Identity;
+import dev.starling.internal.core.encoding.LengthPrefixed;
+import dev.starling.internal.libp2p.autonat.AutoNatV1Stream;
+import dev.starling.internal.libp2p.autonat.DialBackStream;
+import dev.starling.internal.libp2p.autonat.DialRequestClient;
+import dev.starling.internal.libp2p.autonat.DialRequestServer;
+import dev.starling.internal.libp2p.dcutr.HolePunchStream;
+import dev.starling.internal.nat.holepunch.ObservedAddressReply;
+import dev.starling.internal.nat.holepunch.PathCommand;
+import dev.starling.internal.nat.holepunch.PathConfig;
+import dev.starling.internal.nat.holepunch.PathMachine;
 import java.util.List;
 import java.util.Random;
 

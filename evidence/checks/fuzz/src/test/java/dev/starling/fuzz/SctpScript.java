@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
-import dev.starling.datachannel.Channel;
-import dev.starling.datachannel.Session;
-import dev.starling.dtls.DtlsMachine;
-import dev.starling.dtls.Fingerprint;
-import dev.starling.sctp.Delivery;
-import dev.starling.sctp.SctpConfig;
+import dev.starling.internal.webrtc.datachannel.Channel;
+import dev.starling.internal.webrtc.datachannel.Session;
+import dev.starling.internal.webrtc.dtls.DtlsMachine;
+import dev.starling.internal.webrtc.dtls.Fingerprint;
+import dev.starling.internal.webrtc.sctp.Delivery;
+import dev.starling.internal.webrtc.sctp.SctpConfig;
 import dev.starling.testing.TestEnv;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;

@@ -2,11 +2,11 @@ package dev.starling.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.internal.srp.SrpCodec;
+import dev.starling.internal.srp.SrpCodec.Decoded;
+import dev.starling.internal.srp.SrpInspector;
+import dev.starling.internal.srp.SrpPacket;
 import dev.starling.srp.MachineScript;
-import dev.starling.srp.SrpCodec;
-import dev.starling.srp.SrpCodec.Decoded;
-import dev.starling.srp.SrpInspector;
-import dev.starling.srp.SrpPacket;
 import dev.starling.srp.SrpParts;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -7,12 +7,12 @@ import dev.starling.core.DatagramOutput;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
-import dev.starling.nat.NatReport;
-import dev.starling.stun.NatCheckMachine;
-import dev.starling.stun.StunAttribute;
-import dev.starling.stun.StunCodec;
-import dev.starling.stun.StunMessage;
-import dev.starling.stun.StunServerMachine;
+import dev.starling.internal.nat.behavior.NatReport;
+import dev.starling.internal.nat.stun.NatCheckMachine;
+import dev.starling.internal.nat.stun.StunAttribute;
+import dev.starling.internal.nat.stun.StunCodec;
+import dev.starling.internal.nat.stun.StunMessage;
+import dev.starling.internal.nat.stun.StunServerMachine;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -3,8 +3,8 @@ package dev.starling.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
-import dev.starling.identity.CertificateRefused;
-import dev.starling.identity.RemoteCertificate;
+import dev.starling.internal.core.crypto.CertificateRefused;
+import dev.starling.internal.core.crypto.RemoteCertificate;
 import dev.starling.secure.TlsScript;
 import java.util.List;
 

@@ -2,19 +2,19 @@ package dev.starling.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.config.TurnLimits;
 import dev.starling.core.Bytes;
 import dev.starling.core.DatagramInput;
 import dev.starling.core.DatagramOutput;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
-import dev.starling.stun.StunAttribute;
-import dev.starling.stun.StunCodec;
-import dev.starling.stun.StunMessage;
-import dev.starling.stun.StunSeal;
-import dev.starling.turn.TurnLimits;
-import dev.starling.turn.TurnServerMachine;
-import dev.starling.turn.TurnUsers;
+import dev.starling.internal.nat.stun.StunAttribute;
+import dev.starling.internal.nat.stun.StunCodec;
+import dev.starling.internal.nat.stun.StunMessage;
+import dev.starling.internal.nat.stun.StunSeal;
+import dev.starling.internal.nat.turn.TurnServerMachine;
+import dev.starling.internal.nat.turn.TurnUsers;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

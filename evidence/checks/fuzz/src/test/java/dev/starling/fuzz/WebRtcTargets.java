@@ -3,7 +3,7 @@ package dev.starling.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
-import dev.starling.sdp.SessionDescription;
+import dev.starling.internal.webrtc.sdp.SessionDescription;
 import java.util.List;
 
 /** The WebRTC stack: session descriptions, the DTLS handshake, SCTP with DCEP, and the webrtc-direct listener. */

@@ -1,7 +1,11 @@
 package dev.starling.mux;
 
+import dev.starling.config.YamuxConfig;
 import dev.starling.core.Bytes;
 import dev.starling.fuzz.Script;
+import dev.starling.internal.libp2p.yamux.MuxCode;
+import dev.starling.internal.libp2p.yamux.MuxInput;
+import dev.starling.internal.libp2p.yamux.YamuxCodec;
 import java.nio.ByteBuffer;
 import java.util.List;
 

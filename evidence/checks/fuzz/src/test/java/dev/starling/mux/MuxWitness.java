@@ -2,7 +2,15 @@ package dev.starling.mux;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.config.YamuxConfig;
 import dev.starling.fuzz.ScriptEnv;
+import dev.starling.internal.libp2p.yamux.MuxInput;
+import dev.starling.internal.libp2p.yamux.MuxOutput;
+import dev.starling.internal.libp2p.yamux.YamuxCodec;
+import dev.starling.internal.libp2p.yamux.YamuxFrame;
+import dev.starling.internal.libp2p.yamux.YamuxFrameDecoder;
+import dev.starling.internal.libp2p.yamux.YamuxMachine;
+import dev.starling.internal.libp2p.yamux.YamuxRejection;
 import dev.starling.testing.Held;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;

@@ -1,19 +1,20 @@
 package dev.starling.quic;
 
-import static dev.starling.util.Nanos.MS;
+import static dev.starling.internal.core.util.Nanos.MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.identity.HostCertificates;
 import dev.starling.identity.Identity;
-import dev.starling.identity.ProofVerifier;
-import dev.starling.identity.SignatureScheme;
+import dev.starling.internal.core.crypto.HostCertificates;
+import dev.starling.internal.core.crypto.ProofVerifier;
+import dev.starling.internal.core.crypto.SignatureScheme;
+import dev.starling.internal.libp2p.security.handshake.HandshakeSetup;
+import dev.starling.internal.quic.QuicConnection;
+import dev.starling.internal.quic.stream.QuicStream;
 import dev.starling.net.RealWorld;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
-import dev.starling.quic.stream.QuicStream;
-import dev.starling.secure.handshake.HandshakeSetup;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.ByteBuffer;

@@ -1,19 +1,25 @@
 package dev.starling.quic;
 
-import static dev.starling.util.Nanos.SECOND;
+import static dev.starling.internal.core.util.Nanos.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
-import dev.starling.identity.HostCertificates;
 import dev.starling.identity.Identity;
-import dev.starling.identity.ProofVerifier;
-import dev.starling.quic.stream.QuicStream;
-import dev.starling.quic.stream.StreamLimits;
-import dev.starling.quic.wire.Space;
-import dev.starling.quic.wire.WireWriter;
-import dev.starling.secure.handshake.HandshakeSetup;
+import dev.starling.internal.core.crypto.HostCertificates;
+import dev.starling.internal.core.crypto.ProofVerifier;
+import dev.starling.internal.libp2p.security.handshake.HandshakeSetup;
+import dev.starling.internal.quic.MemoryBudget;
+import dev.starling.internal.quic.PacketBuilder;
+import dev.starling.internal.quic.QuicConfig;
+import dev.starling.internal.quic.QuicConnection;
+import dev.starling.internal.quic.QuicCounter;
+import dev.starling.internal.quic.QuicEndpoint;
+import dev.starling.internal.quic.stream.QuicStream;
+import dev.starling.internal.quic.stream.StreamLimits;
+import dev.starling.internal.quic.wire.Space;
+import dev.starling.internal.quic.wire.WireWriter;
 import dev.starling.testing.TestEnv;
 import java.io.IOException;
 import java.io.UncheckedIOException;

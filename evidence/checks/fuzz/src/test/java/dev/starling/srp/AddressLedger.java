@@ -2,12 +2,15 @@ package dev.starling.srp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.config.SrpConfig;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
-import dev.starling.srp.body.SrpBodies;
-import dev.starling.srp.body.SrpBody;
-import dev.starling.srp.sending.AmplificationLimiter;
-import dev.starling.srp.sending.DestinationFilter;
+import dev.starling.internal.srp.SrpCodec;
+import dev.starling.internal.srp.SrpPacket;
+import dev.starling.internal.srp.body.SrpBodies;
+import dev.starling.internal.srp.body.SrpBody;
+import dev.starling.internal.srp.sending.AmplificationLimiter;
+import dev.starling.internal.srp.sending.DestinationFilter;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -3,6 +3,10 @@ package dev.starling.swarm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.fuzz.ScriptEnv;
+import dev.starling.internal.libp2p.swarm.ConnectionInput;
+import dev.starling.internal.libp2p.swarm.ConnectionMachine;
+import dev.starling.internal.libp2p.swarm.ConnectionOutput;
+import dev.starling.internal.libp2p.swarm.ConnectionSetup;
 import dev.starling.testing.Held;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;

@@ -3,9 +3,9 @@ package dev.starling.documents;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
+import dev.starling.internal.host.spi.InternalStore;
 import dev.starling.net.StateFolder;
 import dev.starling.peer.PeerStore;
-import dev.starling.peer.spi.InternalStore;
 import dev.starling.sim.SimulatedHost;
 import dev.starling.sim.SimulatedWorld;
 import java.time.Duration;

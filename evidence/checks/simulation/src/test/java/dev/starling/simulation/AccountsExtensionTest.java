@@ -3,10 +3,10 @@ package dev.starling.simulation;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.junit.Simulation;
 import dev.starling.junit.SimulationTest;
 import dev.starling.peer.Peer;
-import dev.starling.peer.flow.HeapBudgets;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.testing.accounts.EndsBusy;

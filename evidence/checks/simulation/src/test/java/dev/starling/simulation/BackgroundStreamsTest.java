@@ -4,11 +4,11 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.internal.host.libp2p.stream.BackgroundStream;
+import dev.starling.internal.host.serving.StarlingPeers;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.Stream;
-import dev.starling.peer.libp2p.stream.BackgroundStream;
-import dev.starling.peer.serving.StarlingPeers;
 import dev.starling.sim.SimulatedWorld;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,11 +2,11 @@ package dev.starling.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.internal.host.serving.Linger;
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerStatus;
-import dev.starling.peer.serving.Linger;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.testing.accounts.Accounts;
 import dev.starling.testing.accounts.Accounts.Stage;

@@ -6,6 +6,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.encoding.Cid;
+import dev.starling.internal.host.spi.InternalConnection;
 import dev.starling.ipfs.ImportProfile;
 import dev.starling.ipfs.Ipfs;
 import dev.starling.ipfs.IpfsOptions;
@@ -13,7 +14,6 @@ import dev.starling.ipfs.IpfsPath;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.protocol.HostConnection;
-import dev.starling.peer.spi.InternalConnection;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
 import java.io.ByteArrayInputStream;

@@ -7,7 +7,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.starling.encoding.ProtoWriter;
+import dev.starling.internal.core.encoding.ProtoWriter;
 import dev.starling.node.chat.ChatBacklog;
 import dev.starling.node.chat.ChatMessage;
 import dev.starling.node.chat.ChatService;

@@ -7,11 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
+import dev.starling.internal.host.problems.ProblemLog;
 import dev.starling.net.StateFolder;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerGroup;
 import dev.starling.peer.PublishOptions;
-import dev.starling.peer.problems.ProblemLog;
 import dev.starling.seed.Seed;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedHost;

@@ -5,6 +5,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.starling.internal.libp2p.resume.ResumeCodec;
 import dev.starling.net.tunnel.Tunnels;
 import dev.starling.node.chat.ChatBacklog;
 import dev.starling.node.chat.ChatMessage;
@@ -23,7 +24,6 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.reach.Ticket;
-import dev.starling.resumableprotocol.ResumeCodec;
 import dev.starling.sim.SimulatedWorld;
 import java.io.IOException;
 import java.nio.file.Files;

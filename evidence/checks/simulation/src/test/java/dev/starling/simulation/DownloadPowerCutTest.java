@@ -3,10 +3,10 @@ package dev.starling.simulation;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.net.files.DownloadFolder;
 import dev.starling.sim.SimulatedHost;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.testing.accounts.Accounts;
+import dev.starling.transfer.DownloadFolder;
 import dev.starling.transfer.Listing;
 import dev.starling.transfer.Store;
 import java.nio.file.Path;

@@ -5,9 +5,9 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.identity.Identity;
+import dev.starling.internal.host.problems.ProblemLog;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
-import dev.starling.peer.problems.ProblemLog;
 import dev.starling.seed.Seed;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;

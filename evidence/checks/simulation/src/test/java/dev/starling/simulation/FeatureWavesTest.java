@@ -9,10 +9,10 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import dev.starling.admission.ServicePolicy;
-import dev.starling.bittorrent.Metainfo;
 import dev.starling.compute.Limits;
 import dev.starling.compute.Outcome;
+import dev.starling.config.MailboxLimits;
+import dev.starling.config.ServicePolicy;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.documents.Documents;
@@ -25,13 +25,14 @@ import dev.starling.http.PeerHttpClient;
 import dev.starling.http.PeerHttpRequest;
 import dev.starling.http.PeerHttpResponse;
 import dev.starling.http.PeerHttpServer;
+import dev.starling.internal.torrent.client.TorrentMaker;
+import dev.starling.internal.torrent.metainfo.Metainfo;
+import dev.starling.internal.transfer.disk.LocalContents;
 import dev.starling.ipfs.BlockStore;
 import dev.starling.ipfs.ImportProfile;
 import dev.starling.ipfs.Ipfs;
 import dev.starling.ipfs.IpfsOptions;
 import dev.starling.ipfs.IpfsPath;
-import dev.starling.net.files.DownloadFolder;
-import dev.starling.net.files.FolderContents;
 import dev.starling.net.torrent.TorrentDownload;
 import dev.starling.node.chat.ChatMessage;
 import dev.starling.node.chat.ChatService;
@@ -45,7 +46,6 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
 import dev.starling.peer.World;
-import dev.starling.programs.bittorrent.TorrentMaker;
 import dev.starling.programs.jobs.Job;
 import dev.starling.programs.jobs.JobAccess;
 import dev.starling.programs.jobs.JobOptions;
@@ -62,12 +62,12 @@ import dev.starling.rpc.RpcMethod;
 import dev.starling.seed.Seed;
 import dev.starling.sim.SimulatedHost;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.transfer.DownloadFolder;
 import dev.starling.transfer.IncomingTransfer;
 import dev.starling.transfer.Listing;
 import dev.starling.transfer.OutgoingTransfer;
 import dev.starling.transfer.StreamTransfer;
 import dev.starling.transfer.Transfers;
-import dev.starling.wormhole.mailbox.MailboxLimits;
 import java.io.ByteArrayInputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -231,7 +231,7 @@ class FeatureWavesTest {
         SimulatedHost seeder = world.newHost("seeder");
         Path file = Files.write(seeder.folder().resolve("file"), random(100_000));
         Metainfo metainfo;
-        try (FolderContents contents = FolderContents.of(file)) {
+        try (LocalContents contents = LocalContents.of(file)) {
             metainfo = TorrentMaker.make(contents, 16 << 10, List.of(), false, read -> {});
         }
         Path torrent = Files.write(seeder.folder().resolve("file.torrent"), metainfo.encode());
@@ -281,7 +281,7 @@ class FeatureWavesTest {
             waves.atOnce(5, i -> {
                 world.sleep(ofMillis(10L * i));
                 try (OutgoingTransfer out =
-                                Transfers.on(sender).sendFiles(FolderContents.of(file), seed::configureTransfer);
+                                Transfers.on(sender).sendFiles(LocalContents.of(file), seed::configureTransfer);
                         IncomingTransfer in = Transfers.on(receiver).receive(out.code(), seed::configureTransfer)) {
                     in.awaitOffer(TIMEOUT);
                     if (i == 1) {
@@ -317,7 +317,7 @@ class FeatureWavesTest {
                         world.at(world.elapsed().plusMillis(30L * (wave + i)), stream::reset);
                     }
                     try (StreamTransfer transfer = StreamTransfer.on(world, stream);
-                            FolderContents contents = FolderContents.of(i == 2 ? large : small)) {
+                            LocalContents contents = LocalContents.of(i == 2 ? large : small)) {
                         transfer.send(contents, Bytes.wrap(random(16)));
                     }
                 }))

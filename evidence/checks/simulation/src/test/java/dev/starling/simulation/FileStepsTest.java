@@ -5,9 +5,14 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.bittorrent.Metainfo;
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Cid;
+import dev.starling.internal.ipfs.disk.IpfsDisk;
+import dev.starling.internal.torrent.access.TorrentAccess;
+import dev.starling.internal.torrent.client.TorrentMaker;
+import dev.starling.internal.torrent.client.TrackerServer;
+import dev.starling.internal.torrent.metainfo.Metainfo;
+import dev.starling.internal.transfer.disk.LocalContents;
 import dev.starling.ipfs.GetResult;
 import dev.starling.ipfs.Ipfs;
 import dev.starling.ipfs.IpfsOptions;
@@ -16,26 +21,21 @@ import dev.starling.junit.FaultKind;
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
 import dev.starling.junit.SimulationTest;
-import dev.starling.net.files.DownloadFolder;
-import dev.starling.net.files.FolderContents;
-import dev.starling.net.files.IpfsFiles;
 import dev.starling.net.torrent.TorrentDownload;
 import dev.starling.net.torrent.TorrentOptions;
-import dev.starling.net.torrent.access.TorrentAccess;
 import dev.starling.node.host.ContactNetwork;
 import dev.starling.node.host.ProfileHost;
 import dev.starling.node.inbox.Delivery;
 import dev.starling.node.inbox.Inbox;
 import dev.starling.peer.Peer;
 import dev.starling.peer.Pending;
-import dev.starling.programs.bittorrent.TorrentMaker;
-import dev.starling.programs.bittorrent.TrackerServer;
 import dev.starling.sim.NatKind;
+import dev.starling.transfer.Code;
 import dev.starling.transfer.Contents;
+import dev.starling.transfer.DownloadFolder;
 import dev.starling.transfer.IncomingTransfer;
 import dev.starling.transfer.OutgoingTransfer;
 import dev.starling.transfer.Transfers;
-import dev.starling.wormhole.Code;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,7 +84,7 @@ final class FileStepsTest {
             scenario.complete("send", () -> {
                 if (!SampleFolder.isOn(receiver)) {
                     try (OutgoingTransfer transfer = transfers.sendFiles(
-                            FolderContents.of(SampleFolder.on(node)),
+                            LocalContents.of(SampleFolder.on(node)),
                             options -> simulation
                                     .seedServices()
                                     .configureTransfer(options.acceptDirectConnections(direct)))) {
@@ -109,7 +109,7 @@ final class FileStepsTest {
         folder.writeTo(scenario.node("sender", node -> {
                     try (OutgoingTransfer transfer = Transfers.on(scenario.openPeer(node))
                             .sendFiles(
-                                    FolderContents.of(SampleFolder.on(node)),
+                                    LocalContents.of(SampleFolder.on(node)),
                                     options -> simulation.seedServices().configureTransfer(options.receivers(2)))) {
                         codes.add(transfer.code());
                         transfer.await();
@@ -167,7 +167,7 @@ final class FileStepsTest {
             scenario.awaitFaults();
             scenario.twiceAtMost("deliver", () -> {
                 if (scenario.completed().isEmpty()) {
-                    try (Contents contents = FolderContents.of(SampleFolder.on(node))) {
+                    try (Contents contents = LocalContents.of(SampleFolder.on(node))) {
                         new Delivery(
                                         simulation.world(),
                                         ContactBook.profileData(node),
@@ -215,7 +215,7 @@ final class FileStepsTest {
         Node provider = scenario.node(
                 "provider",
                 node -> roots.add(
-                        Ipfs.on(scenario.openAlone(node), direct).add(IpfsFiles.source(SampleFolder.on(node)))));
+                        Ipfs.on(scenario.openAlone(node), direct).add(IpfsDisk.source(SampleFolder.on(node)))));
         folder.writeTo(provider);
         scenario.warmUp();
         Node.Program getter = node -> {
@@ -225,7 +225,7 @@ final class FileStepsTest {
             scenario.complete(node.name(), () -> {
                 if (!SampleFolder.isOn(node)) {
                     Pending<GetResult> result = peer.supplyAsync(
-                            () -> ipfs.get(IpfsPath.of(roots.getFirst()), IpfsFiles.destination(SampleFolder.on(node))),
+                            () -> ipfs.get(IpfsPath.of(roots.getFirst()), IpfsDisk.destination(SampleFolder.on(node))),
                             _ -> {});
                     node.cancelWith("cancel", result::cancel);
                     if (!scenario.attempt(
@@ -269,7 +269,7 @@ final class FileStepsTest {
                 }));
         folder.writeTo(seeder);
         Metainfo metainfo;
-        try (FolderContents contents = FolderContents.of(SampleFolder.on(seeder))) {
+        try (LocalContents contents = LocalContents.of(SampleFolder.on(seeder))) {
             metainfo = TorrentMaker.make(
                     contents,
                     16 << 10,

@@ -7,13 +7,13 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.filesharing.gnutella.live.GnutellaClient;
+import dev.starling.filesharing.transfer.Downloads;
+import dev.starling.filesharing.transfer.FoundFile;
 import dev.starling.junit.FaultKind;
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
 import dev.starling.junit.SimulationTest;
-import dev.starling.overlayhost.gnutella.GnutellaClient;
-import dev.starling.overlayhost.transfer.Downloads;
-import dev.starling.overlayhost.transfer.FoundFile;
 import dev.starling.sim.NatKind;
 import java.io.IOException;
 import java.time.Duration;

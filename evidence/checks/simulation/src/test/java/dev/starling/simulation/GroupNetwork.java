@@ -4,14 +4,14 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 
 import dev.starling.core.Bytes;
-import dev.starling.identity.Hashes;
+import dev.starling.internal.core.crypto.Hashes;
+import dev.starling.internal.srp.ClusterKeys;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerGroup;
 import dev.starling.peer.PeerOptions;
 import dev.starling.sim.Absent;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
-import dev.starling.srp.ClusterKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
-import dev.starling.net.disk.FileTrees;
+import dev.starling.internal.store.disk.FileTrees;
 import dev.starling.node.contact.ContactLink;
 import dev.starling.node.host.ContactNetwork;
 import dev.starling.node.host.ProfileHost;

@@ -6,11 +6,11 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.encoding.PeerId;
+import dev.starling.internal.transfer.disk.LocalContents;
 import dev.starling.junit.FaultKind;
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
 import dev.starling.junit.SimulationTest;
-import dev.starling.net.files.FolderContents;
 import dev.starling.node.host.ContactNetwork;
 import dev.starling.node.host.ProfileHost;
 import dev.starling.node.inbox.Delivery;
@@ -243,7 +243,7 @@ class InboxSimulationTest {
             }
         };
         while (!delivered.contains(node)) {
-            try (Contents contents = FolderContents.of(SampleFolder.on(node))) {
+            try (Contents contents = LocalContents.of(SampleFolder.on(node))) {
                 new Delivery(
                                 simulation.world(),
                                 ContactBook.profileData(node),

@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.Cid;
 import dev.starling.encoding.Multihash;
-import dev.starling.identity.Hashes;
+import dev.starling.internal.core.crypto.Hashes;
+import dev.starling.internal.host.link.LinkDriver;
+import dev.starling.internal.ipfs.disk.IpfsDisk;
 import dev.starling.ipfs.BlockStore;
 import dev.starling.ipfs.CarSelection;
 import dev.starling.ipfs.GetResult;
@@ -21,10 +23,8 @@ import dev.starling.junit.FaultKind;
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
 import dev.starling.junit.SimulationTest;
-import dev.starling.net.files.IpfsFiles;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.link.LinkDriver;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -184,14 +184,14 @@ class IpfsSimulationTest {
         simulation.world().bandwidth(simulation.seed() % 4 == 0 ? 200_000 : 600_000, 32 << 10);
         folder.writeTo(simulation.node("provider", node -> {
             Ipfs ipfs = Ipfs.on(variety.openPeer(node), IpfsOptions.defaults().onWarning(node::log));
-            root = retry(simulation, node, () -> ipfs.add(IpfsFiles.source(SampleFolder.on(node))));
+            root = retry(simulation, node, () -> ipfs.add(IpfsDisk.source(SampleFolder.on(node))));
         }));
         simulation.eventually("the folder is added", ofSeconds(5), () -> root != null);
         Node getter = simulation.node("getter", node -> {
             Ipfs ipfs = Ipfs.on(variety.openPeer(node));
             retry(simulation, node, () -> {
                 if (!SampleFolder.isOn(node)) {
-                    GetResult result = ipfs.get(IpfsPath.of(root), IpfsFiles.destination(SampleFolder.on(node)));
+                    GetResult result = ipfs.get(IpfsPath.of(root), IpfsDisk.destination(SampleFolder.on(node)));
                     folder.acknowledge(node);
                     simulation.sometimes("a download resumes", result.progress().resumedBytes() > 0);
                 }
@@ -216,7 +216,7 @@ class IpfsSimulationTest {
     void pins_and_their_removal_survive_crashes(Simulation simulation) {
         Node owner = simulation.node("owner", node -> {
             BlockStore store =
-                    retry(simulation, node, () -> IpfsFiles.store(node.folder().resolve("ipfs"), STORE_BYTES));
+                    retry(simulation, node, () -> IpfsDisk.store(node.folder().resolve("ipfs"), STORE_BYTES));
             assertThat(store.pins()).containsAll(pinned.keySet()).noneMatch(removed::contains);
             Ipfs ipfs =
                     Ipfs.on(node.openPeer(), IpfsOptions.defaults().store(store).withoutDht());

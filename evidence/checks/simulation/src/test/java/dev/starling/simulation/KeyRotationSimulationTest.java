@@ -5,11 +5,11 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
+import dev.starling.internal.srp.ClusterKeys;
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
 import dev.starling.junit.SimulationTest;
 import dev.starling.peer.PeerGroup;
-import dev.starling.srp.ClusterKeys;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -6,6 +6,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.starling.config.SwarmConfig;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Identity;
 import dev.starling.node.fleet.Enrollment;
@@ -26,9 +27,8 @@ import dev.starling.reach.Ticket;
 import dev.starling.seed.Seed;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
-import dev.starling.swarm.SwarmConfig;
+import dev.starling.transfer.Code;
 import dev.starling.transfer.Transfers;
-import dev.starling.wormhole.Code;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

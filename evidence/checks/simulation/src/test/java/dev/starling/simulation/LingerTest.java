@@ -8,13 +8,13 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
+import dev.starling.internal.simulator.MemoryStore;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Publication;
 import dev.starling.peer.PublishOptions;
 import dev.starling.seed.Seed;
-import dev.starling.sim.MemoryStore;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.testing.accounts.EndsBusy;

@@ -1,21 +1,21 @@
 package dev.starling.simulation;
 
-import static dev.starling.netcheck.StepResult.Status.FAILED;
-import static dev.starling.netcheck.StepResult.Status.OK;
-import static dev.starling.netcheck.StepResult.Status.SKIPPED;
-import static dev.starling.netcheck.StepResult.Status.WARNING;
+import static dev.starling.internal.host.netcheck.StepResult.Status.FAILED;
+import static dev.starling.internal.host.netcheck.StepResult.Status.OK;
+import static dev.starling.internal.host.netcheck.StepResult.Status.SKIPPED;
+import static dev.starling.internal.host.netcheck.StepResult.Status.WARNING;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.dht.DhtOptions;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.internal.host.link.WebQuestion;
+import dev.starling.internal.host.netcheck.PublicNetworkCheck;
+import dev.starling.internal.host.netcheck.StepResult;
+import dev.starling.internal.host.netcheck.StepResult.Step;
 import dev.starling.junit.PublicIpfsNetwork;
-import dev.starling.netcheck.PublicNetworkCheck;
-import dev.starling.netcheck.StepResult;
-import dev.starling.netcheck.StepResult.Step;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
-import dev.starling.peer.link.WebQuestion;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedHost;
 import dev.starling.sim.SimulatedWorld;

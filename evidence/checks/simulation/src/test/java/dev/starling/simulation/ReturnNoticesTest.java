@@ -7,15 +7,15 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.starling.config.CircuitLimit;
+import dev.starling.config.RelayLimits;
 import dev.starling.encoding.PeerId;
+import dev.starling.internal.host.liveness.ReturnNotices;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
-import dev.starling.peer.liveness.ReturnNotices;
 import dev.starling.reach.RelayService;
-import dev.starling.relay.CircuitLimit;
-import dev.starling.relay.RelayLimits;
 import dev.starling.resumable.ResumableStreams;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;

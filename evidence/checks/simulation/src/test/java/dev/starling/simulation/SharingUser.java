@@ -3,17 +3,17 @@ package dev.starling.simulation;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.filesharing.transfer.Downloads;
+import dev.starling.filesharing.transfer.FileDownload;
+import dev.starling.filesharing.transfer.FoundFile;
+import dev.starling.filesharing.transfer.SharedFiles;
+import dev.starling.internal.transfer.disk.LocalContents;
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
-import dev.starling.net.files.DownloadFolder;
-import dev.starling.net.files.FolderContents;
-import dev.starling.overlayhost.transfer.Downloads;
-import dev.starling.overlayhost.transfer.FileDownload;
-import dev.starling.overlayhost.transfer.FoundFile;
-import dev.starling.overlayhost.transfer.SharedFiles;
 import dev.starling.peer.Peer;
 import dev.starling.peer.World;
 import dev.starling.sim.NatKind;
+import dev.starling.transfer.DownloadFolder;
 import dev.starling.transfer.Listing;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,7 +52,7 @@ abstract class SharingUser {
 
     final SharedFiles share() throws IOException {
         Path file = Files.writeString(node.folder().resolve(fileName(node)), content(node));
-        return new SharedFiles(world, FolderContents.of(file), node::log);
+        return new SharedFiles(world, LocalContents.of(file), node::log);
     }
 
     private static String fileName(Node owner) {

@@ -8,28 +8,28 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import dev.starling.bittorrent.dht.DhtCommand;
-import dev.starling.bittorrent.dht.DhtEvent;
-import dev.starling.bittorrent.dht.DhtMachine;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
-import dev.starling.net.files.DownloadFolder;
-import dev.starling.net.files.FolderContents;
-import dev.starling.overlayhost.TrafficCounter;
-import dev.starling.overlayhost.gnutella.GnutellaClient;
-import dev.starling.overlayhost.napster.NapsterPeer;
-import dev.starling.overlayhost.napster.NapsterServerRunner;
-import dev.starling.overlayhost.napster.NapsterSession;
-import dev.starling.overlayhost.transfer.Downloads;
-import dev.starling.overlayhost.transfer.FileDownload;
-import dev.starling.overlayhost.transfer.FoundFile;
-import dev.starling.overlayhost.transfer.SharedFiles;
+import dev.starling.filesharing.gnutella.live.GnutellaClient;
+import dev.starling.filesharing.napster.live.NapsterPeer;
+import dev.starling.filesharing.napster.live.NapsterServerRunner;
+import dev.starling.filesharing.napster.live.NapsterSession;
+import dev.starling.filesharing.transfer.Downloads;
+import dev.starling.filesharing.transfer.FileDownload;
+import dev.starling.filesharing.transfer.FoundFile;
+import dev.starling.filesharing.transfer.SharedFiles;
+import dev.starling.internal.torrent.dht.DhtCommand;
+import dev.starling.internal.torrent.dht.DhtEvent;
+import dev.starling.internal.torrent.dht.DhtMachine;
+import dev.starling.internal.transfer.disk.LocalContents;
+import dev.starling.overlay.live.TrafficCounter;
 import dev.starling.peer.Pending;
-import dev.starling.peer.link.DatagramJob;
-import dev.starling.peer.link.DatagramRun;
+import dev.starling.peer.protocol.DatagramJob;
+import dev.starling.peer.protocol.DatagramRun;
 import dev.starling.sim.SimulatedHost;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.transfer.DownloadFolder;
 import dev.starling.transfer.Listing;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -76,7 +76,7 @@ class SharingWavesTest {
         for (int i = 0; i < files; i++) {
             Files.write(folder.resolve("song " + i + ".ogg"), Scenario.bytes(bytes, "song"));
         }
-        return new SharedFiles(world, FolderContents.of(folder), _ -> {});
+        return new SharedFiles(world, LocalContents.of(folder), _ -> {});
     }
 
     /** Starts twelve downloads, cancels the first eight, and requires that the others complete. */

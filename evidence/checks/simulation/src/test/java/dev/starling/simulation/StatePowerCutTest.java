@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.starling.core.Bytes;
+import dev.starling.internal.host.spi.InternalStore;
+import dev.starling.internal.store.disk.FileSync;
 import dev.starling.net.StateFolder;
-import dev.starling.net.disk.FileSync;
 import dev.starling.peer.PeerStore;
-import dev.starling.peer.spi.InternalStore;
 import dev.starling.sim.SimulatedHost;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.testing.accounts.Accounts;

@@ -11,6 +11,13 @@ import dev.starling.core.Bytes;
 import dev.starling.encoding.Cid;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
+import dev.starling.internal.host.spi.InternalProtocolStore;
+import dev.starling.internal.host.store.Journal;
+import dev.starling.internal.ipfs.disk.IpfsDisk;
+import dev.starling.internal.programs.local.FolderUnits;
+import dev.starling.internal.programs.local.ResultFolder;
+import dev.starling.internal.store.disk.FileSync;
+import dev.starling.internal.store.disk.StagedFile;
 import dev.starling.ipfs.BlockStore;
 import dev.starling.ipfs.ImportProfile;
 import dev.starling.ipfs.Ipfs;
@@ -21,14 +28,8 @@ import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
 import dev.starling.junit.SimulationTest;
 import dev.starling.net.StateFolder;
-import dev.starling.net.disk.FileSync;
-import dev.starling.net.disk.StagedFile;
-import dev.starling.net.files.DownloadFolder;
-import dev.starling.net.files.IpfsFiles;
 import dev.starling.node.fleet.FleetState;
 import dev.starling.node.inbox.Inbox;
-import dev.starling.node.jobs.FolderUnits;
-import dev.starling.node.jobs.ResultFolder;
 import dev.starling.node.profile.Contacts;
 import dev.starling.node.profile.FleetFile;
 import dev.starling.node.profile.TomlFile;
@@ -38,10 +39,9 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerStore;
 import dev.starling.peer.Pending;
 import dev.starling.peer.ProtocolStore;
-import dev.starling.peer.journal.Journal;
-import dev.starling.peer.spi.InternalProtocolStore;
 import dev.starling.reach.Ticket;
 import dev.starling.testing.accounts.Accounts;
+import dev.starling.transfer.DownloadFolder;
 import dev.starling.transfer.Listing;
 import dev.starling.transfer.Store;
 import dev.starling.transfer.StreamTransfer;
@@ -332,7 +332,7 @@ final class StorageStepsTest {
         List<Cid> roots = new ArrayList<>();
         runTwice(scenario, node -> {
             BlockStore store =
-                    scenario.get("open", () -> IpfsFiles.store(node.folder().resolve("ipfs"), 1 << 20));
+                    scenario.get("open", () -> IpfsDisk.store(node.folder().resolve("ipfs"), 1 << 20));
             Ipfs ipfs = Ipfs.on(
                     scenario.openAlone(node),
                     IpfsOptions.defaults().store(store).withoutDht());

@@ -6,17 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.starling.bittorrent.Metainfo;
 import dev.starling.core.Endpoint;
-import dev.starling.net.files.FolderContents;
-import dev.starling.net.files.SeededFiles;
+import dev.starling.internal.torrent.access.TorrentAccess;
+import dev.starling.internal.torrent.client.TorrentEngine;
+import dev.starling.internal.torrent.client.TorrentMaker;
+import dev.starling.internal.torrent.disk.SeededFiles;
+import dev.starling.internal.torrent.metainfo.Metainfo;
+import dev.starling.internal.transfer.disk.LocalContents;
 import dev.starling.net.torrent.TorrentClient;
 import dev.starling.net.torrent.TorrentDownload;
 import dev.starling.net.torrent.TorrentOptions;
-import dev.starling.net.torrent.access.TorrentAccess;
 import dev.starling.peer.PeerException;
-import dev.starling.programs.bittorrent.TorrentEngine;
-import dev.starling.programs.bittorrent.TorrentMaker;
 import dev.starling.sim.SimulatedWorld;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,7 +44,7 @@ class TorrentDownloadTest {
         new SplittableRandom(1).nextBytes(content);
         Path original = Files.write(root.resolve("talk.bin"), content);
         seeder = TorrentAccess.openEngine(new TorrentOptions().dht(false).uploadLimit(200_000), world);
-        try (FolderContents files = FolderContents.of(original)) {
+        try (LocalContents files = LocalContents.of(original)) {
             Metainfo metainfo = TorrentMaker.make(files, 32 << 10, List.of(), false, read -> {});
             seeder.add(metainfo, known -> SeededFiles.of(original, files.listing(), known.pieces()));
             torrentFile = Files.write(root.resolve("talk.torrent"), metainfo.encode());

@@ -5,20 +5,20 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.bittorrent.Metainfo;
 import dev.starling.core.Endpoint;
+import dev.starling.internal.torrent.access.TorrentAccess;
+import dev.starling.internal.torrent.client.Torrent;
+import dev.starling.internal.torrent.client.TorrentMaker;
+import dev.starling.internal.torrent.client.TrackerServer;
+import dev.starling.internal.torrent.metainfo.Metainfo;
+import dev.starling.internal.transfer.disk.LocalContents;
 import dev.starling.junit.FaultKind;
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
 import dev.starling.junit.SimulationTest;
-import dev.starling.net.files.FolderContents;
 import dev.starling.net.torrent.TorrentDownload;
 import dev.starling.net.torrent.TorrentOptions;
-import dev.starling.net.torrent.access.TorrentAccess;
 import dev.starling.peer.PeerException;
-import dev.starling.programs.bittorrent.Torrent;
-import dev.starling.programs.bittorrent.TorrentMaker;
-import dev.starling.programs.bittorrent.TrackerServer;
 import dev.starling.sim.NatKind;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -83,7 +83,7 @@ class TorrentSimulationTest {
             seeds = 2,
             regressions = {
                 "7,crash-during-write:tracker@2369+25616=6,crash-during-write:magnet@6351+23649=1,"
-                    + "kill:tracker@10342+928,kill:tracker@12534+2977,crash-during-write:magnet@29073+288=9",
+                        + "kill:tracker@10342+928,kill:tracker@12534+2977,crash-during-write:magnet@29073+288=9",
                 "20270103030,crash:tracker@7186+4746,crash:tracker@11896+2469,crash:file@13217+3333,"
                         + "crash:magnet@13670+46,crash:magnet@16239+46,crash:magnet@17331+833,crash:magnet@18544+46,"
                         + "crash:file@19524+2412,crash:magnet@21352+4335,crash:seeder@22443+4712"
@@ -115,7 +115,7 @@ class TorrentSimulationTest {
         // BitTorrent has no relays, so one side of each connection must be public.
         Node seeder = simulation.node("seeder", NatKind.OPEN, node -> share(simulation, variety, node, false));
         folder.writeTo(seeder);
-        try (FolderContents contents = FolderContents.of(SampleFolder.on(seeder))) {
+        try (LocalContents contents = LocalContents.of(SampleFolder.on(seeder))) {
             int pieceBytes = variety.oneOf("piece size", List.of(32 << 10, 16 << 10, 256 << 10));
             metainfo = TorrentMaker.make(contents, pieceBytes, List.of(List.of("udp://" + tracker)), false, read -> {});
         }

@@ -3,19 +3,19 @@ package dev.starling.simulation;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 
+import dev.starling.internal.transfer.disk.LocalContents;
 import dev.starling.junit.FaultKind;
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
 import dev.starling.junit.SimulationTest;
-import dev.starling.net.files.DownloadFolder;
-import dev.starling.net.files.FolderContents;
 import dev.starling.peer.PeerException;
+import dev.starling.transfer.Code;
+import dev.starling.transfer.DownloadFolder;
 import dev.starling.transfer.IncomingTransfer;
 import dev.starling.transfer.OutgoingTransfer;
 import dev.starling.transfer.Store;
 import dev.starling.transfer.Transfers;
 import dev.starling.transfer.TransitRelay;
-import dev.starling.wormhole.Code;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -85,7 +85,7 @@ class TransferSimulationTest {
         Transfers transfers = Transfers.on(variety.openPeer(node));
         while (!SampleFolder.isOn(receiver)) {
             try (OutgoingTransfer transfer = transfers.sendFiles(
-                    FolderContents.of(SampleFolder.on(node)),
+                    LocalContents.of(SampleFolder.on(node)),
                     options -> simulation
                             .seedServices()
                             .configureTransfer(options.codeWords(words)

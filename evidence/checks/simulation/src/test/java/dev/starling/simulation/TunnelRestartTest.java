@@ -4,14 +4,14 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.config.CircuitLimit;
+import dev.starling.config.RelayLimits;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.net.tunnel.RemoteService;
 import dev.starling.net.tunnel.Tunnels;
 import dev.starling.peer.Peer;
 import dev.starling.peer.Stream;
 import dev.starling.reach.RelayService;
-import dev.starling.relay.CircuitLimit;
-import dev.starling.relay.RelayLimits;
 import dev.starling.sim.Absent;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;

@@ -7,10 +7,10 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.encoding.Multiaddr;
+import dev.starling.internal.store.disk.StagedFile;
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
 import dev.starling.junit.SimulationTest;
-import dev.starling.net.disk.StagedFile;
 import dev.starling.net.tunnel.Exposure;
 import dev.starling.net.tunnel.RemoteService;
 import dev.starling.net.tunnel.Tunnels;

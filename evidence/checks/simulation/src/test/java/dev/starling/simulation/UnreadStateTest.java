@@ -2,18 +2,18 @@ package dev.starling.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.config.MailboxLimits;
 import dev.starling.core.Bytes;
 import dev.starling.dht.Dht;
 import dev.starling.dht.DhtOptions;
+import dev.starling.internal.host.spi.InternalStore;
 import dev.starling.net.StateFolder;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerStore;
-import dev.starling.peer.link.TextServer;
-import dev.starling.peer.spi.InternalStore;
+import dev.starling.peer.protocol.TextServer;
 import dev.starling.sim.SimulatedHost;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.transfer.Mailboxes;
-import dev.starling.wormhole.mailbox.MailboxLimits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,8 +3,8 @@ package dev.starling.simulation;
 import static java.time.Duration.ofMillis;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.internal.store.disk.FileSync;
 import dev.starling.net.StateFolder;
-import dev.starling.net.disk.FileSync;
 import dev.starling.sim.SimulatedHost;
 import dev.starling.sim.SimulatedWorld;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package dev.starling.simulation;
 
+import dev.starling.config.YamuxConfig;
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
-import dev.starling.mux.YamuxConfig;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
 import dev.starling.sim.Rule;

@@ -5,11 +5,11 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.internal.host.problems.ProblemLog;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
-import dev.starling.peer.problems.ProblemLog;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.rpc.RpcException;
 import dev.starling.sim.SimulatedWorld;

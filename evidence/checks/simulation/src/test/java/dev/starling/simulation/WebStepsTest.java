@@ -9,22 +9,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.Cid;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.internal.host.link.LinkDriver;
+import dev.starling.internal.host.link.WebQuestion;
+import dev.starling.internal.host.spi.InternalWorld;
+import dev.starling.internal.ipfs.disk.IpfsDisk;
+import dev.starling.internal.torrent.client.TorrentMaker;
+import dev.starling.internal.transfer.disk.LocalContents;
 import dev.starling.ipfs.Ipfs;
 import dev.starling.ipfs.IpfsOptions;
 import dev.starling.ipfs.IpfsPath;
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
 import dev.starling.junit.SimulationTest;
-import dev.starling.net.files.FolderContents;
-import dev.starling.net.files.IpfsFiles;
 import dev.starling.net.torrent.TorrentDownload;
 import dev.starling.peer.Peer;
 import dev.starling.peer.Stream;
 import dev.starling.peer.World;
-import dev.starling.peer.link.LinkDriver;
-import dev.starling.peer.link.WebQuestion;
-import dev.starling.peer.spi.InternalWorld;
-import dev.starling.programs.bittorrent.TorrentMaker;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -57,7 +57,7 @@ final class WebStepsTest {
         Node origin = simulation.seedNode();
         folder.writeTo(origin);
         Path file = origin.folder().resolve("sample.torrent");
-        try (FolderContents contents = FolderContents.of(SampleFolder.on(origin))) {
+        try (LocalContents contents = LocalContents.of(SampleFolder.on(origin))) {
             byte[] plain = TorrentMaker.make(contents, 16 << 10, List.of(), false, _ -> {})
                     .encode();
             String last = "8:url-list" + URL.length() + ":" + URL + "e";
@@ -98,7 +98,7 @@ final class WebStepsTest {
         folder.writeTo(simulation.seedNode());
         Node server = server(simulation, scenario, peer -> {
             Ipfs origin = Ipfs.on(peer, IpfsOptions.defaults().withoutDht());
-            roots.add(origin.add(IpfsFiles.source(SampleFolder.on(simulation.seedNode()))));
+            roots.add(origin.add(IpfsDisk.source(SampleFolder.on(simulation.seedNode()))));
             return path -> origin.block(IpfsPath.parse(path)).toArray();
         });
         finish(simulation, scenario, node -> {
@@ -109,7 +109,7 @@ final class WebStepsTest {
                     Ipfs.on(peer, IpfsOptions.defaults().withoutDht().http(http, List.of(), List.of(URI.create(URL))));
             scenario.complete("download", () -> {
                 if (!SampleFolder.isOn(node)) {
-                    ipfs.get(IpfsPath.of(roots.getFirst()), IpfsFiles.destination(SampleFolder.on(node)));
+                    ipfs.get(IpfsPath.of(roots.getFirst()), IpfsDisk.destination(SampleFolder.on(node)));
                     folder.acknowledge(node);
                 }
             });

@@ -7,15 +7,15 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.document.Updates;
-import dev.starling.document.sync.Digest;
 import dev.starling.documents.Documents;
 import dev.starling.documents.History;
 import dev.starling.documents.OpenDocument;
+import dev.starling.internal.documents.sync.Digest;
+import dev.starling.internal.simulator.MemoryStore;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerGroup;
 import dev.starling.seed.Seed;
 import dev.starling.sim.Absent;
-import dev.starling.sim.MemoryStore;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.topics.Gossip;
 import dev.starling.topics.Topic;

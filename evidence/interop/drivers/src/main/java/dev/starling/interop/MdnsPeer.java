@@ -1,12 +1,12 @@
 package dev.starling.interop;
 
-import dev.starling.discovery.MdnsConfig;
-import dev.starling.discovery.MdnsEvent;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
-import dev.starling.net.discovery.MdnsOptions;
-import dev.starling.net.discovery.MdnsService;
+import dev.starling.internal.libp2p.discovery.MdnsConfig;
+import dev.starling.internal.libp2p.discovery.MdnsEvent;
+import dev.starling.internal.sockets.discovery.MdnsOptions;
+import dev.starling.internal.sockets.discovery.MdnsService;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

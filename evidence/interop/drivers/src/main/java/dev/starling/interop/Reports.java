@@ -1,7 +1,7 @@
 package dev.starling.interop;
 
 import dev.starling.core.Bytes;
-import dev.starling.identity.Hashes;
+import dev.starling.internal.core.crypto.Hashes;
 import java.io.PrintStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;

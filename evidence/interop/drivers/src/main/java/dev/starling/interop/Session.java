@@ -1,7 +1,7 @@
 package dev.starling.interop;
 
 import dev.starling.core.Bytes;
-import dev.starling.identity.Hashes;
+import dev.starling.internal.core.crypto.Hashes;
 import dev.starling.peer.Answer;
 import dev.starling.peer.Message;
 import dev.starling.peer.Peer;

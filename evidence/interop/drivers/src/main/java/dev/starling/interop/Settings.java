@@ -1,7 +1,7 @@
 package dev.starling.interop;
 
-import dev.starling.srp.ClusterKeys;
-import dev.starling.srp.SrpConfig;
+import dev.starling.config.SrpConfig;
+import dev.starling.internal.srp.ClusterKeys;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -11,7 +11,7 @@ import dev.starling.document.SubDocument;
 import dev.starling.document.XmlElement;
 import dev.starling.document.XmlFragment;
 import dev.starling.document.XmlHook;
-import dev.starling.document.wire.Undefined;
+import dev.starling.internal.documents.wire.Undefined;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -4,7 +4,7 @@ import static dev.starling.yjs.Language.object;
 import static dev.starling.yjs.Language.text;
 
 import dev.starling.document.Document;
-import dev.starling.document.wire.Json;
+import dev.starling.internal.documents.wire.Json;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

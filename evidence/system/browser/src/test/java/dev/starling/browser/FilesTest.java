@@ -8,8 +8,8 @@ import com.microsoft.playwright.CDPSession;
 import com.microsoft.playwright.Download;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
-import dev.starling.net.files.FolderContents;
-import dev.starling.net.page.FilePage;
+import dev.starling.internal.transfer.disk.LocalContents;
+import dev.starling.internal.transfer.web.FilePage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,7 +56,7 @@ final class FilesTest {
             }
         };
         return FilePage.open(
-                new FilePage.Settings("127.0.0.1", 0, CODE, "laptop", into, watch), FolderContents.of(holiday), "");
+                new FilePage.Settings("127.0.0.1", 0, CODE, "laptop", into, watch), LocalContents.of(holiday), "");
     }
 
     @Test

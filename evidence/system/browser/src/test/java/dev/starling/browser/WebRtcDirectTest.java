@@ -67,10 +67,10 @@ final class WebRtcDirectTest extends WebRtcFixture {
         cursors.report("page");
         echoes(loggingClasses("call", host.report("listening").at("/addrs/0").asString(), "/echo/1.0.0"), 10);
         List.of(host, relay, cursors).forEach(Child::terminate);
-        String packages = Host.LOCAL.run("grep", "-rho", "dev[.]starling[.][a-z]*", folder.toString());
-        assertThat(packages.replace("dev.starling.", "").lines().distinct())
-                .contains("swarm")
-                .doesNotContain("webrtc", "datachannel", "dtls", "sctp", "ice", "sdp");
+        String packages = Host.LOCAL.run("grep", "-rho", "dev[.]starling[.][a-z0-9.]*", folder.toString());
+        assertThat(packages.lines().distinct())
+                .contains("dev.starling.internal.libp2p.swarm.")
+                .noneMatch(name -> name.contains(".webrtc."));
     }
 
     private ProcessBuilder loggingClasses(String... arguments) {

@@ -1,6 +1,6 @@
 package dev.starling.attack;
 
-import dev.starling.encoding.ProtoWriter;
+import dev.starling.internal.core.encoding.ProtoWriter;
 import dev.starling.secure.ForgedHandshake;
 import dev.starling.testing.ForgedCertificate;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package dev.starling.endurance;
 
+import dev.starling.config.SwarmConfig;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.net.RealWorld;
 import dev.starling.peer.Connection;
@@ -7,7 +8,6 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.Stream;
-import dev.starling.swarm.SwarmConfig;
 import io.netty.buffer.ByteBufUtil;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -399,10 +399,10 @@ final class Endurance {
         checks.check(names.isEmpty(), "the closed world has no thread%s", Growth.text(names));
         Remains end = Remains.of(List.of());
         List<String> classes = end.instances().entrySet().stream()
-                .filter(entry -> entry.getKey().startsWith("dev.starling.peer.libp2p.Hosted")
-                        || entry.getKey().startsWith("dev.starling.net.tcp.TcpLink")
-                        || entry.getKey().startsWith("dev.starling.mux.")
-                        || entry.getKey().startsWith("dev.starling.secure."))
+                .filter(entry -> entry.getKey().startsWith("dev.starling.internal.host.libp2p.Hosted")
+                        || entry.getKey().startsWith("dev.starling.internal.sockets.tcp.TcpLink")
+                        || entry.getKey().startsWith("dev.starling.internal.libp2p.yamux.")
+                        || entry.getKey().startsWith("dev.starling.internal.libp2p.security."))
                 .filter(entry -> entry.getValue() > empty.instances().getOrDefault(entry.getKey(), 0L) + 1)
                 .map(entry -> entry.getKey() + " " + entry.getValue())
                 .toList();

@@ -1,11 +1,11 @@
 package dev.starling.endurance;
 
+import dev.starling.config.SwarmConfig;
 import dev.starling.net.RealWorld;
 import dev.starling.net.tcp.BuffersInUse;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
-import dev.starling.swarm.SwarmConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

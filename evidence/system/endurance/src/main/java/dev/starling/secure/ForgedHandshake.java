@@ -1,6 +1,8 @@
 package dev.starling.secure;
 
-import dev.starling.identity.X25519;
+import dev.starling.internal.core.crypto.X25519;
+import dev.starling.internal.libp2p.security.HandshakeState;
+import dev.starling.internal.libp2p.security.NoiseException;
 import java.security.SecureRandom;
 
 /** Noise XX by the rules, as the side that dials, but with any payload: here, because the handshake is nobody else's business. */

@@ -1,7 +1,7 @@
 package dev.starling.lab.bank;
 
 import dev.starling.core.Bytes;
-import dev.starling.encoding.Varint;
+import dev.starling.internal.core.encoding.Varint;
 import java.io.ByteArrayOutputStream;
 import java.util.SortedMap;
 import java.util.SortedSet;

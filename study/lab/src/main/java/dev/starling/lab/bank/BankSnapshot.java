@@ -1,10 +1,10 @@
 package dev.starling.lab.bank;
 
 import dev.starling.core.Bytes;
-import dev.starling.snapshot.SnapshotReport;
-import dev.starling.snapshot.SnapshotReport.Channel;
-import dev.starling.snapshot.SnapshotReport.ProcessRecord;
-import dev.starling.snapshot.SnapshotReport.Status;
+import dev.starling.overlay.snapshot.SnapshotReport;
+import dev.starling.overlay.snapshot.SnapshotReport.Channel;
+import dev.starling.overlay.snapshot.SnapshotReport.ProcessRecord;
+import dev.starling.overlay.snapshot.SnapshotReport.Status;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;

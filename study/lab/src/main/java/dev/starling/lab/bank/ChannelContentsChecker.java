@@ -1,8 +1,8 @@
 package dev.starling.lab.bank;
 
 import dev.starling.core.Bytes;
-import dev.starling.snapshot.SnapshotReport;
-import dev.starling.snapshot.SnapshotReport.Channel;
+import dev.starling.overlay.snapshot.SnapshotReport;
+import dev.starling.overlay.snapshot.SnapshotReport.Channel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;

@@ -1,7 +1,7 @@
 package dev.starling.lab.bank;
 
 import dev.starling.core.Bytes;
-import dev.starling.snapshot.SnapshotReport;
+import dev.starling.overlay.snapshot.SnapshotReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.starling.lab.bank;
 
-import dev.starling.snapshot.SnapshotReport;
+import dev.starling.overlay.snapshot.SnapshotReport;
 import java.util.List;
 
 /** An invariant of snapshots of {@link TokenBank}s. */

@@ -1,6 +1,6 @@
 package dev.starling.lab.kad;
 
-import dev.starling.kad.wire.KadMessage;
+import dev.starling.internal.libp2p.kad.wire.KadMessage;
 
 /** A request or response between two simulated Kademlia nodes, identified by the requester's sequence number. */
 sealed interface KadFrame {

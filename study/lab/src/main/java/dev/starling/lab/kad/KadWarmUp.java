@@ -1,15 +1,15 @@
 package dev.starling.lab.kad;
 
+import dev.starling.config.KadConfig;
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.core.Span;
-import dev.starling.kad.KadConfig;
-import dev.starling.kad.KadInput;
-import dev.starling.kad.KadMachine;
-import dev.starling.kad.KadOutput;
-import dev.starling.kad.wire.KadKey;
-import dev.starling.kad.wire.KadMessage;
-import dev.starling.kad.wire.KadPeer;
+import dev.starling.internal.libp2p.kad.KadInput;
+import dev.starling.internal.libp2p.kad.KadMachine;
+import dev.starling.internal.libp2p.kad.KadOutput;
+import dev.starling.internal.libp2p.kad.wire.KadKey;
+import dev.starling.internal.libp2p.kad.wire.KadMessage;
+import dev.starling.libp2p.KadPeer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package dev.starling.lab.kad;
 
-import dev.starling.kad.wire.KadKey;
+import dev.starling.internal.libp2p.kad.wire.KadKey;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

@@ -1,12 +1,12 @@
 package dev.starling.lab.kad;
 
+import dev.starling.config.KadConfig;
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
-import dev.starling.core.OverlayInput;
-import dev.starling.core.OverlayOutput;
-import dev.starling.kad.KadConfig;
-import dev.starling.kad.lookup.Lookup;
-import dev.starling.kad.wire.KadKey;
+import dev.starling.internal.core.overlay.OverlayInput;
+import dev.starling.internal.core.overlay.OverlayOutput;
+import dev.starling.internal.libp2p.kad.lookup.Lookup;
+import dev.starling.internal.libp2p.kad.wire.KadKey;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

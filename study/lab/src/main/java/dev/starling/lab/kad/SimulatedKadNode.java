@@ -1,17 +1,17 @@
 package dev.starling.lab.kad;
 
+import dev.starling.config.KadConfig;
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
-import dev.starling.core.OverlayInput;
-import dev.starling.core.OverlayOutput;
 import dev.starling.encoding.PeerId;
-import dev.starling.kad.KadConfig;
-import dev.starling.kad.KadInput;
-import dev.starling.kad.KadMachine;
-import dev.starling.kad.KadOutput;
-import dev.starling.kad.value.Validators;
-import dev.starling.kad.wire.KadMessage;
-import dev.starling.kad.wire.KadPeer;
+import dev.starling.internal.core.overlay.OverlayInput;
+import dev.starling.internal.core.overlay.OverlayOutput;
+import dev.starling.internal.libp2p.kad.KadInput;
+import dev.starling.internal.libp2p.kad.KadMachine;
+import dev.starling.internal.libp2p.kad.KadOutput;
+import dev.starling.internal.libp2p.kad.value.Validators;
+import dev.starling.internal.libp2p.kad.wire.KadMessage;
+import dev.starling.libp2p.KadPeer;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,14 +1,14 @@
 package dev.starling.lab.membership;
 
-import dev.starling.membership.MembershipCommand;
-import dev.starling.membership.MembershipEvent;
-import dev.starling.membership.cyclon.CyclonConfig;
-import dev.starling.membership.cyclon.CyclonMachine;
-import dev.starling.membership.cyclon.CyclonMessage;
-import dev.starling.sim.crowd.Crowd;
-import dev.starling.sim.crowd.CrowdWatch;
-import dev.starling.sim.crowd.Links;
-import dev.starling.sim.crowd.RunSeeds;
+import dev.starling.lab.crowd.Crowd;
+import dev.starling.lab.crowd.CrowdWatch;
+import dev.starling.lab.crowd.Links;
+import dev.starling.lab.crowd.RunSeeds;
+import dev.starling.overlay.membership.MembershipCommand;
+import dev.starling.overlay.membership.MembershipEvent;
+import dev.starling.overlay.membership.cyclon.CyclonConfig;
+import dev.starling.overlay.membership.cyclon.CyclonMachine;
+import dev.starling.overlay.membership.cyclon.CyclonMessage;
 
 /** A simulated network that runs Cyclon over datagrams, where only a missing response reveals that a peer is dead. */
 public final class CyclonNetwork extends MembershipNetwork implements CrowdWatch<CyclonMessage, MembershipEvent> {

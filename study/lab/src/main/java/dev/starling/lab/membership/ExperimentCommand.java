@@ -1,7 +1,7 @@
 package dev.starling.lab.membership;
 
-import dev.starling.epidemic.Item;
-import dev.starling.membership.MembershipCommand;
+import dev.starling.overlay.epidemic.Item;
+import dev.starling.overlay.membership.MembershipCommand;
 
 /** A command to a peer in a membership experiment. */
 sealed interface ExperimentCommand {

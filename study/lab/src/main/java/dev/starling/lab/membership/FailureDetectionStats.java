@@ -1,7 +1,7 @@
 package dev.starling.lab.membership;
 
-import dev.starling.membership.MembershipEvent;
-import dev.starling.sim.crowd.Crowd;
+import dev.starling.lab.crowd.Crowd;
+import dev.starling.overlay.membership.MembershipEvent;
 import org.jspecify.annotations.Nullable;
 
 /**

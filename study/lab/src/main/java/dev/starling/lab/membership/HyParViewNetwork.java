@@ -1,15 +1,15 @@
 package dev.starling.lab.membership;
 
 import dev.starling.core.Bytes;
-import dev.starling.epidemic.Delivered;
-import dev.starling.epidemic.Item;
-import dev.starling.membership.MembershipCommand;
-import dev.starling.membership.MembershipEvent;
-import dev.starling.membership.hyparview.HyParViewConfig;
-import dev.starling.sim.crowd.Crowd;
-import dev.starling.sim.crowd.CrowdWatch;
-import dev.starling.sim.crowd.Links;
-import dev.starling.sim.crowd.RunSeeds;
+import dev.starling.lab.crowd.Crowd;
+import dev.starling.lab.crowd.CrowdWatch;
+import dev.starling.lab.crowd.Links;
+import dev.starling.lab.crowd.RunSeeds;
+import dev.starling.overlay.epidemic.Delivered;
+import dev.starling.overlay.epidemic.Item;
+import dev.starling.overlay.membership.MembershipCommand;
+import dev.starling.overlay.membership.MembershipEvent;
+import dev.starling.overlay.membership.hyparview.HyParViewConfig;
 import java.util.function.IntFunction;
 
 /** A simulated network that runs HyParView over links that can report their failure. */

@@ -2,18 +2,18 @@ package dev.starling.lab.membership;
 
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
-import dev.starling.core.OverlayInput;
-import dev.starling.core.OverlayOutput;
-import dev.starling.epidemic.Delivered;
-import dev.starling.epidemic.Publish;
-import dev.starling.epidemic.flood.FloodConfig;
-import dev.starling.epidemic.flood.FloodMachine;
-import dev.starling.epidemic.flood.FloodMessage;
-import dev.starling.membership.MembershipCommand;
-import dev.starling.membership.MembershipEvent;
-import dev.starling.membership.hyparview.HyParViewConfig;
-import dev.starling.membership.hyparview.HyParViewMachine;
-import dev.starling.membership.hyparview.HyParViewMessage;
+import dev.starling.internal.core.overlay.OverlayInput;
+import dev.starling.internal.core.overlay.OverlayOutput;
+import dev.starling.overlay.epidemic.Delivered;
+import dev.starling.overlay.epidemic.Publish;
+import dev.starling.overlay.epidemic.flood.FloodConfig;
+import dev.starling.overlay.epidemic.flood.FloodMachine;
+import dev.starling.overlay.epidemic.flood.FloodMessage;
+import dev.starling.overlay.membership.MembershipCommand;
+import dev.starling.overlay.membership.MembershipEvent;
+import dev.starling.overlay.membership.hyparview.HyParViewConfig;
+import dev.starling.overlay.membership.hyparview.HyParViewMachine;
+import dev.starling.overlay.membership.hyparview.HyParViewMessage;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,7 @@
 package dev.starling.lab.membership;
 
-import dev.starling.epidemic.flood.FloodMessage;
-import dev.starling.membership.hyparview.HyParViewMessage;
+import dev.starling.overlay.epidemic.flood.FloodMessage;
+import dev.starling.overlay.membership.hyparview.HyParViewMessage;
 
 /** A message on a link that is shared by the overlay and the flood. */
 sealed interface MembershipFrame {

@@ -1,6 +1,6 @@
 package dev.starling.lab.membership;
 
-import dev.starling.sim.crowd.Crowd;
+import dev.starling.lab.crowd.Crowd;
 import java.util.SplittableRandom;
 import java.util.function.ObjDoubleConsumer;
 

@@ -1,14 +1,14 @@
 package dev.starling.lab.membership;
 
-import dev.starling.membership.MembershipCommand;
-import dev.starling.membership.MembershipEvent;
-import dev.starling.membership.seeds.SeedsConfig;
-import dev.starling.membership.seeds.SeedsMachine;
-import dev.starling.membership.seeds.SeedsMessage;
-import dev.starling.sim.crowd.Crowd;
-import dev.starling.sim.crowd.CrowdWatch;
-import dev.starling.sim.crowd.Links;
-import dev.starling.sim.crowd.RunSeeds;
+import dev.starling.lab.crowd.Crowd;
+import dev.starling.lab.crowd.CrowdWatch;
+import dev.starling.lab.crowd.Links;
+import dev.starling.lab.crowd.RunSeeds;
+import dev.starling.overlay.membership.MembershipCommand;
+import dev.starling.overlay.membership.MembershipEvent;
+import dev.starling.overlay.membership.seeds.SeedsConfig;
+import dev.starling.overlay.membership.seeds.SeedsMachine;
+import dev.starling.overlay.membership.seeds.SeedsMessage;
 
 /** A simulated network in which the first few peers are bootstrap nodes that hold the list of all members. */
 public final class SeedListNetwork extends MembershipNetwork implements CrowdWatch<SeedsMessage, MembershipEvent> {

@@ -1,14 +1,14 @@
 package dev.starling.lab.membership;
 
-import dev.starling.membership.MembershipCommand;
-import dev.starling.membership.MembershipEvent;
-import dev.starling.membership.swim.SwimConfig;
-import dev.starling.membership.swim.SwimMachine;
-import dev.starling.membership.swim.SwimMessage;
-import dev.starling.sim.crowd.Crowd;
-import dev.starling.sim.crowd.CrowdWatch;
-import dev.starling.sim.crowd.Links;
-import dev.starling.sim.crowd.RunSeeds;
+import dev.starling.lab.crowd.Crowd;
+import dev.starling.lab.crowd.CrowdWatch;
+import dev.starling.lab.crowd.Links;
+import dev.starling.lab.crowd.RunSeeds;
+import dev.starling.overlay.membership.MembershipCommand;
+import dev.starling.overlay.membership.MembershipEvent;
+import dev.starling.overlay.membership.swim.SwimConfig;
+import dev.starling.overlay.membership.swim.SwimMachine;
+import dev.starling.overlay.membership.swim.SwimMessage;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import java.util.function.ObjDoubleConsumer;

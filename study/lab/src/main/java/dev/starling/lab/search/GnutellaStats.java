@@ -1,10 +1,10 @@
 package dev.starling.lab.search;
 
-import dev.starling.gnutella.GnutellaCodec;
-import dev.starling.gnutella.GnutellaEvent;
-import dev.starling.gnutella.GnutellaMessage;
-import dev.starling.gnutella.Guid;
-import dev.starling.sim.crowd.CrowdWatch;
+import dev.starling.filesharing.gnutella.GnutellaCodec;
+import dev.starling.filesharing.gnutella.GnutellaEvent;
+import dev.starling.filesharing.gnutella.GnutellaMessage;
+import dev.starling.filesharing.gnutella.Guid;
+import dev.starling.lab.crowd.CrowdWatch;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package dev.starling.lab.search;
 
 import dev.starling.core.Bytes;
-import dev.starling.gnutella.GnutellaMessage.Result;
-import dev.starling.gnutella.Library;
+import dev.starling.filesharing.gnutella.GnutellaMessage.Result;
+import dev.starling.filesharing.gnutella.Library;
 import dev.starling.lab.OptionRange;
 import java.util.Arrays;
 import java.util.LinkedHashSet;

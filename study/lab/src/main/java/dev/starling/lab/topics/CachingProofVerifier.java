@@ -1,11 +1,11 @@
 package dev.starling.lab.topics;
 
 import dev.starling.core.Bytes;
-import dev.starling.identity.CertificateRefused;
-import dev.starling.identity.ProofVerifier;
 import dev.starling.identity.PublicKey;
-import dev.starling.identity.RemoteCertificate;
-import dev.starling.util.BoundedMap;
+import dev.starling.internal.core.crypto.CertificateRefused;
+import dev.starling.internal.core.crypto.ProofVerifier;
+import dev.starling.internal.core.crypto.RemoteCertificate;
+import dev.starling.internal.core.util.BoundedMap;
 import java.util.Map;
 
 /**

@@ -1,23 +1,23 @@
 package dev.starling.lab.topics;
 
-import static dev.starling.util.Nanos.SECOND;
+import static dev.starling.internal.core.util.Nanos.SECOND;
 
+import dev.starling.config.GossipConfig;
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.core.Span;
 import dev.starling.encoding.PeerId;
-import dev.starling.encoding.Varint;
-import dev.starling.gossipsub.GossipConfig;
-import dev.starling.gossipsub.GossipCount;
-import dev.starling.gossipsub.GossipInput;
-import dev.starling.gossipsub.GossipMachine;
-import dev.starling.gossipsub.GossipOutput;
-import dev.starling.gossipsub.GossipVersion;
-import dev.starling.gossipsub.IdForm;
-import dev.starling.gossipsub.TopicRules;
 import dev.starling.identity.Identity;
-import dev.starling.sim.EventQueue;
-import dev.starling.sim.crowd.Graph;
+import dev.starling.internal.core.encoding.Varint;
+import dev.starling.internal.libp2p.gossipsub.GossipCount;
+import dev.starling.internal.libp2p.gossipsub.GossipInput;
+import dev.starling.internal.libp2p.gossipsub.GossipMachine;
+import dev.starling.internal.libp2p.gossipsub.GossipOutput;
+import dev.starling.internal.libp2p.gossipsub.GossipVersion;
+import dev.starling.internal.libp2p.gossipsub.IdForm;
+import dev.starling.internal.libp2p.gossipsub.TopicRules;
+import dev.starling.internal.simulator.EventQueue;
+import dev.starling.lab.crowd.Graph;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

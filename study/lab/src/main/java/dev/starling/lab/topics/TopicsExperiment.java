@@ -1,13 +1,13 @@
 package dev.starling.lab.topics;
 
-import static dev.starling.util.Nanos.MS;
+import static dev.starling.internal.core.util.Nanos.MS;
 
 import dev.starling.core.Bytes;
-import dev.starling.gossipsub.GossipCount;
+import dev.starling.internal.core.util.Statistics;
+import dev.starling.internal.libp2p.gossipsub.GossipCount;
 import dev.starling.lab.OptionRange;
-import dev.starling.sim.crowd.Graph;
-import dev.starling.sim.crowd.Graphs;
-import dev.starling.util.Statistics;
+import dev.starling.lab.crowd.Graph;
+import dev.starling.lab.crowd.Graphs;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;

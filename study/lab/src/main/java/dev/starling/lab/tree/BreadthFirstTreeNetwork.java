@@ -1,14 +1,14 @@
 package dev.starling.lab.tree;
 
-import dev.starling.epidemic.Delivered;
-import dev.starling.epidemic.Publish;
-import dev.starling.epidemic.flood.FloodConfig;
-import dev.starling.epidemic.flood.FloodMachine;
-import dev.starling.epidemic.flood.FloodMessage;
-import dev.starling.sim.crowd.Crowd;
-import dev.starling.sim.crowd.CrowdWatch;
-import dev.starling.sim.crowd.Graph;
-import dev.starling.sim.crowd.RunSeeds;
+import dev.starling.lab.crowd.Crowd;
+import dev.starling.lab.crowd.CrowdWatch;
+import dev.starling.lab.crowd.Graph;
+import dev.starling.lab.crowd.RunSeeds;
+import dev.starling.overlay.epidemic.Delivered;
+import dev.starling.overlay.epidemic.Publish;
+import dev.starling.overlay.epidemic.flood.FloodConfig;
+import dev.starling.overlay.epidemic.flood.FloodMachine;
+import dev.starling.overlay.epidemic.flood.FloodMessage;
 import java.util.Arrays;
 
 /** A simulated network that floods over the links of a precomputed breadth-first tree. */

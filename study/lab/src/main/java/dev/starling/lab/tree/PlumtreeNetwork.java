@@ -1,14 +1,14 @@
 package dev.starling.lab.tree;
 
-import dev.starling.epidemic.Delivered;
-import dev.starling.epidemic.Publish;
-import dev.starling.sim.crowd.Crowd;
-import dev.starling.sim.crowd.CrowdWatch;
-import dev.starling.sim.crowd.Graph;
-import dev.starling.sim.crowd.RunSeeds;
-import dev.starling.tree.plumtree.PlumtreeConfig;
-import dev.starling.tree.plumtree.PlumtreeMachine;
-import dev.starling.tree.plumtree.PlumtreeMessage;
+import dev.starling.lab.crowd.Crowd;
+import dev.starling.lab.crowd.CrowdWatch;
+import dev.starling.lab.crowd.Graph;
+import dev.starling.lab.crowd.RunSeeds;
+import dev.starling.overlay.epidemic.Delivered;
+import dev.starling.overlay.epidemic.Publish;
+import dev.starling.overlay.tree.plumtree.PlumtreeConfig;
+import dev.starling.overlay.tree.plumtree.PlumtreeMachine;
+import dev.starling.overlay.tree.plumtree.PlumtreeMessage;
 
 /** A simulated network that runs Plumtree, whose tree is built by the first broadcast. */
 public final class PlumtreeNetwork extends TreeNetwork implements CrowdWatch<PlumtreeMessage, Delivered> {

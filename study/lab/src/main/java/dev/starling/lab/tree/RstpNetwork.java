@@ -1,14 +1,14 @@
 package dev.starling.lab.tree;
 
-import dev.starling.epidemic.Publish;
-import dev.starling.sim.crowd.Crowd;
-import dev.starling.sim.crowd.CrowdWatch;
-import dev.starling.sim.crowd.Graph;
-import dev.starling.sim.crowd.RunSeeds;
-import dev.starling.tree.rstp.RstpConfig;
-import dev.starling.tree.rstp.RstpEvent;
-import dev.starling.tree.rstp.RstpMachine;
-import dev.starling.tree.rstp.RstpMessage;
+import dev.starling.lab.crowd.Crowd;
+import dev.starling.lab.crowd.CrowdWatch;
+import dev.starling.lab.crowd.Graph;
+import dev.starling.lab.crowd.RunSeeds;
+import dev.starling.overlay.epidemic.Publish;
+import dev.starling.overlay.tree.rstp.RstpConfig;
+import dev.starling.overlay.tree.rstp.RstpEvent;
+import dev.starling.overlay.tree.rstp.RstpMachine;
+import dev.starling.overlay.tree.rstp.RstpMessage;
 
 /** A simulated network that runs the Rapid Spanning Tree Protocol with the standard timers. */
 public final class RstpNetwork extends TreeNetwork implements CrowdWatch<RstpMessage, RstpEvent> {

@@ -1,14 +1,14 @@
 package dev.starling.lab.tree;
 
-import dev.starling.epidemic.Publish;
-import dev.starling.sim.crowd.Crowd;
-import dev.starling.sim.crowd.CrowdWatch;
-import dev.starling.sim.crowd.Graph;
-import dev.starling.sim.crowd.RunSeeds;
-import dev.starling.tree.stp.SpanningTreeConfig;
-import dev.starling.tree.stp.SpanningTreeEvent;
-import dev.starling.tree.stp.SpanningTreeMachine;
-import dev.starling.tree.stp.SpanningTreeMessage;
+import dev.starling.lab.crowd.Crowd;
+import dev.starling.lab.crowd.CrowdWatch;
+import dev.starling.lab.crowd.Graph;
+import dev.starling.lab.crowd.RunSeeds;
+import dev.starling.overlay.epidemic.Publish;
+import dev.starling.overlay.tree.stp.SpanningTreeConfig;
+import dev.starling.overlay.tree.stp.SpanningTreeEvent;
+import dev.starling.overlay.tree.stp.SpanningTreeMachine;
+import dev.starling.overlay.tree.stp.SpanningTreeMessage;
 
 /** A simulated network that runs the Spanning Tree Protocol (802.1D) with the standard timers. */
 public final class SpanningTreeNetwork extends TreeNetwork

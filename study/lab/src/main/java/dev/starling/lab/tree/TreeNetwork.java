@@ -1,12 +1,12 @@
 package dev.starling.lab.tree;
 
 import dev.starling.core.Bytes;
-import dev.starling.core.OverlayInput;
-import dev.starling.epidemic.Item;
-import dev.starling.epidemic.Publish;
-import dev.starling.sim.crowd.Crowd;
-import dev.starling.sim.crowd.Graph;
-import dev.starling.sim.crowd.Links;
+import dev.starling.internal.core.overlay.OverlayInput;
+import dev.starling.lab.crowd.Crowd;
+import dev.starling.lab.crowd.Graph;
+import dev.starling.lab.crowd.Links;
+import dev.starling.overlay.epidemic.Item;
+import dev.starling.overlay.epidemic.Publish;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

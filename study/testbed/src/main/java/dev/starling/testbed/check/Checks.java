@@ -1,8 +1,8 @@
 package dev.starling.testbed.check;
 
+import dev.starling.internal.core.text.Shares;
+import dev.starling.internal.core.text.Times;
 import dev.starling.testbed.Topology;
-import dev.starling.text.Shares;
-import dev.starling.text.Times;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;

@@ -1,10 +1,10 @@
 package dev.starling.testbed.clock;
 
+import dev.starling.internal.host.spi.InternalWorld;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;
-import dev.starling.peer.link.LinkLoop;
-import dev.starling.peer.spi.InternalWorld;
+import dev.starling.peer.protocol.LinkLoop;
 import dev.starling.sim.SimulatedWorld;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package dev.starling.testbed.compare;
 
+import dev.starling.internal.core.util.Statistics;
 import dev.starling.peer.World;
 import dev.starling.sim.Latency;
 import dev.starling.sim.LinkModel;
@@ -7,7 +8,6 @@ import dev.starling.sim.Rule;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.testbed.MainJob;
 import dev.starling.testbed.Progress;
-import dev.starling.util.Statistics;
 import java.time.Duration;
 import java.util.List;
 

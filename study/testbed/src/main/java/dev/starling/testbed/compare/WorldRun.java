@@ -1,11 +1,11 @@
 package dev.starling.testbed.compare;
 
+import dev.starling.internal.core.util.Statistics;
 import dev.starling.peer.World;
 import dev.starling.testbed.MainJob;
 import dev.starling.testbed.Progress;
 import dev.starling.testbed.observe.Observation;
 import dev.starling.testbed.observe.Watch;
-import dev.starling.util.Statistics;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

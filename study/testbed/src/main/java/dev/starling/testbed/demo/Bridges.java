@@ -1,14 +1,14 @@
 package dev.starling.testbed.demo;
 
-import dev.starling.epidemic.Publish;
-import dev.starling.tree.rstp.RstpConfig;
-import dev.starling.tree.rstp.RstpEvent;
-import dev.starling.tree.rstp.RstpMachine;
-import dev.starling.tree.rstp.RstpMessage;
-import dev.starling.tree.stp.SpanningTreeConfig;
-import dev.starling.tree.stp.SpanningTreeEvent;
-import dev.starling.tree.stp.SpanningTreeMachine;
-import dev.starling.tree.stp.SpanningTreeMessage;
+import dev.starling.overlay.epidemic.Publish;
+import dev.starling.overlay.tree.rstp.RstpConfig;
+import dev.starling.overlay.tree.rstp.RstpEvent;
+import dev.starling.overlay.tree.rstp.RstpMachine;
+import dev.starling.overlay.tree.rstp.RstpMessage;
+import dev.starling.overlay.tree.stp.SpanningTreeConfig;
+import dev.starling.overlay.tree.stp.SpanningTreeEvent;
+import dev.starling.overlay.tree.stp.SpanningTreeMachine;
+import dev.starling.overlay.tree.stp.SpanningTreeMessage;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.stream.IntStream;

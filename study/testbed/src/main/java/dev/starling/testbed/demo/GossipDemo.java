@@ -1,8 +1,8 @@
 package dev.starling.testbed.demo;
 
-import dev.starling.epidemic.EpidemicEvent;
-import dev.starling.epidemic.gossip.GossipConfig.Mode;
-import dev.starling.epidemic.gossip.GossipMessage;
+import dev.starling.overlay.epidemic.EpidemicEvent;
+import dev.starling.overlay.epidemic.gossip.GossipConfig.Mode;
+import dev.starling.overlay.epidemic.gossip.GossipMessage;
 import dev.starling.testbed.demo.DemoKind.Command;
 import dev.starling.testbed.demo.GossipRun.Round;
 import dev.starling.testbed.demo.HopNetwork.Arrival;

@@ -1,14 +1,14 @@
 package dev.starling.testbed.demo;
 
 import dev.starling.core.Bytes;
-import dev.starling.epidemic.Delivered;
-import dev.starling.epidemic.EpidemicEvent;
-import dev.starling.epidemic.Item;
-import dev.starling.epidemic.Publish;
-import dev.starling.epidemic.View;
-import dev.starling.epidemic.gossip.GossipConfig;
-import dev.starling.epidemic.gossip.GossipMachine;
-import dev.starling.epidemic.gossip.GossipMessage;
+import dev.starling.overlay.epidemic.Delivered;
+import dev.starling.overlay.epidemic.EpidemicEvent;
+import dev.starling.overlay.epidemic.Item;
+import dev.starling.overlay.epidemic.Publish;
+import dev.starling.overlay.epidemic.View;
+import dev.starling.overlay.epidemic.gossip.GossipConfig;
+import dev.starling.overlay.epidemic.gossip.GossipMachine;
+import dev.starling.overlay.epidemic.gossip.GossipMessage;
 import dev.starling.testbed.demo.HopNetwork.Arrival;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,12 +2,12 @@ package dev.starling.testbed.demo;
 
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
-import dev.starling.core.OverlayInput;
-import dev.starling.core.OverlayOutput;
-import dev.starling.sim.crowd.Crowd;
-import dev.starling.sim.crowd.CrowdWatch;
-import dev.starling.sim.crowd.Links;
-import dev.starling.sim.crowd.RunSeeds;
+import dev.starling.internal.core.overlay.OverlayInput;
+import dev.starling.internal.core.overlay.OverlayOutput;
+import dev.starling.lab.crowd.Crowd;
+import dev.starling.lab.crowd.CrowdWatch;
+import dev.starling.lab.crowd.Links;
+import dev.starling.lab.crowd.RunSeeds;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;

@@ -1,9 +1,9 @@
 package dev.starling.testbed.demo;
 
-import dev.starling.stun.StunAttribute;
-import dev.starling.stun.StunCodec;
-import dev.starling.stun.StunMessage;
-import dev.starling.stun.StunSeal;
+import dev.starling.internal.nat.stun.StunAttribute;
+import dev.starling.internal.nat.stun.StunCodec;
+import dev.starling.internal.nat.stun.StunMessage;
+import dev.starling.internal.nat.stun.StunSeal;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 

@@ -1,12 +1,12 @@
 package dev.starling.testbed.demo;
 
+import dev.starling.config.KadConfig;
 import dev.starling.core.Bytes;
 import dev.starling.dht.Dht;
 import dev.starling.dht.DhtOptions;
 import dev.starling.encoding.PeerId;
-import dev.starling.kad.KadConfig;
-import dev.starling.kad.wire.KadKey;
-import dev.starling.kad.wire.KadPeer;
+import dev.starling.internal.libp2p.kad.wire.KadKey;
+import dev.starling.libp2p.KadPeer;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;

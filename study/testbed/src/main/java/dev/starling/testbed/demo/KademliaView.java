@@ -1,6 +1,6 @@
 package dev.starling.testbed.demo;
 
-import dev.starling.kad.wire.KadKey;
+import dev.starling.internal.libp2p.kad.wire.KadKey;
 import dev.starling.testbed.demo.Scene.Row;
 import dev.starling.testbed.demo.Scene.Shape;
 import dev.starling.testbed.demo.Scene.Tone;

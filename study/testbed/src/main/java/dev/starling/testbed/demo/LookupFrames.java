@@ -1,7 +1,7 @@
 package dev.starling.testbed.demo;
 
-import dev.starling.kad.wire.KadKey;
-import dev.starling.kad.wire.KadPeer;
+import dev.starling.internal.libp2p.kad.wire.KadKey;
+import dev.starling.libp2p.KadPeer;
 import dev.starling.testbed.demo.Scene.Row;
 import dev.starling.testbed.demo.Scene.Tone;
 import dev.starling.testbed.dht.LookupTrace;

@@ -1,8 +1,8 @@
 package dev.starling.testbed.demo;
 
 import dev.starling.core.Endpoint;
-import dev.starling.ice.Candidate;
-import dev.starling.ice.IceConfig;
+import dev.starling.internal.webrtc.ice.Candidate;
+import dev.starling.internal.webrtc.ice.IceConfig;
 import dev.starling.sim.NatKind;
 import dev.starling.testbed.demo.DemoKind.Command;
 import dev.starling.testbed.demo.NatNetwork.Home;

@@ -1,9 +1,9 @@
 package dev.starling.testbed.demo;
 
 import dev.starling.core.Bytes;
-import dev.starling.srp.ClusterKeys;
+import dev.starling.internal.core.text.Times;
+import dev.starling.internal.srp.ClusterKeys;
 import dev.starling.testbed.demo.DemoKind.Command;
-import dev.starling.text.Times;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

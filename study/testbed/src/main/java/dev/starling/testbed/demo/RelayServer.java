@@ -1,5 +1,6 @@
 package dev.starling.testbed.demo;
 
+import dev.starling.config.TurnLimits;
 import dev.starling.core.Bytes;
 import dev.starling.core.DatagramInput;
 import dev.starling.core.DatagramOutput;
@@ -7,9 +8,8 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.core.Machine;
-import dev.starling.turn.TurnLimits;
-import dev.starling.turn.TurnServerMachine;
-import dev.starling.turn.TurnUsers;
+import dev.starling.internal.nat.turn.TurnServerMachine;
+import dev.starling.internal.nat.turn.TurnUsers;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package dev.starling.testbed.demo;
 
 import dev.starling.core.Bytes;
-import dev.starling.epidemic.Item;
-import dev.starling.epidemic.Publish;
+import dev.starling.overlay.epidemic.Item;
+import dev.starling.overlay.epidemic.Publish;
 import dev.starling.testbed.Topology.Edge;
 import dev.starling.testbed.demo.Bridges.Position;
 import dev.starling.testbed.demo.Bridges.Uplink;

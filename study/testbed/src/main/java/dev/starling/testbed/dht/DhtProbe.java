@@ -1,14 +1,14 @@
 package dev.starling.testbed.dht;
 
 import dev.starling.core.Bytes;
-import dev.starling.kad.KadInput;
-import dev.starling.kad.KadMachine;
-import dev.starling.kad.KadOutput;
-import dev.starling.kad.wire.KadPeer;
+import dev.starling.internal.host.observe.DhtObserver;
+import dev.starling.internal.host.spi.InternalPeer;
+import dev.starling.internal.libp2p.kad.KadInput;
+import dev.starling.internal.libp2p.kad.KadMachine;
+import dev.starling.internal.libp2p.kad.KadOutput;
+import dev.starling.libp2p.KadPeer;
 import dev.starling.peer.Peer;
 import dev.starling.peer.World;
-import dev.starling.peer.observe.DhtObserver;
-import dev.starling.peer.spi.InternalPeer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

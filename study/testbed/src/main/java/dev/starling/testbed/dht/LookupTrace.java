@@ -1,8 +1,8 @@
 package dev.starling.testbed.dht;
 
 import dev.starling.core.Bytes;
-import dev.starling.kad.KadOutput;
-import dev.starling.kad.wire.KadPeer;
+import dev.starling.internal.libp2p.kad.KadOutput;
+import dev.starling.libp2p.KadPeer;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

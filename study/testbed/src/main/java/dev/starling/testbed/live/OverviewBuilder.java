@@ -1,7 +1,7 @@
 package dev.starling.testbed.live;
 
+import dev.starling.internal.simulator.Drop;
 import dev.starling.peer.World;
-import dev.starling.sim.Drop;
 import dev.starling.sim.Latency;
 import dev.starling.sim.LinkModel;
 import dev.starling.sim.SimulatedWorld;

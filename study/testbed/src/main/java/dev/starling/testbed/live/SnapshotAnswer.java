@@ -1,6 +1,6 @@
 package dev.starling.testbed.live;
 
-import dev.starling.snapshot.SnapshotReport;
+import dev.starling.overlay.snapshot.SnapshotReport;
 import dev.starling.testbed.SnapshotResult;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

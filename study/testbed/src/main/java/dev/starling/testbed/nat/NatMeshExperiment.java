@@ -1,12 +1,12 @@
 package dev.starling.testbed.nat;
 
+import dev.starling.config.CircuitLimit;
+import dev.starling.config.RelayLimits;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.reach.RelayService;
-import dev.starling.relay.CircuitLimit;
-import dev.starling.relay.RelayLimits;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.testbed.Progress;

@@ -1,7 +1,10 @@
 package dev.starling.testbed.nat;
 
+import dev.starling.config.CircuitLimit;
+import dev.starling.config.RelayLimits;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
+import dev.starling.internal.srp.ClusterKeys;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -9,12 +12,9 @@ import dev.starling.peer.PeerOptions;
 import dev.starling.peer.PeerStatus;
 import dev.starling.reach.Connectivity;
 import dev.starling.reach.RelayService;
-import dev.starling.relay.CircuitLimit;
-import dev.starling.relay.RelayLimits;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.Rule;
 import dev.starling.sim.SimulatedWorld;
-import dev.starling.srp.ClusterKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

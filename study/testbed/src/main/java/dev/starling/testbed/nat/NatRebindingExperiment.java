@@ -1,15 +1,15 @@
 package dev.starling.testbed.nat;
 
+import dev.starling.config.CircuitLimit;
+import dev.starling.config.RelayLimits;
+import dev.starling.internal.srp.ClusterKeys;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerGroup;
 import dev.starling.peer.PeerOptions;
 import dev.starling.peer.Stream;
 import dev.starling.reach.RelayService;
-import dev.starling.relay.CircuitLimit;
-import dev.starling.relay.RelayLimits;
 import dev.starling.sim.SimulatedWorld;
-import dev.starling.srp.ClusterKeys;
 import dev.starling.testbed.nat.NatPairExperiment.Transport;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,14 +1,14 @@
 package dev.starling.testbed.overlay;
 
 import dev.starling.core.Endpoint;
-import dev.starling.gnutella.GnutellaConfig.Role;
-import dev.starling.gnutella.GnutellaMessage.QueryHit;
-import dev.starling.gnutella.GnutellaMessage.Result;
-import dev.starling.gnutella.Guid;
-import dev.starling.gnutella.Library;
-import dev.starling.overlayhost.TrafficCounter;
-import dev.starling.overlayhost.gnutella.Servent;
-import dev.starling.overlayhost.transfer.Downloads;
+import dev.starling.filesharing.gnutella.GnutellaConfig.Role;
+import dev.starling.filesharing.gnutella.GnutellaMessage.QueryHit;
+import dev.starling.filesharing.gnutella.GnutellaMessage.Result;
+import dev.starling.filesharing.gnutella.Guid;
+import dev.starling.filesharing.gnutella.Library;
+import dev.starling.filesharing.gnutella.live.Servent;
+import dev.starling.filesharing.transfer.Downloads;
+import dev.starling.overlay.live.TrafficCounter;
 import dev.starling.peer.World;
 import dev.starling.testbed.Topology;
 import java.util.ArrayList;

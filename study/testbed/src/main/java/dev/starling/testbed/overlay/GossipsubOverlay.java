@@ -1,8 +1,8 @@
 package dev.starling.testbed.overlay;
 
 import dev.starling.encoding.PeerId;
-import dev.starling.gossipsub.Verdict;
-import dev.starling.overlayhost.TrafficCounter;
+import dev.starling.libp2p.Verdict;
+import dev.starling.overlay.live.TrafficCounter;
 import dev.starling.peer.Peer;
 import dev.starling.peer.World;
 import dev.starling.testbed.Topology;

@@ -1,11 +1,11 @@
 package dev.starling.testbed.overlay;
 
+import dev.starling.config.KadConfig;
 import dev.starling.core.Bytes;
 import dev.starling.dht.Dht;
 import dev.starling.dht.DhtOptions;
-import dev.starling.kad.KadConfig;
-import dev.starling.kad.wire.KadKey;
-import dev.starling.overlayhost.TrafficCounter;
+import dev.starling.internal.libp2p.kad.wire.KadKey;
+import dev.starling.overlay.live.TrafficCounter;
 import dev.starling.peer.Peer;
 import dev.starling.peer.World;
 import dev.starling.testbed.dht.DhtProbe;

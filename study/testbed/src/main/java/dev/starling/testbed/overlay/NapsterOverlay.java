@@ -1,12 +1,12 @@
 package dev.starling.testbed.overlay;
 
 import dev.starling.core.Endpoint;
-import dev.starling.napster.NapsterEvent;
-import dev.starling.napster.NapsterMessage;
-import dev.starling.overlayhost.TrafficCounter;
-import dev.starling.overlayhost.napster.NapsterPeer;
-import dev.starling.overlayhost.napster.NapsterServerRunner;
-import dev.starling.overlayhost.transfer.Downloads;
+import dev.starling.filesharing.napster.NapsterEvent;
+import dev.starling.filesharing.napster.NapsterMessage;
+import dev.starling.filesharing.napster.live.NapsterPeer;
+import dev.starling.filesharing.napster.live.NapsterServerRunner;
+import dev.starling.filesharing.transfer.Downloads;
+import dev.starling.overlay.live.TrafficCounter;
 import dev.starling.peer.World;
 import dev.starling.testbed.Topology;
 import java.util.ArrayList;

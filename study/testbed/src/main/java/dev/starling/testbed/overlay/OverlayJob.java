@@ -1,7 +1,7 @@
 package dev.starling.testbed.overlay;
 
-import dev.starling.overlayhost.TrafficCounter;
-import dev.starling.overlayhost.transfer.Downloads;
+import dev.starling.filesharing.transfer.Downloads;
+import dev.starling.overlay.live.TrafficCounter;
 import dev.starling.peer.World;
 import dev.starling.testbed.Progress;
 import dev.starling.testbed.clock.JobClock;

@@ -1,6 +1,6 @@
 package dev.starling.testbed.overlay;
 
-import dev.starling.gnutella.GnutellaConfig.Role;
+import dev.starling.filesharing.gnutella.GnutellaConfig.Role;
 import java.time.Duration;
 
 /**

@@ -1,11 +1,11 @@
 package dev.starling.testbed.overlay;
 
 import dev.starling.core.Bytes;
-import dev.starling.gnutella.GnutellaMessage.Result;
-import dev.starling.gnutella.transfer.UploadMachine.Offered;
-import dev.starling.napster.NapsterMessage.Tune;
-import dev.starling.overlayhost.transfer.Downloads.RemoteFile;
-import dev.starling.overlayhost.transfer.ServedFiles;
+import dev.starling.filesharing.gnutella.GnutellaMessage.Result;
+import dev.starling.filesharing.gnutella.transfer.UploadMachine.Offered;
+import dev.starling.filesharing.napster.NapsterMessage.Tune;
+import dev.starling.filesharing.transfer.Downloads.RemoteFile;
+import dev.starling.filesharing.transfer.ServedFiles;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;

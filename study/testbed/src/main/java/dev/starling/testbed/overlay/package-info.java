@@ -17,8 +17,6 @@
  * count. A lookup's time runs until its last response. Killed peers close their sockets without notice.
  *
  * <p>Files have 128 KiB and uploads are limited to 64 KiB/s, so that transfers are in progress when peers die.
- *
- * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.testbed.overlay;

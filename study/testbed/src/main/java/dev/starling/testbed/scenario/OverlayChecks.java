@@ -1,8 +1,8 @@
 package dev.starling.testbed.scenario;
 
+import dev.starling.internal.core.text.Shares;
 import dev.starling.testbed.check.Verdict;
 import dev.starling.testbed.overlay.OverlayRound;
-import dev.starling.text.Shares;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;

@@ -1,12 +1,12 @@
 package dev.starling.testbed.scenario;
 
+import dev.starling.internal.core.text.Shares;
+import dev.starling.internal.core.text.Times;
 import dev.starling.sim.NatProfile;
 import dev.starling.testbed.MainJob;
 import dev.starling.testbed.Topology;
 import dev.starling.testbed.check.Checks;
 import dev.starling.testbed.live.ControlText;
-import dev.starling.text.Shares;
-import dev.starling.text.Times;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

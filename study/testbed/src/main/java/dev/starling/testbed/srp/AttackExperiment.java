@@ -1,19 +1,19 @@
 package dev.starling.testbed.srp;
 
-import static dev.starling.util.Nanos.SECOND;
+import static dev.starling.internal.core.util.Nanos.SECOND;
 
+import dev.starling.config.SrpConfig;
 import dev.starling.core.Bytes;
 import dev.starling.core.DatagramInput;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.identity.Identity;
+import dev.starling.internal.srp.SrpCommand;
+import dev.starling.internal.srp.SrpEvent;
+import dev.starling.internal.srp.SrpMachine;
+import dev.starling.internal.srp.SrpState;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.Rule;
-import dev.starling.srp.SrpCommand;
-import dev.starling.srp.SrpConfig;
-import dev.starling.srp.SrpEvent;
-import dev.starling.srp.SrpMachine;
-import dev.starling.srp.SrpState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

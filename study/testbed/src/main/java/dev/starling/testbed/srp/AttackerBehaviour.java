@@ -1,6 +1,6 @@
 package dev.starling.testbed.srp;
 
-import static dev.starling.util.Nanos.SECOND;
+import static dev.starling.internal.core.util.Nanos.SECOND;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.DatagramInput;
@@ -8,12 +8,12 @@ import dev.starling.core.DatagramOutput;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.core.Span;
-import dev.starling.srp.SrpCodec;
-import dev.starling.srp.SrpCommand;
-import dev.starling.srp.SrpEvent;
-import dev.starling.srp.SrpMachine;
-import dev.starling.srp.SrpPacket;
-import dev.starling.srp.SrpType;
+import dev.starling.internal.srp.SrpCodec;
+import dev.starling.internal.srp.SrpCommand;
+import dev.starling.internal.srp.SrpEvent;
+import dev.starling.internal.srp.SrpMachine;
+import dev.starling.internal.srp.SrpPacket;
+import dev.starling.internal.srp.SrpType;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

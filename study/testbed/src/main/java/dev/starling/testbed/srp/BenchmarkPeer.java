@@ -1,25 +1,25 @@
 package dev.starling.testbed.srp;
 
-import static dev.starling.util.Nanos.SECOND;
+import static dev.starling.internal.core.util.Nanos.SECOND;
 
+import dev.starling.config.SrpConfig;
 import dev.starling.core.DatagramInput;
 import dev.starling.core.DatagramOutput;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.core.Machine;
-import dev.starling.core.Triage;
+import dev.starling.internal.core.util.Triage;
+import dev.starling.internal.srp.SrpCommand;
+import dev.starling.internal.srp.SrpEvent;
+import dev.starling.internal.srp.SrpMachine;
+import dev.starling.internal.srp.SrpPacket;
+import dev.starling.internal.srp.SrpType;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;
-import dev.starling.peer.link.DatagramJob;
-import dev.starling.peer.link.DatagramRun;
-import dev.starling.srp.SrpCommand;
-import dev.starling.srp.SrpConfig;
-import dev.starling.srp.SrpEvent;
-import dev.starling.srp.SrpMachine;
-import dev.starling.srp.SrpPacket;
-import dev.starling.srp.SrpType;
+import dev.starling.peer.protocol.DatagramJob;
+import dev.starling.peer.protocol.DatagramRun;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Iterator;

@@ -1,17 +1,17 @@
 package dev.starling.testbed.srp;
 
-import static dev.starling.util.Nanos.SECOND;
+import static dev.starling.internal.core.util.Nanos.SECOND;
 
+import dev.starling.config.SrpConfig;
 import dev.starling.core.Bytes;
+import dev.starling.internal.srp.SrpCodec;
+import dev.starling.internal.srp.SrpCommand;
+import dev.starling.internal.srp.SrpPacket;
+import dev.starling.internal.srp.SrpState;
+import dev.starling.internal.srp.SrpType;
 import dev.starling.sim.Latency;
 import dev.starling.sim.LinkModel;
 import dev.starling.sim.Rule;
-import dev.starling.srp.SrpCodec;
-import dev.starling.srp.SrpCommand;
-import dev.starling.srp.SrpConfig;
-import dev.starling.srp.SrpPacket;
-import dev.starling.srp.SrpState;
-import dev.starling.srp.SrpType;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.starling.testbed.srp;
 
 import dev.starling.core.Bytes;
-import dev.starling.identity.Hashes;
-import dev.starling.srp.SrpPacket;
-import dev.starling.srp.SrpType;
+import dev.starling.internal.core.crypto.Hashes;
+import dev.starling.internal.srp.SrpPacket;
+import dev.starling.internal.srp.SrpType;
 import java.util.random.RandomGenerator;
 
 /** Creates packets that every peer accepts and relays, but none can decrypt. They are cheap to generate. */

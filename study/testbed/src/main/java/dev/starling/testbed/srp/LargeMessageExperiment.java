@@ -1,10 +1,10 @@
 package dev.starling.testbed.srp;
 
+import dev.starling.config.SrpConfig;
 import dev.starling.core.Bytes;
-import dev.starling.sim.Drop;
-import dev.starling.srp.SrpConfig;
-import dev.starling.srp.SrpEvent;
-import dev.starling.util.Statistics;
+import dev.starling.internal.core.util.Statistics;
+import dev.starling.internal.simulator.Drop;
+import dev.starling.internal.srp.SrpEvent;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,8 +1,8 @@
 package dev.starling.testbed.srp;
 
-import dev.starling.srp.SrpConfig;
+import dev.starling.config.SrpConfig;
+import dev.starling.internal.core.util.Statistics;
 import dev.starling.testbed.Progress;
-import dev.starling.util.Statistics;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,15 +1,15 @@
 package dev.starling.testbed.srp;
 
-import static dev.starling.util.Nanos.SECOND;
+import static dev.starling.internal.core.util.Nanos.SECOND;
 
+import dev.starling.config.SrpConfig;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
+import dev.starling.internal.srp.SrpCodec;
+import dev.starling.internal.srp.SrpCommand;
+import dev.starling.internal.srp.SrpPacket;
+import dev.starling.internal.srp.SrpState;
 import dev.starling.peer.World;
-import dev.starling.srp.SrpCodec;
-import dev.starling.srp.SrpCommand;
-import dev.starling.srp.SrpConfig;
-import dev.starling.srp.SrpPacket;
-import dev.starling.srp.SrpState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

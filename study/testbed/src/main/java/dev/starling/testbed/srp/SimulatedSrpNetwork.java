@@ -1,17 +1,17 @@
 package dev.starling.testbed.srp;
 
-import static dev.starling.util.Nanos.SECOND;
+import static dev.starling.internal.core.util.Nanos.SECOND;
 
+import dev.starling.config.SrpConfig;
 import dev.starling.identity.Identity;
+import dev.starling.internal.simulator.Simulator;
+import dev.starling.internal.srp.ClusterKeys;
+import dev.starling.internal.srp.SrpCommand;
+import dev.starling.internal.srp.SrpMachine;
+import dev.starling.internal.srp.SrpPacket;
+import dev.starling.internal.srp.SrpState;
 import dev.starling.sim.LinkModel;
 import dev.starling.sim.NatKind;
-import dev.starling.sim.Simulator;
-import dev.starling.srp.ClusterKeys;
-import dev.starling.srp.SrpCommand;
-import dev.starling.srp.SrpConfig;
-import dev.starling.srp.SrpMachine;
-import dev.starling.srp.SrpPacket;
-import dev.starling.srp.SrpState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

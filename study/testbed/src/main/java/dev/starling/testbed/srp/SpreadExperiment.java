@@ -1,9 +1,9 @@
 package dev.starling.testbed.srp;
 
-import static dev.starling.util.Nanos.SECOND;
+import static dev.starling.internal.core.util.Nanos.SECOND;
 
+import dev.starling.config.SrpConfig;
 import dev.starling.core.Bytes;
-import dev.starling.srp.SrpConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

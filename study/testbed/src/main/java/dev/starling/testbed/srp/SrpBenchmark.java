@@ -1,27 +1,27 @@
 package dev.starling.testbed.srp;
 
+import static dev.starling.internal.core.util.Nanos.SECOND;
+import static dev.starling.internal.core.util.Statistics.mean;
 import static dev.starling.testbed.srp.Measurement.Target.NONE;
 import static dev.starling.testbed.srp.Measurement.Target.atLeast;
 import static dev.starling.testbed.srp.Measurement.Target.atMost;
-import static dev.starling.util.Nanos.SECOND;
-import static dev.starling.util.Statistics.mean;
 
+import dev.starling.config.SrpConfig;
 import dev.starling.core.Bytes;
 import dev.starling.core.DatagramInput;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
-import dev.starling.identity.Ed25519;
-import dev.starling.identity.Hashes;
 import dev.starling.identity.Identity;
-import dev.starling.identity.X25519;
+import dev.starling.internal.core.crypto.Ed25519;
+import dev.starling.internal.core.crypto.Hashes;
+import dev.starling.internal.core.crypto.X25519;
+import dev.starling.internal.srp.ClusterKeys;
+import dev.starling.internal.srp.SrpCodec;
+import dev.starling.internal.srp.SrpEvent;
+import dev.starling.internal.srp.SrpMachine;
 import dev.starling.peer.Peer;
 import dev.starling.peer.World;
 import dev.starling.sim.NatKind;
-import dev.starling.srp.ClusterKeys;
-import dev.starling.srp.SrpCodec;
-import dev.starling.srp.SrpConfig;
-import dev.starling.srp.SrpEvent;
-import dev.starling.srp.SrpMachine;
 import dev.starling.testbed.Progress;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package dev.starling.testbed.srp;
 
+import static dev.starling.internal.core.util.Statistics.mean;
 import static dev.starling.testbed.srp.Measurement.DOCUMENT;
 import static dev.starling.testbed.srp.Measurement.OURS;
 import static dev.starling.testbed.srp.Measurement.Target.NONE;
 import static dev.starling.testbed.srp.Measurement.Target.atLeast;
 import static dev.starling.testbed.srp.Measurement.Target.atMost;
-import static dev.starling.util.Statistics.mean;
 
 import dev.starling.testbed.Progress;
 import java.util.ArrayList;

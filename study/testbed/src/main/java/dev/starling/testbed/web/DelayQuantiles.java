@@ -1,6 +1,6 @@
 package dev.starling.testbed.web;
 
-import dev.starling.util.Statistics;
+import dev.starling.internal.core.util.Statistics;
 import java.util.Arrays;
 
 /** Collects delays and computes their quantiles. The capacity exceeds the number of peers of any testbed. */

@@ -1,6 +1,6 @@
 package dev.starling.testbed.web;
 
-import dev.starling.net.web.EventStream;
+import dev.starling.internal.http.site.EventStream;
 import dev.starling.testbed.live.Overview;
 import dev.starling.testbed.observe.Observation;
 import dev.starling.testbed.observe.ObservationLog;

@@ -1,8 +1,8 @@
 package dev.starling.testbed.web;
 
-import dev.starling.programs.jobs.JobPicture;
+import dev.starling.internal.programs.jobs.JobPicture;
+import dev.starling.internal.programs.work.JobMachine.Stage;
 import dev.starling.programs.jobs.JobStatus;
-import dev.starling.work.JobMachine.Stage;
 import java.util.function.IntFunction;
 
 /** Encodes a compute job as JSON for its web page. */

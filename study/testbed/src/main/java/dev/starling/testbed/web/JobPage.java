@@ -1,10 +1,10 @@
 package dev.starling.testbed.web;
 
-import dev.starling.net.web.EventStream;
-import dev.starling.net.web.LocalServer;
-import dev.starling.net.web.Token;
-import dev.starling.net.web.WebAnswer;
-import dev.starling.net.web.WebRequest;
+import dev.starling.internal.http.site.EventStream;
+import dev.starling.internal.http.site.LocalServer;
+import dev.starling.internal.http.site.Token;
+import dev.starling.internal.http.site.WebAnswer;
+import dev.starling.internal.http.site.WebRequest;
 import dev.starling.programs.jobs.Job;
 import java.io.IOException;
 import java.util.List;

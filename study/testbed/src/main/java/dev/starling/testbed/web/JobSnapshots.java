@@ -1,12 +1,12 @@
 package dev.starling.testbed.web;
 
 import dev.starling.core.Bytes;
+import dev.starling.internal.core.util.Statistics;
 import dev.starling.lab.bank.BankState;
 import dev.starling.lab.bank.Transfer;
-import dev.starling.snapshot.SnapshotReport;
+import dev.starling.overlay.snapshot.SnapshotReport;
 import dev.starling.testbed.SnapshotResult;
 import dev.starling.testbed.live.LiveTestbed;
-import dev.starling.util.Statistics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

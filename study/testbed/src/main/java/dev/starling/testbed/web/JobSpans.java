@@ -2,7 +2,7 @@ package dev.starling.testbed.web;
 
 import dev.starling.core.SpanRecord;
 import dev.starling.core.TraceContext;
-import dev.starling.trace.TraceStore;
+import dev.starling.testbed.trace.TraceStore;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;

@@ -2,9 +2,9 @@ package dev.starling.testbed.web;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.starling.net.web.Site;
-import dev.starling.net.web.Token;
-import dev.starling.net.web.WebAnswer;
+import dev.starling.internal.http.site.Site;
+import dev.starling.internal.http.site.Token;
+import dev.starling.internal.http.site.WebAnswer;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.function.LongSupplier;

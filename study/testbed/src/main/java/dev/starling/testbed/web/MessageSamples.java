@@ -1,7 +1,7 @@
 package dev.starling.testbed.web;
 
+import dev.starling.internal.core.util.BoundedMap;
 import dev.starling.testbed.observe.Observation;
-import dev.starling.util.BoundedMap;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

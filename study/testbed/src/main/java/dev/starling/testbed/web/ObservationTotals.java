@@ -1,9 +1,9 @@
 package dev.starling.testbed.web;
 
+import dev.starling.internal.core.util.BoundedMap;
 import dev.starling.testbed.Topology;
 import dev.starling.testbed.live.Overview;
 import dev.starling.testbed.observe.Observation;
-import dev.starling.util.BoundedMap;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package dev.starling.testbed.web;
 
-import dev.starling.net.web.EventStream;
-import dev.starling.net.web.WebAnswer;
-import dev.starling.net.web.WebRequest;
+import dev.starling.internal.http.site.EventStream;
+import dev.starling.internal.http.site.WebAnswer;
+import dev.starling.internal.http.site.WebRequest;
 import dev.starling.testbed.check.Verdict;
 import dev.starling.testbed.overlay.LookupDetail;
 import dev.starling.testbed.overlay.Onlooker;

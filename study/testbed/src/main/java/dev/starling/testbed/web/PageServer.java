@@ -1,7 +1,7 @@
 package dev.starling.testbed.web;
 
-import dev.starling.net.web.LocalServer;
-import dev.starling.net.web.Token;
+import dev.starling.internal.http.site.LocalServer;
+import dev.starling.internal.http.site.Token;
 import java.io.IOException;
 
 /** Serves a testbed's web UI and its API on loopback. */

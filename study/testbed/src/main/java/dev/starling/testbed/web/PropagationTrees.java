@@ -1,8 +1,8 @@
 package dev.starling.testbed.web;
 
+import dev.starling.internal.core.util.BoundedMap;
 import dev.starling.testbed.observe.Observation;
 import dev.starling.testbed.observe.ObservationLog;
-import dev.starling.util.BoundedMap;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;

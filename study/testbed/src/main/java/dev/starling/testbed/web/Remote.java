@@ -1,6 +1,6 @@
 package dev.starling.testbed.web;
 
-import dev.starling.net.web.LocalCall;
+import dev.starling.internal.http.site.LocalCall;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 

@@ -1,7 +1,7 @@
 package dev.starling.testbed.web;
 
-import dev.starling.inspector.page.WebFiles;
-import dev.starling.net.web.WebAnswer;
+import dev.starling.internal.http.site.WebAnswer;
+import dev.starling.internal.inspector.page.WebFiles;
 import java.util.Optional;
 
 /** Serves the web UI's files: the resource folder {@code static} beside this class, and those shared with the inspector. */

@@ -1,8 +1,8 @@
 package dev.starling.testbed.web;
 
-import dev.starling.net.web.Site;
-import dev.starling.net.web.WebAnswer;
-import dev.starling.net.web.WebRequest;
+import dev.starling.internal.http.site.Site;
+import dev.starling.internal.http.site.WebAnswer;
+import dev.starling.internal.http.site.WebRequest;
 import dev.starling.testbed.MainJob;
 import dev.starling.testbed.Topology;
 import dev.starling.testbed.live.Control;

@@ -7,8 +7,6 @@
  * <p>The page shows up to 1,000 links through proxies, the last 2,000 dead peers and 500 rows of a trace. It keeps the traces of the latest
  * 100 messages, up to 200,000 hops in total, and the latest 300 rounds of an overlay, up to 8 MiB. A running testbed stores its URL in
  * {@code $XDG_RUNTIME_DIR/starling/testbed.url} or {@code ~/.cache/starling/testbed.url}.
- *
- * <p><b>Low-level API.</b> It stays compatible, but applications rarely need it.
  */
 @NullMarked
 package dev.starling.testbed.web;

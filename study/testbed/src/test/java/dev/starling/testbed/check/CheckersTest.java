@@ -13,7 +13,7 @@ import dev.starling.testbed.observe.Observation.PeerUp;
 import dev.starling.testbed.observe.Observation.Published;
 import dev.starling.testbed.observe.Observation.Received;
 import dev.starling.testbed.observe.Observation.Sent;
-import dev.starling.trace.TraceStore;
+import dev.starling.testbed.trace.TraceStore;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -2,8 +2,8 @@ package dev.starling.testbed.srp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.config.SrpConfig;
 import dev.starling.sim.SimulatedWorld;
-import dev.starling.srp.SrpConfig;
 import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

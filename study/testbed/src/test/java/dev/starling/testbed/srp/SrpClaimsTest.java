@@ -2,7 +2,7 @@ package dev.starling.testbed.srp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.srp.SrpConfig;
+import dev.starling.config.SrpConfig;
 import dev.starling.testbed.Progress;
 import java.util.ArrayList;
 import java.util.List;

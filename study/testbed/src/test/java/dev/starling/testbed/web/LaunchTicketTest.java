@@ -3,9 +3,9 @@ package dev.starling.testbed.web;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.net.web.Site;
-import dev.starling.net.web.WebAnswer;
-import dev.starling.net.web.WebRequest;
+import dev.starling.internal.http.site.Site;
+import dev.starling.internal.http.site.WebAnswer;
+import dev.starling.internal.http.site.WebRequest;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

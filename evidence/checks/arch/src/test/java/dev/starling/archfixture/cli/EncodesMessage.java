@@ -1,6 +1,6 @@
 package dev.starling.archfixture.cli;
 
-import dev.starling.encoding.ProtoWriter;
+import dev.starling.internal.core.encoding.ProtoWriter;
 
 /** A command that defines a wire format. */
 final class EncodesMessage {

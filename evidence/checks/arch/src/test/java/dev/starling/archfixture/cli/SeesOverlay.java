@@ -1,6 +1,6 @@
 package dev.starling.archfixture.cli;
 
-import dev.starling.archfixture.epidemic.Thing;
+import dev.starling.archfixture.overlay.Thing;
 
 final class SeesOverlay {
     private SeesOverlay() {}

@@ -1,6 +1,6 @@
 package dev.starling.archfixture.core;
 
-import dev.starling.archfixture.srp.Thing;
+import dev.starling.archfixture.internal.srp.Thing;
 
 final class SeesProtocol {
     private SeesProtocol() {}

@@ -3,7 +3,7 @@ package dev.starling.node.inbox;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import dev.starling.net.disk.FileSync;
+import dev.starling.internal.store.disk.FileSync;
 import dev.starling.sim.SimulatedHost;
 import dev.starling.sim.SimulatedWorld;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package dev.starling.interop.libp2p;
 
 import dev.starling.core.Bytes;
+import dev.starling.internal.host.Perf;
+import dev.starling.internal.libp2p.ping.PingResponder;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.Perf;
 import dev.starling.peer.Stream;
 import dev.starling.peer.World;
-import dev.starling.ping.PingResponder;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -2,9 +2,9 @@ package dev.starling.interop.libp2p;
 
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
-import dev.starling.identify.IdentifyMessage;
-import dev.starling.identify.PeerRecord;
 import dev.starling.identity.CurveProvider;
+import dev.starling.libp2p.IdentifyMessage;
+import dev.starling.libp2p.PeerRecord;
 import dev.starling.net.RealWorld;
 import dev.starling.peer.Connection;
 import dev.starling.peer.ConnectionEvent;

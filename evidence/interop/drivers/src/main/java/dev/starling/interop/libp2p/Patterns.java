@@ -1,9 +1,9 @@
 package dev.starling.interop.libp2p;
 
 import dev.starling.core.Bytes;
+import dev.starling.internal.host.Perf;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
-import dev.starling.peer.Perf;
 import dev.starling.peer.Stream;
 import dev.starling.peer.StreamHandler;
 import java.nio.ByteBuffer;

@@ -1,8 +1,8 @@
 package dev.starling.interop.libp2p;
 
 import com.sun.management.OperatingSystemMXBean;
+import dev.starling.config.GossipConfig;
 import dev.starling.encoding.Multiaddr;
-import dev.starling.gossipsub.GossipConfig;
 import dev.starling.net.RealWorld;
 import dev.starling.peer.Peer;
 import dev.starling.peer.World;

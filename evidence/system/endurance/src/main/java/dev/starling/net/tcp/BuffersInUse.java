@@ -1,6 +1,6 @@
 package dev.starling.net.tcp;
 
-import dev.starling.net.loop.SocketBuffers;
+import dev.starling.internal.http.netty.SocketBuffers;
 import io.netty.buffer.PoolArenaMetric;
 import io.netty.buffer.PooledByteBufAllocator;
 

@@ -1,8 +1,0 @@
-/**
- * {@code starling compute} and {@code starling volunteer}: run a WebAssembly program on many inputs across several
- * computers.
- */
-@NullMarked
-package dev.starling.cli.compute;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,368 @@
+package dev.starling.cli.identity;
+
+import dev.starling.cli.address.SeedAddressConverter;
+import dev.starling.cli.frame.CliCommand;
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.Durations;
+import dev.starling.cli.frame.ExitCode;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.TerminalText;
+import dev.starling.cli.profile.Configuration;
+import dev.starling.cli.profile.OptionTraits;
+import dev.starling.cli.profile.SharedKey;
+import dev.starling.cli.session.HostSession;
+import dev.starling.cli.session.HostSettings;
+import dev.starling.cli.session.ProfileIdentity;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.MultiaddrProtocol;
+import dev.starling.identity.Identity;
+import dev.starling.internal.core.crypto.KeyFormat;
+import dev.starling.internal.host.bootstrap.ServiceDirectory;
+import dev.starling.internal.host.http.UrlText;
+import dev.starling.internal.store.disk.StagedFile;
+import dev.starling.node.profile.IdentityUse;
+import dev.starling.node.profile.ProfileFiles;
+import dev.starling.node.profile.TomlFile;
+import dev.starling.node.profile.UserFolders;
+import dev.starling.peer.Connection;
+import dev.starling.peer.PeerException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
+
+/** {@code starling init}. */
+@Command(
+        header = "Create this user's lasting identity and configuration file.",
+        description = {
+            "Afterwards, commands use both without flags. With SEED, they meet other peers at that 'starling seed --all' and"
+                    + " use its other services. Without it, they use the public IPFS network. Running it again keeps the"
+                    + " identity and your own settings, and SEED replaces the earlier one. If SEED does not respond, its known"
+                    + " settings stay, or its default ports are assumed; the exit code is still 0.",
+            "",
+            "With --json one line {\"event\":\"initialized\",\"peerId\",\"identity\",\"config\",\"bootstrap\",\"created\","
+                    + "\"verified\",\"delegatedRouters\"}; verified is true if SEED has reported its services."
+        },
+        footer = {
+            "  starling init",
+            "  starling init seed.example.org",
+            "  starling init seed.example.org backup.example.org"
+        })
+public final class InitCommand extends CliCommand {
+    private static final String TEMPLATE = """
+            # Starling's configuration. 'starling config' shows the values in use and their origins.
+            # Keys above the first table apply to all commands. A table such as [chat] sets options of one command.
+            # A table such as [expose.ssh], with the keys target and allow, declares a tunnel.
+
+            """;
+
+    @Parameters(
+            arity = "0..*",
+            paramLabel = "SEED",
+            description =
+                    "Address of your own server that runs 'starling seed --all' or 'starling up --relay', as HOST, HOST:PORT or multiaddr; the default port is 9001. With several, any one suffices. Without one, peers find each other in the public IPFS network.")
+    private List<String> seedTexts = new ArrayList<>();
+
+    private List<Multiaddr> seeds = List.of();
+    private final List<Multiaddr> responsive = new CopyOnWriteArrayList<>();
+
+    @Option(
+            names = "--only",
+            order = 9,
+            description = "Remove the other seeds, even if SEED is already one of several.")
+    private boolean only;
+
+    /** The seed whose mailbox server and other services the profile uses. */
+    private @Nullable Multiaddr seed;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "TIME",
+            order = 10,
+            converter = Durations.class,
+            description =
+                    "Time to wait for the server SEED to report which services it offers, e.g. 500ms or 30s. Default: 5s.")
+    private Duration timeout = Duration.ofSeconds(5);
+
+    @Option(
+            names = "--no-delegated-router",
+            order = 11,
+            description = "Do not ask " + Configuration.PUBLIC_ROUTER
+                    + " for the providers of IPFS content. It would learn your IP address and the CIDs that you fetch.")
+    private boolean noRouter;
+
+    @OptionTraits({})
+    @Option(names = "--new-identity", order = 12, description = "Create another key, because the earlier one is lost.")
+    private boolean newIdentity;
+
+    public InitCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    public int run(Console console) {
+        seeds = seedTexts.stream().map(this::parseSeed).toList();
+        if (only && seeds.isEmpty()) {
+            throw usage("--only requires SEED: name the seed to keep");
+        }
+        UserFolders folders = UserFolders.required(shell().environment());
+        Path file = namedConfigurationFile().orElse(folders.configFile());
+        Identity fresh = Identity.generate(new SecureRandom());
+        Identity identity = identity(folders, fresh, console);
+        Optional<ServiceDirectory> reported = chooseSeed(console);
+        Multiaddr node = seed;
+        TomlFile config = TomlFile.readOr(file, TEMPLATE);
+        SeedSettings settings = new SeedSettings(config);
+        boolean isNew = Files.notExists(file);
+        List<String> earlierBootstrap = settings.values(SharedKey.BOOTSTRAP);
+        boolean routerChanged = chooseRouter(config, isNew, console);
+        if (node != null || isNew || routerChanged) {
+            if (node == null && isNew) {
+                config.set(SharedKey.BOOTSTRAP.key(), List.of(Configuration.PUBLIC_NETWORK));
+            } else if (node != null) {
+                useSeeds(config, node, reported, console);
+                TomlFile earlier = TomlFile.readOr(file, TEMPLATE);
+                if (!settings.includes(new SeedSettings(earlier))) {
+                    console.note("the earlier settings are saved in " + earlier.backUp());
+                }
+            }
+            folders.create(file.toAbsolutePath().resolve("..").normalize());
+            config.write(settings.hasPassword() ? StagedFile.Access.OWNER_ONLY : StagedFile.Access.DEFAULT);
+        }
+        List<String> bootstrap = settings.values(SharedKey.BOOTSTRAP);
+        boolean created = identity.peerId().equals(fresh.peerId());
+        print(console, identity, folders.identityFile(), file, settings, created, reported.isPresent());
+        if (node != null && namedConfigurationFile().isEmpty()) {
+            FleetKey.shareSeeds(shell(), console, earlierBootstrap, bootstrap, responsive);
+        }
+        if (bootstrap.contains(Configuration.PUBLIC_NETWORK)) {
+            console.note(
+                    List.of(
+                            "commands will use the public IPFS network to find peers and to start hole punching.",
+                            "Its nodes learn your peer id, your IP addresses, when you are online,"
+                                    + " and whom you look for, but no content.",
+                            "Its relays carry only 2 minutes and 128 KiB, so you need a direct path. 'send' and 'pair' use"
+                                    + " magic-wormhole's public servers.",
+                            "To avoid all this, run 'starling seed --all' on a public machine, and 'starling init HOST' here."));
+        }
+        if (settings.values(SharedKey.DELEGATED_ROUTER).contains(Configuration.PUBLIC_ROUTER)) {
+            console.note(List.of(
+                    "'starling ipfs' will also ask " + Configuration.PUBLIC_ROUTER
+                            + " for providers, because much content is known only to indexers.",
+                    "Its operator, Shipyard, learns your IP address and the CIDs that you fetch, and passes the CIDs on to"
+                            + " indexers.",
+                    "To decline, run 'starling init --no-delegated-router'."));
+        }
+        return ExitCode.DONE;
+    }
+
+    /**
+     * Gives a new profile for the public network the public router, and removes that router if the user declines it or moves from that
+     * network to a seed. Returns whether the file has changed.
+     */
+    private boolean chooseRouter(TomlFile config, boolean isNew, Console console) {
+        String key = SharedKey.DELEGATED_ROUTER.key();
+        if (isNew && seed == null && !noRouter) {
+            config.set(key, List.of(Configuration.PUBLIC_ROUTER));
+            return true;
+        }
+        SeedSettings settings = new SeedSettings(config);
+        boolean leavesPublicNetwork = seed != null
+                && (!settings.names(seed) || only || seeds.size() > 1)
+                && !seeds.contains(Multiaddr.parse(Configuration.PUBLIC_NETWORK))
+                && settings.values(SharedKey.BOOTSTRAP).contains(Configuration.PUBLIC_NETWORK);
+        List<String> routers = new ArrayList<>(settings.values(SharedKey.DELEGATED_ROUTER));
+        if (!(noRouter || leavesPublicNetwork) || !routers.removeIf(Configuration.PUBLIC_ROUTER::equals)) {
+            return false;
+        }
+        if (routers.isEmpty()) {
+            config.remove(key);
+        } else {
+            config.set(key, routers);
+        }
+        console.note("the delegated router " + Configuration.PUBLIC_ROUTER + " is no longer used");
+        return true;
+    }
+
+    /** Returns the profile's identity, which is {@code fresh} if it had none. */
+    private Identity identity(UserFolders folders, Identity fresh, Console console) {
+        Path key = folders.identityFile();
+        boolean missing = !ProfileFiles.mayExist(key) || isEmptyFile(key);
+        if (newIdentity && !missing) {
+            throw new CommandFailed("--new-identity replaces only a lost key; move " + key + " away first");
+        }
+        if (missing && folders.hadIdentity() && !newIdentity) {
+            throw folders.lostIdentity();
+        }
+        if (missing) {
+            folders.recordMissingIdentity();
+            folders.create(folders.data());
+            folders.whileLocked("identity", () -> {
+                boolean empty = isEmptyFile(key);
+                if (empty || !ProfileFiles.mayExist(key)) {
+                    shell().worlds().keys().write(key, fresh, KeyFormat.IDENTITY, /* replace= */ empty);
+                }
+                if (empty) {
+                    console.note(
+                            key
+                                    + " was empty, so it has a new key now; if peers know an earlier one, restore it from a backup");
+                }
+            });
+        }
+        return ProfileIdentity.read(shell(), folders);
+    }
+
+    /** Earlier releases leave an empty key file if they are killed. */
+    private static boolean isEmptyFile(Path file) {
+        try {
+            return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && Files.size(file) == 0;
+        } catch (IOException unknown) {
+            return false;
+        }
+    }
+
+    /** Asks all seeds, and chooses the first that has a mailbox server, or else the first that responds. Returns its services. */
+    private Optional<ServiceDirectory> chooseSeed(Console console) {
+        Optional<ServiceDirectory> best = Optional.empty();
+        for (Multiaddr node : seeds) {
+            Optional<ServiceDirectory> reported =
+                    node.has(MultiaddrProtocol.DNSADDR) ? Optional.empty() : ask(node, console);
+            if (seed == null || merit(reported) > merit(best)) {
+                seed = node;
+                best = reported;
+            }
+        }
+        return best;
+    }
+
+    /** In a list of parameters, picocli would report an invalid address only as an unexpected argument. */
+    private Multiaddr parseSeed(String text) {
+        try {
+            return new SeedAddressConverter().convert(text);
+        } catch (TypeConversionException e) {
+            throw usage("invalid SEED: " + e.getMessage());
+        }
+    }
+
+    private static int merit(Optional<ServiceDirectory> reported) {
+        return reported.map(services -> services.mailboxPort() == 0 ? 1 : 2).orElse(0);
+    }
+
+    private void useSeeds(TomlFile config, Multiaddr chosen, Optional<ServiceDirectory> reported, Console console) {
+        if (only || seeds.size() > 1) {
+            SeedSettings settings = new SeedSettings(config);
+            List<String> addresses =
+                    seeds.stream().map(settings::withKnownId).distinct().toList();
+            boolean hasMailbox =
+                    reported.filter(services -> services.mailboxPort() != 0).isPresent();
+            boolean moved = settings.removeServicesExceptAt(hasMailbox ? List.of(chosen) : seeds);
+            // The services of a seed that is down stay, unless another seed can replace them.
+            if (hasMailbox || settings.values(SharedKey.RELAY_URL).isEmpty()) {
+                if (moved && reported.isEmpty()) {
+                    settings.useServices(chosen, ServiceDirectory.ASSUMED);
+                }
+                useSeed(config, chosen, reported, console);
+            }
+            config.set(SharedKey.BOOTSTRAP.key(), addresses);
+            seeds.forEach(settings::useAddress);
+        } else {
+            useSeed(config, chosen, reported, console);
+        }
+    }
+
+    /** Updates the keys that describe the seed. An assumption never destroys what is known. */
+    private static void useSeed(TomlFile config, Multiaddr node, Optional<ServiceDirectory> reported, Console console) {
+        SeedSettings settings = new SeedSettings(config);
+        if (reported.isEmpty() && settings.names(node)) {
+            settings.useAddress(node);
+            console.note("the stored settings of this seed stay as they are");
+            return;
+        }
+        boolean list = node.has(MultiaddrProtocol.DNSADDR);
+        ServiceDirectory services =
+                list ? new ServiceDirectory(0, 0, 0, "", "") : reported.orElse(ServiceDirectory.ASSUMED);
+        for (SharedKey kept : settings.useServices(node, services)) {
+            console.note(
+                    kept.key()
+                            + " names another host and stays; to use the seed's server, remove that key and run this command again");
+        }
+        settings.useAddress(node);
+        if (settings.values(SharedKey.RELAY_URL).isEmpty()) {
+            console.note("the seed has no mailbox server, so 'send' and 'pair' use magic-wormhole's public one");
+        } else if (reported.isEmpty() && !list) {
+            console.note("the seed's default ports are assumed");
+        }
+    }
+
+    private Optional<ServiceDirectory> ask(Multiaddr node, Console console) {
+        HostSettings settings = new HostSettings().as(IdentityUse.NONE);
+        try (HostSession session = HostSession.open(shell(), console, settings, CodeOptions.reaching(List.of(node)))) {
+            Optional<ServiceDirectory> services = session.await("the seed", () -> {
+                Connection connection = session.peer().connect(node, timeout);
+                responsive.add(node);
+                try {
+                    return Optional.of(ServiceDirectory.query(connection, timeout));
+                } catch (PeerException notAStarlingSeed) {
+                    return Optional.empty();
+                }
+            });
+            if (services.isEmpty()) {
+                console.note(
+                        "the peer at " + node
+                                + " does not list its services. If it is not a Starling seed, remove relay-url and transit-helper from the file");
+            }
+            return services;
+        } catch (PeerException e) {
+            console.note(
+                    "the seed does not respond (" + e.getMessage()
+                            + "). Check the address and that it runs as 'starling seed --all', and then run this command again");
+            return Optional.empty();
+        }
+    }
+
+    private static void print(
+            Console console,
+            Identity identity,
+            Path key,
+            Path config,
+            SeedSettings settings,
+            boolean created,
+            boolean verified) {
+        List<String> bootstrap = settings.values(SharedKey.BOOTSTRAP);
+        List<String> routers = settings.values(SharedKey.DELEGATED_ROUTER).stream()
+                .map(UrlText::redact)
+                .toList();
+        console.result(
+                () -> JsonLine.event("initialized")
+                        .with("peerId", identity.peerId().toString())
+                        .with("identity", key.toString())
+                        .with("config", config.toString())
+                        .with("bootstrap", bootstrap)
+                        .with("created", created)
+                        .with("verified", verified)
+                        .with("delegatedRouters", routers),
+                () -> console.paint()
+                                .strong((created ? "created the identity " : "kept the identity ") + identity.peerId())
+                        + "\n  private key    " + TerminalText.inline(key.toString())
+                        + "\n  configuration  " + TerminalText.inline(config.toString())
+                        + "\n  bootstrap      " + TerminalText.inline(String.join(", ", bootstrap))
+                        + (routers.isEmpty()
+                                ? ""
+                                : "\n  IPFS router    " + TerminalText.inline(String.join(", ", routers)))
+                        + "\nnext, connect your own machines with 'starling fleet create NAME',"
+                        + "\nor make a friend's machine known with 'starling pair NAME'");
+    }
+}

@@ -1,0 +1,54 @@
+package dev.starling.cli.torrent;
+
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.TerminalText;
+import dev.starling.internal.core.text.SizeText;
+import dev.starling.internal.torrent.disk.TorrentListing;
+import dev.starling.internal.torrent.metainfo.Metainfo;
+import dev.starling.net.torrent.TorrentDownload;
+import dev.starling.net.torrent.TorrentSource;
+import dev.starling.transfer.Listing;
+import dev.starling.transfer.Progress;
+import java.util.List;
+
+/** Formats a torrent's description and progress. */
+final class TorrentFormatter {
+
+    private TorrentFormatter() {}
+
+    static String text(Metainfo torrent) {
+        Listing listing = TorrentListing.of(torrent).listing();
+        return TerminalText.inline(torrent.name())
+                + (torrent.folder() ? "/: " + listing.files() + (listing.files() == 1 ? " file, " : " files, ") : ": ")
+                + SizeText.of((double) listing.bytes());
+    }
+
+    static JsonLine json(String event, Metainfo torrent) {
+        Listing listing = TorrentListing.of(torrent).listing();
+        return JsonLine.event(event)
+                .with("name", torrent.name())
+                .with("bytes", listing.bytes())
+                .with("files", listing.files())
+                .with("pieces", torrent.pieces())
+                .with("infoHash", torrent.infoHash().hex());
+    }
+
+    /** Adds the field {@code sources} to an event. */
+    static JsonLine withSources(JsonLine event, List<TorrentSource> sources) {
+        return event.with(
+                "sources",
+                sources,
+                (line, source) -> line.with("kind", source.kind())
+                        .with("url", source.url())
+                        .with("status", source.status())
+                        .with("failed", source.failed()));
+    }
+
+    static Progress progress(TorrentDownload.Progress now) {
+        int peers = now.peers();
+        String peersText = peers == 0
+                ? "looking for peers"
+                : peers + (peers == 1 ? " peer" : " peers") + ", " + now.seeders() + " seeding";
+        return new Progress(now.totalBytes(), now.verifiedBytes(), 0, peersText, 1, 0);
+    }
+}

@@ -1,0 +1,353 @@
+package dev.starling.node.chat;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.starling.internal.store.disk.FileProblems;
+import dev.starling.internal.store.disk.FileSync;
+import dev.starling.internal.store.disk.StagedFile;
+import dev.starling.node.profile.ProfileFiles;
+import dev.starling.peer.World;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.IntConsumer;
+import java.util.function.Predicate;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A file of checksummed text lines to which several processes append. Each process follows it from where it last read. The first line has
+ * a random number that changes when the file is rewritten. After each sync, the lock file gets that line and the file's length, which tells
+ * a cut from an interrupted append. It is never synced itself, so it may be stale or invalid, but never claims too much. An instance is not thread-safe, and a process has one for each file.
+ */
+final class LineJournal {
+    private static final String FORMAT = "starling-chat ";
+    private static final String VERSION = FORMAT + "1 ";
+    private static final int HEAD_BYTES = VERSION.length() + 17;
+    private static final int CHECKSUM_CHARS = 9;
+    private static final int LENGTH_CHARS = 16;
+    private static final int PROOF_BYTES = CHECKSUM_CHARS + LENGTH_CHARS + 1 + HEAD_BYTES;
+    /** More than the limits of {@link ChatLog} allow, even if every character is escaped. */
+    private static final int FILE_BYTES_MAX = 64 << 20;
+
+    private static final Duration LOCK_POLL_INTERVAL = Duration.ofMillis(5);
+    private static final int LOCK_ATTEMPTS = 2_000;
+
+    /** The state that the lines build. */
+    interface Reader {
+        /** Forgets all lines, because the file is read from its beginning. */
+        void reset();
+
+        /** Returns false if the line is not understood. */
+        boolean apply(String line);
+
+        void damaged(int lines);
+    }
+
+    private final World world;
+    private final Path file;
+    private final Reader reader;
+    private byte[] head = new byte[0];
+    private byte[] syncedHead = head;
+    private boolean folderSynced;
+    /** The end of the last complete line. */
+    private long end;
+    /** The end of what this instance has written and synced. A sync that failed, also in another process, may have dropped the rest. */
+    private long syncedEnd;
+
+    private String version = "";
+    /** Whether the file has damaged lines, which a copy must preserve before it is rewritten. */
+    private boolean damaged;
+
+    /** Whether durable lines at the end of the file are missing. */
+    private boolean cut;
+
+    private @Nullable FileChannel locked;
+
+    LineJournal(World world, Path file, Reader reader) {
+        this.world = world;
+        this.file = file;
+        this.reader = reader;
+    }
+
+    /** Returns whether the file differs from when it was last read. It needs neither the lock nor a file descriptor. */
+    boolean hasChanged() throws IOException {
+        return !version.equals(currentVersion());
+    }
+
+    private String currentVersion() throws IOException {
+        try {
+            BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
+            return attributes.fileKey() + " " + attributes.lastModifiedTime() + " " + attributes.size();
+        } catch (NoSuchFileException missing) {
+            return "";
+        }
+    }
+
+    /** Excludes the other processes until the result is closed, and reads what they have written. The methods below require this. */
+    Closeable lock() throws IOException {
+        Path folder = file.resolveSibling(".").normalize();
+        if (!folderSynced || !Files.isDirectory(folder)) {
+            folderSynced = false;
+            FileSync.createPrivateFolders(folder);
+            folderSynced = true;
+        }
+        Path lockFile = file.resolveSibling(file.getFileName() + ".lock");
+        FileChannel channel = FileChannel.open(
+                lockFile, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+        try {
+            for (int attempt = 0; !tryLock(channel); attempt++) {
+                if (attempt == LOCK_ATTEMPTS) {
+                    throw new IOException("another starling command does not release it");
+                }
+                world.sleep(LOCK_POLL_INTERVAL);
+            }
+            locked = channel;
+            follow();
+            return channel;
+        } catch (IOException | RuntimeException e) {
+            channel.close();
+            throw e;
+        }
+    }
+
+    private static boolean tryLock(FileChannel channel) throws IOException {
+        try {
+            return ProfileFiles.tryLock(channel);
+        } catch (OverlappingFileLockException heldByThisProcess) {
+            return false;
+        }
+    }
+
+    private void follow() throws IOException {
+        String now = currentVersion();
+        if (now.isEmpty()) {
+            restart(new byte[0]);
+        } else {
+            try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+                long size = checkedSize(channel);
+                byte[] first = read(channel, 0, Math.min(size, HEAD_BYTES));
+                if (size < end || !Arrays.equals(first, head)) {
+                    restart(first);
+                }
+                applyLines(read(channel, end, size - end));
+                if (end < size && end > 0) {
+                    completeLastLine(read(channel, end, size - end));
+                }
+                // A file is created with its first line, so a shorter one is cut too.
+                boolean missing = size < HEAD_BYTES || end < provenLength();
+                if (missing && !cut) {
+                    reader.damaged(1);
+                }
+                cut = missing;
+            }
+        }
+        version = now;
+    }
+
+    private String proof(long length) {
+        return HexFormat.of().toHexDigits(length) + " " + new String(head, UTF_8).strip();
+    }
+
+    /** Returns a length up to which the file has been durable, or 0. */
+    private long provenLength() throws IOException {
+        FileChannel channel = Objects.requireNonNull(locked);
+        String line = new String(read(channel, 0, Math.min(channel.size(), PROOF_BYTES)), UTF_8).strip();
+        if (line.length() != PROOF_BYTES - 1 || !isIntact(line)) {
+            return 0;
+        }
+        long length = HexFormat.fromHexDigitsToLong(line, CHECKSUM_CHARS, CHECKSUM_CHARS + LENGTH_CHARS);
+        return line.endsWith(proof(length)) ? length : 0;
+    }
+
+    private void onSynced() {
+        syncedEnd = end;
+        try {
+            Objects.requireNonNull(locked).write(ByteBuffer.wrap(encode("", List.of(proof(end)))), 0);
+        } catch (IOException laterAgain) {
+            // The lines are durable, and the next sync records them too.
+        }
+    }
+
+    /** Restores the line break of a last line that is otherwise intact. */
+    private void completeLastLine(byte[] rest) throws IOException {
+        if (isIntact(new String(rest, UTF_8))) {
+            Files.write(file, new byte[] {'\n'}, StandardOpenOption.APPEND);
+            byte[] line = Arrays.copyOf(rest, rest.length + 1);
+            line[rest.length] = '\n';
+            applyLines(line);
+        }
+    }
+
+    private static boolean isIntact(String line) {
+        return line.length() > CHECKSUM_CHARS && line.startsWith(checksum(line.substring(CHECKSUM_CHARS)));
+    }
+
+    /** Copies the file to a name that no earlier copy has. */
+    private void preserve() throws IOException {
+        Path aside = file.resolveSibling(file.getFileName() + ".damaged");
+        for (int number = 2; Files.exists(aside); number++) {
+            aside = file.resolveSibling(file.getFileName() + ".damaged-" + number);
+        }
+        StagedFile.create(aside, Files.readAllBytes(file), StagedFile.Access.OWNER_ONLY);
+    }
+
+    /** Reads a file without the lock. A line that is being written is incomplete or has a wrong checksum, and is skipped. */
+    static void readOnce(Path file, Predicate<String> lines) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+            long size = checkedSize(channel);
+            int start = headLength(read(channel, 0, Math.min(size, HEAD_BYTES)));
+            scan(read(channel, start, size - start), lines, damaged -> {});
+        }
+    }
+
+    private static long checkedSize(FileChannel channel) throws IOException {
+        long size = channel.size();
+        if (size > FILE_BYTES_MAX) {
+            throw new IOException("it is too large for a chat; move it away");
+        }
+        return size;
+    }
+
+    private static int headLength(byte[] first) throws IOException {
+        String text = new String(first, UTF_8);
+        if (text.startsWith(FORMAT) && !text.startsWith(VERSION) && !VERSION.startsWith(text)) {
+            throw new IOException("a newer version of Starling has written it");
+        }
+        return text.startsWith(VERSION) && text.endsWith("\n") ? first.length : 0;
+    }
+
+    private void restart(byte[] first) throws IOException {
+        end = headLength(first);
+        syncedEnd = 0;
+        head = first;
+        damaged = end == 0 && first.length > 0;
+        cut = false;
+        reader.reset();
+    }
+
+    private static byte[] read(FileChannel channel, long position, long length) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate((int) length);
+        while (bytes.hasRemaining()) {
+            if (channel.read(bytes, position + bytes.position()) < 0) {
+                throw new IOException("it became shorter while it was being read");
+            }
+        }
+        return bytes.array();
+    }
+
+    /** A last line without a line break is the remainder of an interrupted write, which the next append replaces. */
+    private void applyLines(byte[] bytes) {
+        end += scan(bytes, reader::apply, this::onDamage);
+    }
+
+    private void onDamage(int lines) {
+        damaged = true;
+        reader.damaged(lines);
+    }
+
+    /** Returns the length of the complete lines. */
+    private static int scan(byte[] bytes, Predicate<String> lines, IntConsumer onDamage) {
+        int start = 0;
+        int damaged = 0;
+        for (int at = 0; at < bytes.length; at++) {
+            if (bytes[at] == '\n') {
+                String line = new String(bytes, start, at - start, UTF_8);
+                if (!isIntact(line) || !lines.test(line.substring(CHECKSUM_CHARS))) {
+                    damaged++;
+                }
+                start = at + 1;
+            }
+        }
+        if (damaged > 0) {
+            onDamage.accept(damaged);
+        }
+        return start;
+    }
+
+    private static String checksum(String content) {
+        CRC32C crc = new CRC32C();
+        crc.update(content.getBytes(UTF_8));
+        return HexFormat.of().toHexDigits((int) crc.getValue()) + " ";
+    }
+
+    private static byte[] encode(String head, List<String> lines) {
+        StringBuilder text = new StringBuilder(head);
+        lines.forEach(line -> text.append(checksum(line)).append(line).append('\n'));
+        return text.toString().getBytes(UTF_8);
+    }
+
+    /** Appends lines, and passes them to the reader. Even without lines, the whole file is durable afterwards. */
+    void append(List<String> lines) throws IOException {
+        if (end == 0) {
+            replace(List.of());
+        } else if (cut) {
+            preserve();
+            cut = false;
+        }
+        ByteBuffer bytes = ByteBuffer.wrap(encode("", lines));
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            try {
+                channel.truncate(end);
+                ByteBuffer doubtful = ByteBuffer.wrap(read(channel, syncedEnd, end - syncedEnd));
+                while (doubtful.hasRemaining()) {
+                    channel.write(doubtful, syncedEnd + doubtful.position());
+                }
+                while (bytes.hasRemaining()) {
+                    channel.write(bytes, end + bytes.position());
+                }
+                channel.force(true);
+                // The process that last replaced the file may have been killed before it synced the folder.
+                if (!Arrays.equals(syncedHead, head)) {
+                    FileSync.folder(file.resolveSibling("."));
+                    syncedHead = head;
+                }
+            } catch (IOException e) {
+                throw bytes.position() == 0 ? e : rollBack(channel, e);
+            }
+        }
+        applyLines(bytes.array());
+        onSynced();
+    }
+
+    /**
+     * Removes the lines of a failed append, also for the time after a power cut, and returns the failure to report. If the disk refuses,
+     * they must stay, because another process may read and acknowledge them as soon as the lock is released.
+     */
+    private IOException rollBack(FileChannel channel, IOException failure) {
+        try {
+            channel.truncate(end);
+            channel.force(true);
+            return failure;
+        } catch (IOException e) {
+            failure.addSuppressed(e);
+            return new IOException(
+                    FileProblems.text(failure) + "; the change could not be undone, so it may still take effect",
+                    failure);
+        }
+    }
+
+    /** Replaces the file atomically, and reads it again. */
+    void replace(List<String> lines) throws IOException {
+        if (damaged || (cut && end > 0)) {
+            preserve();
+            damaged = false;
+        }
+        String first = VERSION + HexFormat.of().toHexDigits(world.random().nextLong()) + "\n";
+        StagedFile.replace(file, encode(first, lines), StagedFile.Access.OWNER_ONLY);
+        follow();
+        onSynced();
+    }
+}

@@ -1,0 +1,5 @@
+/** The streams between a profile and one of its contacts. */
+@NullMarked
+package dev.starling.node.contact;
+
+import org.jspecify.annotations.NullMarked;

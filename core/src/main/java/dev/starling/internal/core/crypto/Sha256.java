@@ -1,0 +1,38 @@
+package dev.starling.internal.core.crypto;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+
+/**
+ * A running SHA-256 hash whose intermediate value can be read at any time, as handshake transcripts require. This class
+ * is not thread-safe.
+ */
+public final class Sha256 {
+    /** The length of a hash, in bytes. */
+    public static final int BYTES = 32;
+
+    private final MessageDigest digest;
+
+    /** Creates a hash of empty input. */
+    public Sha256() {
+        try {
+            digest = MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException everyJdkHasIt) {
+            throw new IllegalStateException(everyJdkHasIt);
+        }
+    }
+
+    /** Appends {@code data} to the input. */
+    public void update(byte[] data) {
+        digest.update(data);
+    }
+
+    /** Returns the hash of all input so far. More input may be added afterwards. */
+    public byte[] currentDigest() {
+        try {
+            return ((MessageDigest) digest.clone()).digest();
+        } catch (CloneNotSupportedException everyJdkCopiesIt) {
+            throw new IllegalStateException(everyJdkCopiesIt);
+        }
+    }
+}

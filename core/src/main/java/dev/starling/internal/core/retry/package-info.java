@@ -1,0 +1,5 @@
+/** Retry schedules that protocols share. */
+@NullMarked
+package dev.starling.internal.core.retry;
+
+import org.jspecify.annotations.NullMarked;

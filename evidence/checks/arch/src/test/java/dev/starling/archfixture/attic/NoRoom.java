@@ -1,5 +1,0 @@
-package dev.starling.archfixture.attic;
-
-final class NoRoom {
-    private NoRoom() {}
-}

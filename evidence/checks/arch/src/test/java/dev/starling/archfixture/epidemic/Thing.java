@@ -1,4 +1,0 @@
-package dev.starling.archfixture.epidemic;
-
-/** Something of an overlay. */
-public interface Thing {}

@@ -1,9 +1,0 @@
-package dev.starling.archfixture.srp;
-
-final class TakesLocks {
-    private TakesLocks() {}
-
-    static synchronized void onTheClass() {}
-
-    synchronized void onTheObject() {}
-}

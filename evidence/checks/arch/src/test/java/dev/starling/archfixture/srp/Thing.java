@@ -1,4 +1,0 @@
-package dev.starling.archfixture.srp;
-
-/** Something of a protocol. */
-public interface Thing {}

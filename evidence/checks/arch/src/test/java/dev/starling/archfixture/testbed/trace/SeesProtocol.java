@@ -1,0 +1,13 @@
+package dev.starling.archfixture.testbed.trace;
+
+import dev.starling.archfixture.internal.srp.Thing;
+
+final class SeesProtocol {
+    private SeesProtocol() {}
+
+    static void parameter(Thing thing) {}
+
+    static boolean isThing(Object object) {
+        return object instanceof Thing;
+    }
+}

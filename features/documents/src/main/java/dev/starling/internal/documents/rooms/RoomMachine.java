@@ -1,0 +1,607 @@
+package dev.starling.internal.documents.rooms;
+
+import static dev.starling.internal.documents.rooms.BrowserSender.send;
+
+import dev.starling.config.RoomConfig;
+import dev.starling.core.Bytes;
+import dev.starling.core.Env;
+import dev.starling.core.Machine;
+import dev.starling.document.Document;
+import dev.starling.document.Updates;
+import dev.starling.encoding.PeerId;
+import dev.starling.internal.documents.crdt.SyncMessages;
+import dev.starling.internal.documents.rooms.PresenceSource.Member;
+import dev.starling.internal.documents.rooms.PresenceSource.Own;
+import dev.starling.internal.documents.rooms.PresenceSource.Visitor;
+import dev.starling.internal.documents.wire.ByteReader;
+import dev.starling.internal.documents.wire.ByteWriter;
+import dev.starling.internal.documents.wire.MalformedUpdate;
+import dev.starling.internal.documents.wire.MalformedUpdate.DocumentFull;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state machine of one room on one peer. It is a {@code y-websocket} server for browsers, and it tracks the
+ * presence of all local and remote clients. The caller replicates the document between peers. The machine accesses the
+ * document only within {@link #handle}.
+ *
+ * <p>Changes are sent at the next {@link RoomInput.Tick}, which is due at once. A driver delivers its other waiting
+ * inputs first, so that a busy room sends fewer and longer messages.
+ */
+public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
+    static final int SYNC = 0;
+    static final int AWARENESS = 1;
+    static final int QUERY = 3;
+    /** An extension of {@code y-websocket}: a short ephemeral update, such as a cursor position. */
+    static final int EPHEMERAL = 64;
+    /** An extension: the URLs of the peers that serve this room. */
+    static final int URLS = 65;
+    /** An extension: a fragment of a long message. */
+    static final int PIECE = 66;
+
+    /** The number of ephemeral messages that a receiver acknowledges at once. */
+    public static final int TAKEN_AT_ONCE = EphemeralWindow.MESSAGES_PER_ACK;
+
+    private static final int TRY_LATER = 1013;
+    private static final int TOO_LONG = 4413;
+    /** In larger rooms, a new peer learns of the others only from their periodic messages. */
+    private static final int ANSWERING_MEMBERS_MAX = 50;
+
+    private static final int MEMBERS_MAX = 2_000;
+    private static final int URLS_SEEN_MAX = 1_000;
+
+    private record Edit(byte[] update, @Nullable Object origin) {}
+
+    private final Document document;
+    private final RoomConfig config;
+    private final PresenceTable presences;
+    private final DocumentSizeLimit limit;
+    private final Map<Long, Visitor> visitors = new LinkedHashMap<>();
+    private final SortedMap<PeerId, Member> members = new TreeMap<>();
+    private final SortedMap<PeerId, EphemeralWindow> neighbours = new TreeMap<>();
+    private final List<Edit> edits = new ArrayList<>();
+    private List<String> urls = List.of();
+    private List<String> fallbackUrls = List.of();
+    private final SequencedSet<String> urlsSeen = new LinkedHashSet<>();
+    private boolean urlsChanged;
+    private final ReportSchedule reports;
+    /** The earliest time at which a member may have been silent for too long. */
+    private long silenceNs = Env.NEVER;
+
+    private final Set<Long> unpublished = new LinkedHashSet<>();
+    private int publishing;
+    private boolean batching;
+    /**
+     * Whether the browser's update that is being applied may release pending updates of other clients, which that
+     * browser also needs.
+     */
+    private boolean releasing;
+
+    /** Creates an empty room. From now on, it forwards all changes of the document to its browsers. */
+    public RoomMachine(Document document, RoomConfig config) {
+        this.document = document;
+        this.config = config;
+        reports = new ReportSchedule(config.reportPeriodNs());
+        presences = new PresenceTable(config.clientsMax());
+        limit = new DocumentSizeLimit(document, config.documentBytesMax());
+        document.onUpdate((update, origin) -> {
+            if (!visitors.isEmpty()) {
+                edits.add(new Edit(update, releasing ? null : origin));
+            }
+        });
+    }
+
+    /** Returns the state of every client in the room as JSON, by client id. */
+    public SortedMap<Long, String> shown() {
+        SortedMap<Long, String> shown = new TreeMap<>();
+        for (ClientState state : presences.states(presences.present())) {
+            shown.put(state.client(), Objects.requireNonNull(state.json()));
+        }
+        return shown;
+    }
+
+    /** Returns the peers that have a client with an ephemeral update, to which a direct stream is worthwhile. */
+    public Set<PeerId> ephemeralSources() {
+        return presences.ephemeralSources();
+    }
+
+    /** Returns the number of connected browsers. */
+    public int visitors() {
+        return visitors.size();
+    }
+
+    /**
+     * Returns whether an origin belongs to a current or former peer of the room. A page outlives the peer that served
+     * it and may then connect here.
+     */
+    public boolean wasDoor(String origin) {
+        return urlsSeen.stream().anyMatch(url -> PeerUrl.matchesOrigin(url, origin));
+    }
+
+    /** Returns the URLs at which browsers can join the room, starting with this peer's. */
+    public List<String> doors() {
+        Set<String> all = new LinkedHashSet<>(urls);
+        members.values().forEach(member -> all.addAll(member.urls));
+        all.addAll(fallbackUrls);
+        return List.copyOf(all);
+    }
+
+    @Override
+    public void handle(RoomInput input, Env<? super RoomOutput> env) {
+        switch (input) {
+            case RoomInput.Entered(long visitor) -> entered(new Visitor(visitor), env);
+            case RoomInput.Said(long visitor, Bytes message) -> {
+                Visitor from = visitors.get(visitor);
+                if (from != null) {
+                    onBrowserMessage(from, message, env);
+                }
+            }
+            case RoomInput.Unconfirmed(long visitor, Bytes request) -> sendAsUpdate(visitor, request, env);
+            case RoomInput.Left(long visitor) -> left(visitor, env);
+            case RoomInput.Shown shown -> {
+                reports.onActivity(env.nowNs());
+                show(shown.state().orElse(null), env);
+            }
+            case RoomInput.Doors(List<String> own) -> {
+                urls = own.stream().filter(PeerUrl::isValid).toList();
+                urlsChanged = true;
+                reports.reportAt(env.nowNs());
+            }
+            case RoomInput.SpareDoors(List<String> others) -> {
+                urlsChanged |= !others.equals(fallbackUrls);
+                fallbackUrls = others;
+            }
+            case RoomInput.Heard(PeerId from, Bytes presence) -> onPeerMessage(from, presence, env);
+            case RoomInput.Near(PeerId neighbour, boolean takes) -> {
+                neighbours.remove(neighbour);
+                if (takes) {
+                    EphemeralWindow window = new EphemeralWindow();
+                    window.markPending(presences.localClients());
+                    neighbours.put(neighbour, window);
+                    sendEphemeral(neighbour, window, env);
+                }
+            }
+            case RoomInput.Took(PeerId neighbour) -> {
+                EphemeralWindow window = neighbours.get(neighbour);
+                if (window != null) {
+                    window.onAcknowledged();
+                    sendEphemeral(neighbour, window, env);
+                }
+            }
+            case RoomInput.Glimpsed(PeerId from, Bytes glimpses) -> onPeerEphemeral(from, glimpses, env);
+            case RoomInput.Rested rested -> batching = false;
+            case RoomInput.Published published -> {
+                // Each report resets the count, possibly while a message is still being sent.
+                publishing = Math.max(0, publishing - 1);
+                publishChanges(List.of(), env);
+            }
+            case RoomInput.Tick tick -> tick(env);
+            case RoomInput.Closed closed -> {
+                List.copyOf(visitors.keySet())
+                        .forEach(
+                                visitor -> env.out(new RoomOutput.Dismiss(visitor, 1001, "this peer leaves the room")));
+                visitors.clear();
+                env.out(new RoomOutput.Publish(new PresenceMessage(0, List.of(), List.of(), Map.of()).encoded()));
+            }
+        }
+    }
+
+    @Override
+    public long deadlineNs() {
+        boolean due = !edits.isEmpty()
+                || presences.hasChanges()
+                || (presences.hasEphemeralChanges() && !batching)
+                || urlsChanged;
+        return due ? Long.MIN_VALUE : Math.min(reports.deadlineNs(), silenceNs);
+    }
+
+    // ---- browsers
+
+    private void entered(Visitor visitor, Env<? super RoomOutput> env) {
+        if (visitors.size() >= config.visitorsMax()) {
+            refuse(RoomRefusal.FULL, env);
+            env.out(new RoomOutput.Dismiss(visitor.number, TRY_LATER, "the room is full"));
+            return;
+        }
+        flush(env);
+        visitors.put(visitor.number, visitor);
+        reports.onActivity(env.nowNs());
+        send(visitor, RoomMessages.message(SYNC, SyncMessages.syncStep1(document)), env);
+        List<Long> present = presences.present();
+        if (!present.isEmpty()) {
+            send(visitor, RoomMessages.awareness(presences.states(present)), env);
+        }
+    }
+
+    private void left(long visitor, Env<? super RoomOutput> env) {
+        Visitor gone = visitors.remove(visitor);
+        if (gone != null) {
+            presences.removeSource(gone, env.nowNs());
+        }
+    }
+
+    private void dismiss(Visitor visitor, int code, String why, Env<? super RoomOutput> env) {
+        left(visitor.number, env);
+        env.out(new RoomOutput.Dismiss(visitor.number, code, why));
+    }
+
+    private void onBrowserMessage(Visitor from, Bytes message, Env<? super RoomOutput> env) {
+        ByteReader in = new ByteReader(message.backingArray());
+        try {
+            int type = (int) in.varUint();
+            switch (type) {
+                case SYNC -> sync(from, message.slice(message.length() - in.left(), message.length()), env);
+                case AWARENESS -> onAwareness(from, new ByteReader(in.block()), env);
+                case QUERY -> send(from, RoomMessages.awareness(presences.states(presences.present())), env);
+                case EPHEMERAL -> onEphemeral(from, message.slice(message.length() - in.left(), message.length()), env);
+                case URLS -> subscribeToUrls(from, env);
+                case PIECE -> from.acceptsFragments = true;
+                // This is an unknown type, or an auth message, which only servers send.
+                default -> refuse(RoomRefusal.MALFORMED, env);
+            }
+        } catch (DocumentFull full) {
+            refuse(RoomRefusal.DOCUMENT_TOO_LONG, env);
+            dismiss(from, TOO_LONG, "the document is full: " + full.getMessage(), env);
+        } catch (MalformedUpdate wrong) {
+            // As with y-websocket's own server, the connection stays open.
+            refuse(RoomRefusal.MALFORMED, env);
+        }
+    }
+
+    private void sync(Visitor from, Bytes message, Env<? super RoomOutput> env) {
+        boolean writes = !message.isEmpty() && message.at(0) != 0;
+        from.answered |= writes;
+        if (writes && !limit.allows(message)) {
+            refuse(RoomRefusal.DOCUMENT_TOO_LONG, env);
+            dismiss(
+                    from,
+                    TOO_LONG,
+                    "the document has reached its size limit of " + config.documentBytesMax() + " bytes",
+                    env);
+            return;
+        }
+        releasing = document.hasPendingUpdates();
+        try {
+            SyncMessages.handle(message.toArray(), document, from)
+                    .ifPresent(answer -> send(from, RoomMessages.message(SYNC, answer), env));
+        } finally {
+            releasing = false;
+        }
+    }
+
+    /** Sends the content of a SyncStep2 in a message that confirms nothing. */
+    private void sendAsUpdate(long visitor, Bytes request, Env<? super RoomOutput> env) {
+        Visitor to = visitors.get(visitor);
+        if (to != null) {
+            try {
+                ByteReader in = new ByteReader(request.backingArray());
+                in.varUint();
+                in.varUint();
+                byte[] difference = Updates.integratedDifference(document, in.block());
+                send(to, RoomMessages.message(SYNC, SyncMessages.update(difference)), env);
+            } catch (MalformedUpdate wrong) {
+                refuse(RoomRefusal.MALFORMED, env);
+            }
+        }
+    }
+
+    /** Handles an awareness update, in which a browser sends its own state and echoes those of others. */
+    private void onAwareness(Visitor from, ByteReader in, Env<? super RoomOutput> env) {
+        for (ClientState state : ClientState.read(in)) {
+            boolean first = !from.clients.contains(state.client());
+            if (state.json() != null && state.json().length() > config.stateBytesMax()) {
+                refuse(RoomRefusal.STATE_TOO_LONG, env);
+            } else if (first && state.json() != null && from.clients.size() >= config.clientsOfOneMax()) {
+                if (presences.clock(state.client()) < state.clock()) {
+                    refuse(RoomRefusal.TOO_MANY, env);
+                }
+            } else {
+                PresenceTable.Result taken = presences.apply(state, from, env.nowNs());
+                if (presences.sourceOf(state.client()) == from) {
+                    from.clients.add(state.client());
+                }
+                answer(taken, state.client(), env, gone -> send(from, RoomMessages.awareness(List.of(gone)), env));
+            }
+        }
+    }
+
+    private interface RemovalNotice {
+        void deliver(ClientState gone);
+    }
+
+    /**
+     * Acts on the result of an update. A client that was wrongly removed is notified, so that it announces itself with
+     * a higher clock.
+     */
+    private void answer(
+            PresenceTable.Result taken, long client, Env<? super RoomOutput> env, RemovalNotice contradiction) {
+        switch (taken) {
+            case CHANGED, KNOWN -> {}
+            case GONE_SINCE -> contradiction.deliver(presences.state(client));
+            case NOT_THEIRS -> refuse(RoomRefusal.NOT_THEIRS, env);
+            case FULL -> refuse(RoomRefusal.TOO_MANY, env);
+        }
+    }
+
+    private void onEphemeral(Visitor from, Bytes glimpse, Env<? super RoomOutput> env) {
+        if (glimpse.length() > config.ephemeralBytesMax()) {
+            refuse(RoomRefusal.STATE_TOO_LONG, env);
+            return;
+        }
+        EphemeralWindow window = from.window;
+        if (window == null) {
+            window = new EphemeralWindow();
+            window.markPending(presences.present());
+            from.window = window;
+            subscribeToUrls(from, env);
+            sendEphemeral(from, env);
+        } else if (glimpse.isEmpty()) {
+            window.onAcknowledged();
+            sendEphemeral(from, env);
+        }
+        if (!glimpse.isEmpty() && !from.clients.isEmpty()) {
+            long client = from.clients.iterator().next();
+            if (presences.setEphemeral(client, from, glimpse)) {
+                // This is sent at once, because the neighbours batch updates for their own browsers.
+                sendToNeighbours(List.of(client), env);
+            }
+        }
+    }
+
+    private void subscribeToUrls(Visitor from, Env<? super RoomOutput> env) {
+        from.wantsUrls = true;
+        send(from, RoomMessages.urls(doors()), env);
+    }
+
+    // ---- the local application
+
+    private void show(@Nullable String json, Env<? super RoomOutput> env) {
+        long client = document.clientId();
+        presences.apply(new ClientState(client, presences.clock(client) + 1, json), Own.APPLICATION, env.nowNs());
+        reports.onOwnState(json != null, env.nowNs());
+    }
+
+    // ---- other peers
+
+    private void onPeerMessage(PeerId from, Bytes encoded, Env<? super RoomOutput> env) {
+        PresenceMessage presence;
+        try {
+            presence = PresenceMessage.read(encoded);
+        } catch (MalformedUpdate wrong) {
+            refuse(RoomRefusal.MALFORMED, env);
+            return;
+        }
+        Member member = members.get(from);
+        if (member == null) {
+            if (members.size() < ANSWERING_MEMBERS_MAX) {
+                // A new peer learns of the local clients at once.
+                reports.reportAt(env.nowNs());
+            }
+            if (presence.silenceMs() == 0) {
+                return;
+            }
+            if (members.size() >= MEMBERS_MAX) {
+                refuse(RoomRefusal.FULL, env);
+                return;
+            }
+            member = new Member(from);
+            members.put(from, member);
+        }
+        if (!presence.urls().equals(member.urls)) {
+            member.urls = presence.urls();
+            urlsSeen.addAll(presence.urls());
+            while (urlsSeen.size() > URLS_SEEN_MAX) {
+                urlsSeen.removeFirst();
+            }
+            urlsChanged = true;
+        }
+        if (presence.silenceMs() == 0) {
+            gone(member, env.nowNs());
+            return;
+        }
+        long allowedNs = Math.min(presence.silenceMs(), 600_000) * 1_000_000;
+        member.silentFromNs = env.nowNs() + allowedNs;
+        silenceNs = Math.min(silenceNs, member.silentFromNs);
+        for (ClientState state : presence.states()) {
+            if (state.json() == null
+                    && presences.isLocal(state.client())
+                    && presences.sourceOf(state.client()) != null) {
+                contradicted(state, env);
+            } else {
+                PresenceTable.Result taken = presences.apply(state, member, env.nowNs());
+                presences.refresh(state.client(), member, env.nowNs() + 2 * allowedNs);
+                answer(taken, state.client(), env, gone -> publish(List.of(gone), Map.of(), env));
+            }
+        }
+        if (!member.direct) {
+            onPeerEphemeral(member, presence.ephemeral());
+        }
+    }
+
+    private void onPeerEphemeral(PeerId from, Bytes encoded, Env<? super RoomOutput> env) {
+        Member member = members.get(from);
+        // A peer that has sent no presence message may not know the room's secret. Its updates are repeated soon.
+        if (member != null) {
+            member.direct = !encoded.isEmpty();
+            try {
+                onPeerEphemeral(
+                        member,
+                        member.direct
+                                ? PresenceMessage.readEphemeral(new ByteReader(encoded.backingArray()))
+                                : Map.of());
+            } catch (MalformedUpdate wrong) {
+                refuse(RoomRefusal.MALFORMED, env);
+            }
+        }
+    }
+
+    private void onPeerEphemeral(Member by, Map<Long, Bytes> glimpses) {
+        glimpses.forEach((client, glimpse) -> {
+            if (glimpse.length() <= config.ephemeralBytesMax()) {
+                presences.setEphemeral(client, by, glimpse);
+            }
+        });
+    }
+
+    /** Handles a remote claim that a local client has left. */
+    private void contradicted(ClientState gone, Env<? super RoomOutput> env) {
+        ClientState known = presences.state(gone.client());
+        if (known.json() == null || gone.clock() < known.clock()) {
+            return;
+        }
+        if (presences.sourceOf(gone.client()) instanceof Visitor visitor) {
+            send(visitor, RoomMessages.awareness(List.of(gone)), env);
+        } else {
+            presences.apply(
+                    new ClientState(gone.client(), gone.clock() + 1, known.json()), Own.APPLICATION, env.nowNs());
+        }
+    }
+
+    private void gone(Member member, long nowNs) {
+        members.remove(member.peer);
+        urlsChanged |= !member.urls.isEmpty();
+        presences.removeSource(member, nowNs);
+    }
+
+    // ---- time
+
+    private void tick(Env<? super RoomOutput> env) {
+        long now = env.nowNs();
+        silenceNs = Env.NEVER;
+        for (Member member : List.copyOf(members.values())) {
+            if (now >= member.silentFromNs) {
+                gone(member, now);
+            } else {
+                silenceNs = Math.min(silenceNs, member.silentFromNs);
+            }
+        }
+        if (!visitors.isEmpty()) {
+            reports.onActivity(now);
+        }
+        boolean renews = reports.isRenewalDue(now);
+        if (renews) {
+            show(presences.state(document.clientId()).json(), env);
+        }
+        flush(env);
+        // The renewal of an idle peer has just published its only client, and so stands for the report.
+        boolean reported = renews && reports.isIdle(now);
+        if (reported || reports.isReportDue(now)) {
+            publishing = 0;
+            presences.expire(now);
+            presences.forget(now);
+            List<Long> ours = presences.localClients();
+            boolean active = !ours.isEmpty() || !urls.isEmpty();
+            if (!reported && (active || reports.isFirstReport())) {
+                publish(presences.states(ours), allDirect() ? Map.of() : presences.ephemeralOf(ours), env);
+            }
+            // This repeats ephemeral updates that were ignored because they overtook their client's first state.
+            sendToNeighbours(ours, env);
+            BrowserSender.sendKeepAlive(visitors.values(), env);
+            reports.onReport(now);
+        }
+    }
+
+    /** Sends all pending changes to browsers and peers. */
+    private void flush(Env<? super RoomOutput> env) {
+        for (Edit edit : edits) {
+            // The author of an update already has it.
+            Bytes update = RoomMessages.message(SYNC, SyncMessages.update(edit.update));
+            send(visitors.values(), visitor -> visitor != edit.origin, update, env);
+        }
+        edits.clear();
+        List<Long> changedClients = presences.drainChanged();
+        if (!changedClients.isEmpty()) {
+            // A client also receives its own state, because y-websocket closes a connection on which nothing arrives.
+            send(visitors.values(), any -> true, RoomMessages.awareness(presences.states(changedClients)), env);
+            env.out(new RoomOutput.Changed());
+        }
+        if (presences.hasEphemeralChanges() && !batching) {
+            sendEphemeral(presences.drainEphemeralChanged(), env);
+            batching = true;
+            env.out(new RoomOutput.Rest());
+        }
+        publishChanges(changedClients.stream().filter(presences::isLocal).toList(), env);
+        if (urlsChanged) {
+            urlsChanged = false;
+            send(visitors.values(), visitor -> visitor.wantsUrls, RoomMessages.urls(doors()), env);
+        }
+    }
+
+    private void sendToNeighbours(List<Long> of, Env<? super RoomOutput> env) {
+        neighbours.forEach((neighbour, near) -> {
+            near.markPending(of);
+            sendEphemeral(neighbour, near, env);
+        });
+    }
+
+    private void sendEphemeral(List<Long> of, Env<? super RoomOutput> env) {
+        for (Visitor visitor : visitors.values()) {
+            if (visitor.window != null) {
+                visitor.window.markPending(of);
+                sendEphemeral(visitor, env);
+            }
+        }
+        if (!allDirect()) {
+            of.stream().filter(presences::isLocal).forEach(unpublished::add);
+        }
+    }
+
+    private void sendEphemeral(Visitor to, Env<? super RoomOutput> env) {
+        Map<Long, Bytes> latest = to.window == null ? Map.of() : to.window.next(presences, to.clients);
+        if (!latest.isEmpty()) {
+            send(to, RoomMessages.ephemeral(latest), env);
+        }
+    }
+
+    private void sendEphemeral(PeerId to, EphemeralWindow window, Env<? super RoomOutput> env) {
+        Map<Long, Bytes> latest = window.next(presences, Set.of());
+        if (!latest.isEmpty()) {
+            ByteWriter out = new ByteWriter();
+            PresenceMessage.writeEphemeral(out, latest);
+            env.out(new RoomOutput.Glimpse(to, Bytes.wrap(out.toBytes())));
+        }
+    }
+
+    /**
+     * Returns whether all peers receive ephemeral updates directly. In the topic, every peer would verify and forward
+     * each one.
+     */
+    private boolean allDirect() {
+        return neighbours.keySet().containsAll(members.keySet());
+    }
+
+    /**
+     * Publishes states at once, but ephemeral updates only after the previous message has been sent. A slow network
+     * then carries only the latest ones.
+     */
+    private void publishChanges(List<Long> changedClients, Env<? super RoomOutput> env) {
+        if (!changedClients.isEmpty() || (!unpublished.isEmpty() && publishing == 0)) {
+            Map<Long, Bytes> latest = presences.ephemeralOf(unpublished);
+            unpublished.clear();
+            publish(presences.states(changedClients), latest, env);
+        }
+    }
+
+    /** Publishes states in as many messages as the topic's size limit requires. */
+    private void publish(List<ClientState> states, Map<Long, Bytes> glimpses, Env<? super RoomOutput> env) {
+        boolean active = !urls.isEmpty() || !presences.localClients().isEmpty() || !states.isEmpty();
+        long silenceMs = active ? reports.intervalNs(env.nowNs()) * 5 / 2 / 1_000_000 : 0;
+        for (PresenceMessage part : new PresenceMessage(silenceMs, urls, states, glimpses).split()) {
+            publishing++;
+            env.out(new RoomOutput.Publish(part.encoded()));
+        }
+    }
+
+    private static void refuse(RoomRefusal why, Env<? super RoomOutput> env) {
+        env.out(new RoomOutput.Refused(why));
+    }
+}

@@ -1,5 +1,0 @@
-/** Runs the Bitswap machines on a libp2p host, and connects them to the DHT, delegated routers and HTTP gateways. */
-@NullMarked
-package dev.starling.ipfs.exchange;
-
-import org.jspecify.annotations.NullMarked;

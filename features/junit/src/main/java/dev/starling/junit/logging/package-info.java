@@ -1,5 +1,0 @@
-/** Diverts the lines that simulated code logs from the console to the log of its run. */
-@NullMarked
-package dev.starling.junit.logging;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The libp2p transports {@code /webrtc-direct} and {@code /webrtc}. See docs/protocol/webrtc.md. */
-@NullMarked
-package dev.starling.webrtc.libp2p;
-
-import org.jspecify.annotations.NullMarked;

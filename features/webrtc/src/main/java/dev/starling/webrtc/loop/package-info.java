@@ -1,5 +1,0 @@
-/** Runs WebRTC sessions on the UDP sockets of either world. */
-@NullMarked
-package dev.starling.webrtc.loop;
-
-import org.jspecify.annotations.NullMarked;

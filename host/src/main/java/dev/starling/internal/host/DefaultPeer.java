@@ -1,0 +1,427 @@
+package dev.starling.internal.host;
+
+import dev.starling.core.Bytes;
+import dev.starling.core.Endpoint;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.PeerId;
+import dev.starling.identity.Identity;
+import dev.starling.internal.host.groups.SrpHost;
+import dev.starling.internal.host.libp2p.HostOptions;
+import dev.starling.internal.host.libp2p.Libp2pHost;
+import dev.starling.internal.host.listen.StartupHook;
+import dev.starling.internal.host.names.RepeatedLookup;
+import dev.starling.internal.host.observe.PeerObservers;
+import dev.starling.internal.host.problems.ProblemLog;
+import dev.starling.internal.host.serving.Drain;
+import dev.starling.internal.host.serving.DrainableHandler;
+import dev.starling.internal.host.serving.InFlight;
+import dev.starling.internal.host.serving.Linger;
+import dev.starling.internal.host.spi.InternalHost;
+import dev.starling.internal.host.spi.InternalPeer;
+import dev.starling.internal.host.spi.PeerSettings;
+import dev.starling.internal.srp.ClusterKeys;
+import dev.starling.peer.Connection;
+import dev.starling.peer.ConnectionEvent;
+import dev.starling.peer.DrainReport;
+import dev.starling.peer.Message;
+import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.PeerGroup;
+import dev.starling.peer.PeerStatus;
+import dev.starling.peer.PeerStore;
+import dev.starling.peer.Pending;
+import dev.starling.peer.Stream;
+import dev.starling.peer.StreamHandler;
+import dev.starling.peer.Subscription;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The implementation of {@link Peer}. It combines an identity with the SRP and libp2p stacks, and reaches its world
+ * only through a {@link WorldDriver}.
+ */
+final class DefaultPeer implements InternalPeer {
+    private static final int LABEL_DIGITS = 8;
+    private static final Duration CONNECT_WAIT = Duration.ofSeconds(30);
+
+    private final Identity identity;
+    private final PeerSettings options;
+    private final ObservedDriver driver;
+    private final Bytes id;
+    private final ProblemLog problems;
+    private final Linger linger;
+    /** Null if the Stream Relay Protocol is disabled. */
+    private final @Nullable SrpHost srp;
+    /**
+     * Guards the lazy creation of the libp2p host. It is not a monitor, because a new host waits for the peer store,
+     * which would pin a virtual thread on JDK 21.
+     */
+    private final Lock hostLock = new ReentrantLock();
+
+    private final AtomicBoolean listening = new AtomicBoolean();
+
+    private final AsyncOperations operations;
+
+    private volatile @Nullable Libp2pHost streamHost;
+    private volatile @Nullable String closedBecause;
+
+    DefaultPeer(Identity identity, PeerSettings options, WorldDriver driver) {
+        this.identity = identity;
+        this.options = options;
+        this.driver = ObservedDriver.of(driver);
+        operations = new AsyncOperations(this.driver);
+        id = identity.srpId();
+        problems = new ProblemLog((level, message) -> driver.logProblem(level, "peer " + label() + ": " + message));
+        linger = new Linger(
+                driver::mayBlock,
+                time -> driver.waitPoint().await(() -> false, time),
+                problems,
+                () -> isIsolated() || isDrainOverdue());
+        srp = options.isSrpEnabled()
+                ? new SrpHost(identity, label(), options, this.driver, problems, linger, () -> streamHost != null)
+                : null;
+    }
+
+    @Override
+    public ProblemLog problems() {
+        return problems;
+    }
+
+    private boolean isIsolated() {
+        return options.libp2pBootstrap().isEmpty()
+                && options.bootstrapNames().isEmpty()
+                && !options.mdns()
+                && connections().isEmpty()
+                && withSrp().map(SrpHost::isIsolated).orElse(true);
+    }
+
+    private boolean isDrainOverdue() {
+        return inFlight()
+                .flatMap(InFlight::remaining)
+                .filter(left -> !left.isPositive())
+                .isPresent();
+    }
+
+    @Override
+    public Linger linger() {
+        return linger;
+    }
+
+    /** Returns the SRP host, if that protocol is enabled. */
+    Optional<SrpHost> withSrp() {
+        return Optional.ofNullable(srp);
+    }
+
+    private SrpHost srp() {
+        SrpHost present = srp;
+        if (present == null) {
+            throw withoutSrp();
+        }
+        return present;
+    }
+
+    private PeerException withoutSrp() {
+        return new PeerException(
+                PeerException.Code.UNSUPPORTED,
+                "peer " + label() + " was opened without the Stream Relay Protocol; leave out the option srp(false)");
+    }
+
+    @Override
+    public PeerObservers observers() {
+        return driver.observers();
+    }
+
+    @Override
+    public Identity identity() {
+        return identity;
+    }
+
+    @Override
+    public Bytes srpId() {
+        return id;
+    }
+
+    @Override
+    public String label() {
+        return options.label().isEmpty() ? id.hex().substring(0, LABEL_DIGITS) : options.label();
+    }
+
+    @Override
+    public Endpoint srpEndpoint() {
+        return srp().localEndpoint();
+    }
+
+    @Override
+    public Pending<Reachability> natDetection() {
+        SrpHost present = srp;
+        if (present != null) {
+            return present.ready();
+        }
+        Pending<Reachability> never = new DefaultPending<>(driver.waitPoint());
+        never.fail(withoutSrp());
+        return never;
+    }
+
+    @Override
+    public void addSrpBootstrap(Endpoint endpoint) {
+        srp().introduce(endpoint);
+    }
+
+    @Override
+    public PeerGroup joinGroup(ClusterKeys keys) {
+        return srp().cluster(keys);
+    }
+
+    @Override
+    public Subscription onGroupMessage(Consumer<Message> handler) {
+        Objects.requireNonNull(handler, "handler");
+        return srp().onPacket(handler);
+    }
+
+    /**
+     * Returns the libp2p host, which is created and started on first use so that an SRP-only peer does not pay for it.
+     */
+    private Libp2pHost startedHost() {
+        Libp2pHost host = host();
+        if (!listening.get() && !options.libp2pBootstrap().isEmpty() && listening.compareAndSet(false, true)) {
+            host.listen();
+        }
+        return host;
+    }
+
+    private Libp2pHost host() {
+        Libp2pHost made = streamHost;
+        if (made != null) {
+            return made;
+        }
+        hostLock.lock();
+        try {
+            Libp2pHost again = streamHost;
+            if (again == null) {
+                String reason = closedBecause;
+                if (reason != null) {
+                    throw new PeerException(PeerException.Code.CLOSED, "peer " + label() + " is closed: " + reason);
+                }
+                again = new Libp2pHost(
+                        new HostOptions(
+                                identity,
+                                options,
+                                driver.agentVersion(),
+                                withSrp().map(SrpHost::mappableSocket).stream().toList(),
+                                problems,
+                                linger),
+                        driver);
+                streamHost = again;
+            }
+            return again;
+        } finally {
+            hostLock.unlock();
+        }
+    }
+
+    /**
+     * Starts the libp2p listeners and discovery if the options require them.
+     *
+     * @throws PeerException if an address cannot be bound
+     */
+    void listen() {
+        if (options.startsLibp2p()) {
+            listening.set(true);
+            host().listen();
+        } else if (!options.portLease().isZero()) {
+            host().startWithoutListening();
+        }
+        withSrp().ifPresent(present -> options.bootstrapNames().forEach(name -> introduce(present, name)));
+    }
+
+    List<StartupHook> startupHooks() {
+        return options.protocols().stream()
+                .filter(StartupHook.class::isInstance)
+                .map(StartupHook.class::cast)
+                .toList();
+    }
+
+    /** Resolves a bootstrap host name for the Stream Relay Protocol, which accepts only IP addresses. */
+    private void introduce(SrpHost present, Multiaddr name) {
+        RepeatedLookup.start(
+                driver.links(),
+                name,
+                found -> {
+                    if (closedBecause == null) {
+                        found.forEach(present::introduce);
+                    }
+                },
+                cause -> driver.warn("cannot resolve the bootstrap peer " + name, cause));
+    }
+
+    @Override
+    public boolean awaitReachable(Duration timeout) {
+        return startedHost().awaitReachable(timeout);
+    }
+
+    @Override
+    public List<Multiaddr> addresses() {
+        Libp2pHost made = streamHost;
+        return made == null ? List.of() : made.addresses();
+    }
+
+    @Override
+    public Subscription handle(String protocol, StreamHandler handler) {
+        Objects.requireNonNull(handler, "handler");
+        DrainableHandler drainable = DrainableHandler.of(protocolHost(), handler);
+        return drainable.subscription(handleWithoutDrain(protocol, drainable)::close);
+    }
+
+    /** Registers a handler for a decorator, which has applied {@link DrainableHandler} itself. */
+    Subscription handleWithoutDrain(String protocol, StreamHandler handler) {
+        return startedHost().handle(protocol, handler);
+    }
+
+    @Override
+    public <T> Pending<T> supplyAsync(Supplier<? extends T> operation, Consumer<? super T> discard) {
+        Objects.requireNonNull(operation, "operation");
+        Objects.requireNonNull(discard, "discard");
+        return operations.start(operation, discard, closedBecause == null ? host().inFlight() : null);
+    }
+
+    @Override
+    public Optional<InFlight> inFlight() {
+        return Optional.ofNullable(streamHost).map(Libp2pHost::inFlight);
+    }
+
+    @Override
+    public Connection connect(List<Multiaddr> addresses, Duration timeout) {
+        return startedHost()
+                .connect(Addresses.commonPeerId(addresses), Addresses.filterDialable(addresses), false, timeout);
+    }
+
+    @Override
+    public Connection dialNewConnection(List<Multiaddr> addresses, Duration timeout) {
+        return startedHost()
+                .connect(Addresses.commonPeerId(addresses), Addresses.filterDialable(addresses), true, timeout);
+    }
+
+    @Override
+    public Stream open(PeerId peer, String... protocols) {
+        return startedHost()
+                .connect(Optional.of(peer), List.of(), false, CONNECT_WAIT)
+                .open(protocols);
+    }
+
+    @Override
+    public List<Connection> connections() {
+        Libp2pHost made = streamHost;
+        return made == null ? List.of() : made.connections();
+    }
+
+    @Override
+    public InternalHost protocolHost() {
+        return startedHost().protocolHost();
+    }
+
+    @Override
+    public void ban(PeerId peer, Duration duration) {
+        startedHost().ban(peer, duration);
+    }
+
+    @Override
+    public void tag(PeerId peer, String name, int value, boolean protect) {
+        startedHost().tag(peer, name, value, protect);
+    }
+
+    @Override
+    public Subscription onConnection(Consumer<ConnectionEvent> listener) {
+        Objects.requireNonNull(listener, "listener");
+        return startedHost().onEvent(listener);
+    }
+
+    @Override
+    public PeerStatus status() {
+        SrpHost present = srp;
+        PeerStatus status = present == null ? statusWithoutSrp() : present.status();
+        Libp2pHost made = streamHost;
+        if (made != null) {
+            status.counters().putAll(made.counters());
+        }
+        status.counters().putAll(problems.limits().counters());
+        return status;
+    }
+
+    private PeerStatus statusWithoutSrp() {
+        SortedMap<String, Long> counters = new TreeMap<>();
+        driver.counters().forEach((name, value) -> counters.put("net." + name, value));
+        return new PeerStatus("unknown", List.of(), counters, 0, 0);
+    }
+
+    @Override
+    public Optional<PeerStatus.Link> srpLink(Bytes peerId) {
+        return withSrp().flatMap(present -> present.link(peerId));
+    }
+
+    @Override
+    public boolean awaitSrpLinks(int count, Duration timeout) {
+        return srp().awaitLinks(count, timeout);
+    }
+
+    /** Called when the world has shut the peer down. */
+    void closed(String reason) {
+        if (closedBecause == null) {
+            closedBecause = reason;
+            linger.disable();
+            problems.close();
+            observers().closed(reason);
+            operations.closed(reason);
+            inFlight().ifPresent(InFlight::closed);
+            withSrp().ifPresent(present -> present.closed(reason));
+        }
+    }
+
+    @Override
+    public DrainReport drain(Duration timeout) {
+        return Drain.peers(List.of(this), timeout, this::close);
+    }
+
+    @Override
+    public boolean isDraining() {
+        return inFlight().filter(InFlight::isDraining).isPresent();
+    }
+
+    @Override
+    public void close() {
+        Linger.thenCloseOrFail(List.of(this), this::closeNow);
+    }
+
+    private void closeNow() {
+        problems.close();
+        withSrp().ifPresent(SrpHost::stop);
+        Libp2pHost made = streamHost;
+        if (made != null) {
+            made.close();
+        }
+        driver.close();
+        closed("closed by its user");
+        PeerStore store = options.store();
+        if (store != null) {
+            store.close();
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "Peer[" + label()
+                + withSrp()
+                        .flatMap(SrpHost::boundEndpoint)
+                        .map(endpoint -> " at " + endpoint)
+                        .orElse("") + "]";
+    }
+}

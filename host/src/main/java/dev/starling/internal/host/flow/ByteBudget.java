@@ -1,0 +1,186 @@
+package dev.starling.internal.host.flow;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SequencedSet;
+import java.util.function.Predicate;
+
+/**
+ * A limit on the memory that many holders use together. Optional memory, such as a read-ahead, is a {@link Lease}, which can be
+ * refused. Data that has already arrived is a {@link Backlog}, which cannot, so the backlog that has been stalled longest is evicted.
+ * This class is thread-safe and never blocks.
+ */
+public final class ByteBudget {
+    /** Backlogs are counted in whole steps, so that a stream of short messages never takes the shared lock. */
+    private static final int STEP_BYTES = 16 << 10;
+
+    private final long limitBytes;
+    /** The backlogs that are not empty, ordered by the time at which they began or last made progress. */
+    private final SequencedSet<Backlog> backlogs = new LinkedHashSet<>();
+
+    private long usedBytes;
+
+    public ByteBudget(long limitBytes) {
+        this.limitBytes = limitBytes;
+    }
+
+    public long limitBytes() {
+        return limitBytes;
+    }
+
+    public synchronized long usedBytes() {
+        return usedBytes;
+    }
+
+    /** Returns whether more than half is in use. A holder that can apply back-pressure should then do so early. */
+    public boolean isScarce() {
+        return usedBytes() > limitBytes / 2;
+    }
+
+    /** Returns an empty lease. */
+    public Lease lease() {
+        return new Lease();
+    }
+
+    /**
+     * Returns an empty backlog.
+     *
+     * @param evict schedules the abort of the holder. It is called at most once, on the thread of any holder, which may hold its own locks
+     */
+    public Backlog backlog(Runnable evict) {
+        return new Backlog(evict, evict);
+    }
+
+    /** Returns an empty backlog whose holder {@link #holders} can find. */
+    public Backlog backlog(Object holder, Runnable evict) {
+        return new Backlog(holder, evict);
+    }
+
+    /** Returns the holders of a type that have a backlog, starting with the one that has been stalled longest. */
+    public synchronized <T> List<T> holders(Class<T> type) {
+        return backlogs.stream()
+                .map(backlog -> backlog.holder)
+                .filter(type::isInstance)
+                .map(type::cast)
+                .toList();
+    }
+
+    /** Closes the backlogs of the matching holders without evicting them. The condition must take no lock. */
+    public synchronized void forget(Predicate<Object> holders) {
+        backlogs.stream()
+                .filter(backlog -> holders.test(backlog.holder))
+                .toList()
+                .forEach(Backlog::close);
+    }
+
+    /** Memory that is granted before it is used. */
+    public final class Lease implements AutoCloseable {
+        private volatile long bytes;
+        private boolean closed;
+
+        private Lease() {}
+
+        public long bytes() {
+            return bytes;
+        }
+
+        /** Sets the size, and returns false without a change if the budget cannot cover it. Shrinking always succeeds. */
+        public boolean resize(long wanted) {
+            if (wanted == bytes) {
+                return true;
+            }
+            synchronized (ByteBudget.this) {
+                if (wanted > bytes && (closed || wanted - bytes > limitBytes - usedBytes)) {
+                    return false;
+                }
+                usedBytes += wanted - bytes;
+                bytes = wanted;
+                return true;
+            }
+        }
+
+        /**
+         * Returns the size that an elastic buffer may have now, and leases it. This is at most half of what the other holders leave, so that
+         * later ones get some.
+         *
+         * @param held the bytes in the buffer, which stay leased even if they exceed the result
+         */
+        public long share(long wanted, long held) {
+            synchronized (ByteBudget.this) {
+                long share = Math.min(wanted, (limitBytes - usedBytes + bytes) / 2);
+                return resize(Math.max(share, Math.min(held, bytes))) ? share : 0;
+            }
+        }
+
+        /** Releases the memory and refuses all further growth. */
+        @Override
+        public void close() {
+            synchronized (ByteBudget.this) {
+                resize(0);
+                closed = true;
+            }
+        }
+    }
+
+    /** Data that waits for a reader. */
+    public final class Backlog implements AutoCloseable {
+        private final Object holder;
+        private final Runnable evict;
+        private volatile long bytes;
+        private volatile boolean closed;
+
+        private Backlog(Object holder, Runnable evict) {
+            this.holder = holder;
+            this.evict = evict;
+        }
+
+        /** Records the size, and evicts backlogs, possibly this one, while the total exceeds the limit. */
+        public void update(long waitingBytes) {
+            long counted = waitingBytes - waitingBytes % STEP_BYTES;
+            if (counted == bytes || closed) {
+                return;
+            }
+            List<Backlog> evicted = new ArrayList<>();
+            synchronized (ByteBudget.this) {
+                set(closed ? 0 : counted);
+                while (usedBytes > limitBytes && !backlogs.isEmpty()) {
+                    evicted.add(backlogs.getFirst());
+                    evicted.getLast().close();
+                }
+            }
+            evicted.forEach(stalled -> stalled.evict.run());
+        }
+
+        /** Records that the reader has advanced, although no memory was released. */
+        public void progressed() {
+            if (bytes > 0) {
+                synchronized (ByteBudget.this) {
+                    if (backlogs.remove(this)) {
+                        backlogs.add(this);
+                    }
+                }
+            }
+        }
+
+        private void set(long counted) {
+            if (counted < bytes) {
+                backlogs.remove(this);
+            }
+            if (counted > 0) {
+                backlogs.add(this);
+            }
+            usedBytes += counted - bytes;
+            bytes = counted;
+        }
+
+        /** Releases the memory and ignores further updates. */
+        @Override
+        public void close() {
+            synchronized (ByteBudget.this) {
+                closed = true;
+                set(0);
+            }
+        }
+    }
+}

@@ -1,0 +1,615 @@
+package dev.starling.internal.host.libp2p;
+
+import dev.starling.encoding.Multiaddr;
+import dev.starling.encoding.MultiaddrProtocol;
+import dev.starling.encoding.PeerId;
+import dev.starling.identity.PublicKey;
+import dev.starling.internal.core.util.CloseCode;
+import dev.starling.internal.host.flow.DatagramFrames;
+import dev.starling.internal.host.libp2p.PendingStreamOpens.OpenRequest;
+import dev.starling.internal.host.libp2p.identify.IdentifyPushState;
+import dev.starling.internal.host.libp2p.identify.RemoteIdentifyState;
+import dev.starling.internal.host.libp2p.resources.ConnectionResources;
+import dev.starling.internal.host.libp2p.stream.ConnectionProgress;
+import dev.starling.internal.host.link.LoopEnv;
+import dev.starling.internal.host.link.SecuredLink;
+import dev.starling.internal.host.protocol.CircuitLink;
+import dev.starling.internal.host.protocol.CircuitQuota;
+import dev.starling.internal.host.protocol.Traffic;
+import dev.starling.internal.host.serving.StarlingPeers;
+import dev.starling.internal.host.spi.InternalConnection;
+import dev.starling.internal.libp2p.resources.ConnectionScope;
+import dev.starling.internal.libp2p.resources.Refusal;
+import dev.starling.internal.libp2p.security.Secured;
+import dev.starling.internal.libp2p.swarm.ConnectionInput;
+import dev.starling.internal.libp2p.swarm.ConnectionMachine;
+import dev.starling.internal.libp2p.swarm.ConnectionOutput;
+import dev.starling.internal.libp2p.swarm.ConnectionSetup;
+import dev.starling.internal.libp2p.swarm.ConnectionStack;
+import dev.starling.libp2p.IdentifyMessage;
+import dev.starling.peer.Connection;
+import dev.starling.peer.PeerException;
+import dev.starling.peer.Pending;
+import dev.starling.peer.RelayLimit;
+import dev.starling.peer.Stream;
+import dev.starling.peer.protocol.Link;
+import dev.starling.peer.protocol.LinkHandler;
+import dev.starling.peer.protocol.LinkLoop;
+import dev.starling.peer.protocol.OpenedStream;
+import dev.starling.peer.protocol.StreamUse;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A libp2p connection, which drives a connection state machine on a link. It runs on the link's event loop, but the
+ * methods of {@link Connection} may be called from any thread. It reports its lifecycle to the host through
+ * {@link ConnectionLifecycleListener}, on the link's event loop.
+ */
+final class HostedConnection implements InternalConnection, LinkHandler {
+    private final Libp2pHost host;
+    private final long number;
+    private final Link link;
+    private final boolean outbound;
+    /** Cached because it is frequently queried for all connections. */
+    private final boolean relayed;
+
+    private final ConnectionLifecycleListener lifecycle;
+    private final ConnectionStack machine;
+    private final LoopEnv<ConnectionOutput> env;
+    private final DeadlineTimer deadlineTimer;
+    private final LinkWriter writer;
+    private final ConnectionProgress progress;
+    private final GracefulClose gracefulClose;
+    /** The inputs that wait until the machine has finished the current one. */
+    private final LazyQueue<ConnectionInput> later = new LazyQueue<>();
+
+    private final AdmissionQueue admission = new AdmissionQueue();
+    final ConnectionStreams streams;
+    final Handover handover = new Handover(this);
+    private final IdentifyPushState pushState;
+    private final RemoteIdentifyState remoteIdentify;
+    private final @Nullable CircuitQuota quota;
+    private volatile @Nullable Secured secured;
+    private volatile String muxer = "";
+
+    volatile boolean open = true;
+    private volatile boolean over;
+    private boolean sentAll;
+    private boolean handling;
+    private boolean inBatch;
+    private boolean flushAsked;
+    private @Nullable String closeCode;
+    private String closeState = "being closed";
+    /** Whether the link has closed. Inputs that arrive later from other loops are ignored. */
+    private boolean linkClosed;
+
+    HostedConnection(
+            Libp2pHost host, long number, Link link, ConnectionSetup setup, ConnectionLifecycleListener lifecycle) {
+        this.host = host;
+        this.number = number;
+        this.link = link;
+        this.lifecycle = lifecycle;
+        outbound = setup.dialer();
+        relayed = link.remoteAddress().has(MultiaddrProtocol.P2P_CIRCUIT);
+        writer = new LinkWriter(link);
+        DatagramFrames frames = framesOf(link);
+        if (frames != null) {
+            frames.countDrops(host::count);
+        }
+        ConnectionSetup own = host.protocols().restrict(setup, this::remote);
+        streams = new ConnectionStreams(this, later::add, () -> lifecycle.usageChanged(this));
+        machine = link instanceof SecuredLink secure
+                ? secure.connection(own, streams.resources)
+                : new ConnectionMachine(own, streams.resources);
+        progress = writer.measure(machine);
+        gracefulClose = new GracefulClose(this, machine, streams.listeners);
+        env = new LoopEnv<>(link.loop(), this::out);
+        deadlineTimer = new DeadlineTimer(link.loop(), machine::deadlineNs, () -> feed(new ConnectionInput.Tick()));
+        remoteIdentify = new RemoteIdentifyState(host.waitPoint());
+        pushState = new IdentifyPushState(host.selfVersion());
+        quota = link instanceof CircuitLink circuit ? circuit.quota() : null;
+        // Suspend reading until the upgrade begins.
+        link.reading(false);
+    }
+
+    @Override
+    public LinkLoop loop() {
+        return link.loop();
+    }
+
+    Link link() {
+        return link;
+    }
+
+    @Override
+    public SortedMap<String, Long> counters() {
+        return link instanceof SecuredLink secured ? secured.counters() : Collections.emptySortedMap();
+    }
+
+    @Override
+    public @Nullable DatagramFrames datagramFrames() {
+        DatagramFrames frames = framesOf(link);
+        return frames != null && frames.isNegotiated() ? frames : null;
+    }
+
+    private static @Nullable DatagramFrames framesOf(Link link) {
+        return link instanceof SecuredLink secured ? secured.datagramFrames() : null;
+    }
+
+    @Override
+    public void afterEarlierWrites(Pending<Boolean> passed) {
+        loop().execute(() -> gracefulClose.afterEarlierWrites(passed));
+    }
+
+    @Override
+    public long streamBytes() {
+        return writer.writtenBytes + progress.receivedBytes();
+    }
+
+    Libp2pHost host() {
+        return host;
+    }
+
+    // ---- the link's loop ----
+
+    /** Starts the security and multiplexer upgrade. */
+    void begin(ConnectionScope scope) {
+        streams.resources.begin(scope);
+        feed(new ConnectionInput.Begin());
+        feed(new ConnectionInput.Room(LinkWriter.UNSENT_BYTES_MAX));
+        link.reading(true);
+    }
+
+    /** Lets the remote peer's streams reach their handlers, after a task on this loop. May be called from any thread. */
+    void admit(Runnable first) {
+        admission.admit();
+        loop().execute(() -> {
+            first.run();
+            List<ConnectionOutput> early = admission.take();
+            if (!early.isEmpty() && !over) {
+                handling = true; // The handlers' inputs wait, so that newer outputs do not overtake these.
+                try {
+                    early.forEach(this::out);
+                } finally {
+                    handling = false;
+                }
+                feed(new ConnectionInput.Tick());
+            }
+            admission.runDeferredClose();
+        });
+    }
+
+    /** Passes an input to the machine, or queues it if the machine is busy. */
+    void feed(ConnectionInput input) {
+        if (linkClosed) {
+            return;
+        }
+        if (input instanceof ConnectionInput.Finish(long stream)) {
+            gracefulClose.finishes(stream);
+        }
+        if (handling) {
+            later.add(input);
+            return;
+        }
+        if (!(input instanceof ConnectionInput.Write write && streams.listeners.isBackground(write.stream()))) {
+            writer.beforeInput(input);
+        }
+        machine.cork();
+        handling = true;
+        try {
+            for (ConnectionInput next = input; next != null; next = later.poll()) {
+                host.observers().connectionInput(this, next);
+                machine.handle(next, env.refreshTime());
+            }
+        } finally {
+            handling = false;
+        }
+        gracefulClose.advance();
+        deadlineTimer.update();
+        flushSoon();
+    }
+
+    /** Returns whether the connection has ended without discarding written data. */
+    boolean sentAll() {
+        return sentAll;
+    }
+
+    void forget(long stream) {
+        streams.forget(stream);
+    }
+
+    /** Schedules one flush for everything written in this iteration of the event loop. */
+    void flushSoon() {
+        if (!inBatch && !flushAsked) {
+            flushAsked = true;
+            loop().execute(this::flush);
+        }
+    }
+
+    private void flush() {
+        flushAsked = false;
+        if (!over) {
+            machine.uncork(env);
+        }
+        writer.flush();
+        // A link with its own multiplexing learns only during the flush that some data has to wait.
+        deadlineTimer.update();
+    }
+
+    @Override
+    public void received(ByteBuffer data) {
+        activityMonitor().recordReceive();
+        poll(data);
+    }
+
+    @Override
+    public void poll(ByteBuffer signal) {
+        inBatch = true;
+        feed(new ConnectionInput.FromBelow(signal));
+    }
+
+    @Override
+    public void pause() {
+        inBatch = false;
+        streams.reportRefusals(machine.refusedStreams());
+        streams.wakeReaders();
+        flush();
+    }
+
+    /** Wakes a stream's readers after the link has delivered its current batch of data. */
+    void wakeAfterBatch(HostedStream stream) {
+        streams.wakeLater(stream);
+        if (!inBatch) {
+            loop().execute(streams::wakeReaders);
+        }
+    }
+
+    @Override
+    public void sent(int bytes) {
+        writer.sent(bytes);
+        int room = writer.moreRoom(machine.roomBytes());
+        if (room > 0) {
+            feed(new ConnectionInput.Room(room));
+        }
+        writer.finishIfSent();
+    }
+
+    @Override
+    public void ended() {
+        feed(new ConnectionInput.EndBelow());
+    }
+
+    @Override
+    public void closed(String code, String reason) {
+        if (!over && admission.defersClose(() -> closed(code, reason))) {
+            linkClosed = true;
+            return;
+        }
+        writer.closed();
+        terminate(code, reason);
+        linkClosed = true;
+        deadlineTimer.stop();
+        gracefulClose.closed();
+        lifecycle.linkClosed(this);
+    }
+
+    void out(ConnectionOutput output) {
+        if (admission.holds(output) || streams.isReplacedByFault(output)) {
+            return;
+        }
+        host.observers().connectionOutput(this, output);
+        switch (output) {
+            case ConnectionOutput.Down(ByteBuffer data) -> writer.write(data);
+            case ConnectionOutput.Ready(Secured channel, String id) -> {
+                secured = channel;
+                muxer = id;
+                Optional<Refusal> refusal = streams.resources.attributeToPeer(channel.remoteId());
+                if (refusal.isPresent()) {
+                    abort(ConnectionResources.CODE, refusal.get().reason());
+                } else {
+                    lifecycle.secured(this);
+                    // From then on, new requests get another connection. This one stays open because hole punching uses
+                    // it.
+                    relayLimit().ifPresent(limit -> limit.nearlyReached().onValue(message -> lifecycle.closing(this)));
+                }
+            }
+            case ConnectionOutput.Opened(long token, long stream, String protocol) ->
+                streams.opened(token, stream, protocol);
+            case ConnectionOutput.Refused(long token, String code, String reason) -> {
+                if (open && CloseCode.CLOSED.is(code)) {
+                    markClosing(); // The machine refuses its pending opens before it reports its own end.
+                }
+                streams.refused(token, code, reason);
+            }
+            case ConnectionOutput.Accepted(long stream, String protocol) -> streams.accepted(stream, protocol);
+            case ConnectionOutput.Data(long stream, ByteBuffer data) -> {
+                activityMonitor().recordReceive();
+                streams.data(stream, data);
+            }
+            case ConnectionOutput.Finished(long stream) -> streams.use(stream, StreamListener::finished);
+            case ConnectionOutput.WasReset(long stream, String code) ->
+                streams.use(stream, user -> user.wasReset(code));
+            case ConnectionOutput.Writable(long stream, int bytes) -> streams.use(stream, user -> user.writable(bytes));
+            case ConnectionOutput.Gone(long stream) -> {
+                streams.use(stream, StreamListener::released);
+                streams.forget(stream);
+            }
+            case ConnectionOutput.Pong unused -> {}
+            case ConnectionOutput.GoneAway() -> markClosing();
+            case ConnectionOutput.Closed(String code, String reason) -> {
+                lifecycle.draining(this);
+                terminate(code, reason);
+                writer.finish();
+                flushSoon();
+            }
+        }
+    }
+
+    /** Excludes this connection from new connection requests, while its streams continue. May be called from any thread. */
+    private void markClosing() {
+        open = false;
+        lifecycle.closing(this);
+    }
+
+    /**
+     * Accounts for an application's write before it happens. May be called from any thread.
+     *
+     * @throws PeerException if the write would exceed the relay's limit
+     */
+    void beforeWrite(int bytes) {
+        activityMonitor().recordApplicationWrite();
+        if (quota != null) {
+            quota.take(bytes);
+        }
+    }
+
+    private void terminate(String code, String why) {
+        if (closeCode != null) {
+            return;
+        }
+        String reason = quota != null && quota.isLimited() ? why + "; " + quota.text() : why;
+        long lost = machine.undeliveredBytes() + streams.listeners.waitingBytes();
+        sentAll = lost == 0;
+        closeCode = code;
+        String closeReason =
+                lost == 0 ? reason : reason + "; " + lost + " bytes that were written have not been delivered";
+        closeState = "closed: " + closeReason;
+        over = true;
+        progress.onEnded(code);
+        // An application whose stream fails may connect again at once, and must not get this connection.
+        markClosing();
+        host.observers().connectionEnded(this, code, closeReason);
+        streams.connectionClosed(code, closeReason);
+        remoteIdentify.failIfMissing(PeerException.Code.CLOSED, "the connection is " + closeState);
+        host.undelivered(lost);
+        lifecycle.ended(this, code, closeReason);
+    }
+
+    /** Starts the graceful close and refuses new streams. Runs on the link's event loop. */
+    private void beginGracefulClose() {
+        if (!gracefulClose.begun() && closeCode == null) {
+            open = false;
+            streams.failPendingOpens("the connection is being closed");
+            gracefulClose.begin();
+        }
+    }
+
+    /** Closes all streams after their written data, and then the connection, because the peer is closing. May be called from any thread. */
+    void end() {
+        loop().execute(() -> {
+            streams.listeners.applications().forEach(HostedStream::end);
+            beginGracefulClose();
+        });
+    }
+
+    /** Wakes all blocked readers because the peer is about to close. May be called from any thread. */
+    void interruptReaders() {
+        loop().execute(() -> streams.listeners.applications().forEach(HostedStream::interruptReaders));
+    }
+
+    @Override
+    public Traffic activityMonitor() {
+        return writer.traffic;
+    }
+
+    @Override
+    public void abort(String code, String reason) {
+        terminate(code, reason);
+        link.abort();
+        admission.runDeferredClose();
+    }
+
+    @Override
+    public OpenedStream open(List<String> protocols, StreamUse<?> use) {
+        MachineStream<?> stream = new MachineStream<>(this, use);
+        if (linkClosed || gracefulClose.begun() || closeCode != null) {
+            stream.connectionLost("closed", "the connection is " + closeState);
+            return stream;
+        }
+        Refusal refusal = streams.requestOpen(protocols, scope -> new OpenRequest.ForProtocol(stream, scope));
+        if (refusal != null) {
+            stream.connectionLost(ConnectionResources.CODE, refusal.reason());
+        }
+        return stream;
+    }
+
+    /** Returns why an application can open no stream, or null if it can. */
+    @Nullable
+    PeerException closedException() {
+        if (closeCode == null && !gracefulClose.begun()) {
+            return null;
+        }
+        return new PeerException(PeerException.Code.CLOSED, "the connection with " + remote() + " is " + closeState);
+    }
+
+    /** Records an identify message from the remote peer, either the first one or a push. */
+    void onIdentify(IdentifyMessage message, boolean recordVerified, boolean pushed) {
+        host.identified(this, remoteIdentify.update(message, recordVerified, pushed), pushed);
+        if (StarlingPeers.isStarling(this)) {
+            machine.allowEarlyFin();
+        }
+    }
+
+    void onIdentifyFailed(String code, String reason) {
+        host.identifyFailed(this);
+        remoteIdentify.failIfMissing(
+                PeerException.Code.PROTOCOL, remote() + " did not send an identify message (" + code + "): " + reason);
+    }
+
+    IdentifyPushState pushState() {
+        return pushState;
+    }
+
+    Secured channel() {
+        Secured channel = secured;
+        if (channel == null) {
+            throw new IllegalStateException("connection " + number + " is not secure yet");
+        }
+        return channel;
+    }
+
+    /**
+     * Returns whether the connection has ended. A stale result on the host's event loop is harmless, because
+     * {@link ConnectionLifecycleListener#ended} follows.
+     */
+    boolean hasEnded() {
+        return over;
+    }
+
+    GracefulClose gracefulClose() {
+        return gracefulClose;
+    }
+
+    @Override
+    public boolean supportsProtocol(String protocol) {
+        return remoteIdentify.speaks(protocol);
+    }
+
+    // ---- any thread ----
+
+    @Override
+    public long number() {
+        return number;
+    }
+
+    /** Returns the remote peer's authenticated public key. */
+    PublicKey remoteKey() {
+        return Objects.requireNonNull(secured).remoteKey();
+    }
+
+    @Override
+    public PeerId remote() {
+        return channel().remoteId();
+    }
+
+    @Override
+    public Multiaddr remoteAddress() {
+        return link.remoteAddress();
+    }
+
+    @Override
+    public Multiaddr localAddress() {
+        return link.localAddress();
+    }
+
+    @Override
+    public boolean relayed() {
+        return relayed;
+    }
+
+    @Override
+    public boolean outbound() {
+        return outbound;
+    }
+
+    @Override
+    public Optional<RelayLimit> relayLimit() {
+        return quota != null && quota.isLimited() ? Optional.of(quota) : Optional.empty();
+    }
+
+    @Override
+    public String security() {
+        return channel().protocol();
+    }
+
+    @Override
+    public String muxer() {
+        return muxer;
+    }
+
+    @Override
+    public boolean earlyMuxer() {
+        return channel().muxer().isPresent();
+    }
+
+    @Override
+    public Stream open(String... protocols) {
+        return open(host.openTimeout(), protocols);
+    }
+
+    @Override
+    public Stream open(Duration timeout, String... protocols) {
+        return StreamOpener.open(this, List.of(protocols), timeout);
+    }
+
+    @Override
+    public Stream sendRequest(String protocol, byte[] request) {
+        return StreamOpener.sendRequest(host.forNewStreams(this), protocol, request);
+    }
+
+    @Override
+    public Pending<Identified> identified() {
+        return remoteIdentify.latest();
+    }
+
+    @Override
+    public Duration ping(Duration timeout) {
+        return host.protocols().joined(PingService.class).orElseThrow().ping(open ? this : successor(), timeout);
+    }
+
+    @Override
+    public int streamCount() {
+        return streams.count();
+    }
+
+    @Override
+    public boolean isOpen() {
+        return open;
+    }
+
+    @Override
+    public void close() {
+        handover.onClose();
+        markClosing();
+        loop().execute(this::beginGracefulClose);
+    }
+
+    @Override
+    public ConnectionProgress progress() {
+        return progress;
+    }
+
+    @Override
+    public void setSuperseded(boolean value) {
+        handover.setSuperseded(value);
+        lifecycle.usageChanged(this);
+    }
+
+    @Override
+    public HostedConnection successor() {
+        return handover.isReplaceable() ? host.forNewStreams(this) : this;
+    }
+
+    @Override
+    public String toString() {
+        Secured channel = secured;
+        return "Connection[" + number + (outbound ? " to " : " from ") + link.remoteAddress()
+                + (channel == null ? "" : "/p2p/" + channel.remoteId()) + "]";
+    }
+}

@@ -1,0 +1,430 @@
+package dev.starling.internal.host.libp2p;
+
+import dev.starling.core.LayerInput;
+import dev.starling.core.LayerOutput;
+import dev.starling.core.Machine;
+import dev.starling.internal.host.flow.ByteBudget;
+import dev.starling.internal.host.flow.HeapBudgets;
+import dev.starling.internal.host.libp2p.resources.ConnectionResources;
+import dev.starling.internal.host.libp2p.stream.CarrierStream;
+import dev.starling.internal.host.link.LoopEnv;
+import dev.starling.internal.libp2p.swarm.ConnectionInput;
+import dev.starling.peer.protocol.Link;
+import dev.starling.peer.protocol.StreamUse;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A stream that is driven by a protocol's state machine, such as identify or ping. Output beyond the stream's credit is
+ * buffered here, up to the protocol's limit. If the remote peer lets more accumulate, the stream is reset.
+ */
+final class MachineStream<R> implements StreamListener, CarrierStream {
+    private final HostedConnection connection;
+    private final Machine<LayerInput, LayerOutput<R>> machine;
+    private final StreamUse.Result<R> result;
+    private final LoopEnv<LayerOutput<R>> env;
+    private final DeadlineTimer deadlineTimer;
+    /** The output that waits for credit. */
+    private final Deque<ByteBuffer> waiting = new ArrayDeque<>(1);
+
+    private int waitingBytes;
+    /** The data that the protocol wrote before the machine was ready, or while it was busy. */
+    private final Deque<byte[]> pendingWrites = new ArrayDeque<>(0);
+
+    private int pendingWriteBytes;
+    private boolean ready;
+    private boolean handling;
+    private boolean finishRequested;
+    private boolean finishGiven;
+    /**
+     * The number of unsent handshake bytes, which the machine emitted before it was ready and which are not reported to
+     * the protocol.
+     */
+    private int handshakeBytes;
+
+    /** The data received while reading was suspended. The receive window bounds it. */
+    private final Deque<byte[]> unread = new ArrayDeque<>(0);
+
+    /** The machine's output for the protocol while reading was suspended. It is delivered first. */
+    private final Deque<byte[]> pendingDeliveries = new ArrayDeque<>(0);
+
+    /** The bytes in {@link #unread}. */
+    private long unreadBytes;
+
+    private final ByteBudget.Backlog backlog;
+
+    private boolean reading = true;
+    private boolean endHeld;
+    /** The multiplexer's stream number, or 0 until the stream is open. */
+    private long number;
+
+    private int credit;
+    private @Nullable Runnable onCredit;
+    private boolean ended;
+    private boolean finishSent;
+    private boolean over;
+
+    /** Creates a stream that is not open yet. */
+    MachineStream(HostedConnection connection, StreamUse<R> use) {
+        this.connection = connection;
+        machine = use.machine();
+        backlog = connection
+                .host()
+                .budgets()
+                .get(HeapBudgets.Use.BACKLOGS)
+                .backlog(() -> connection.loop().execute(this::evict));
+        result = use.result();
+        env = new LoopEnv<>(connection.loop(), this::out);
+        deadlineTimer = new DeadlineTimer(connection.loop(), machine::deadlineNs, () -> feed(new LayerInput.Tick()));
+    }
+
+    /** Starts the machine when the stream has been opened with the given number. */
+    void begin(long stream) {
+        number = stream;
+        guarded(() -> result.opened(this));
+        feed(new LayerInput.Begin());
+    }
+
+    @Override
+    public void write(ByteBuffer data) {
+        if (ready && !handling) {
+            feed(new LayerInput.FromAbove(data));
+            return;
+        }
+        byte[] copy = new byte[data.remaining()];
+        data.get(copy);
+        pendingWriteBytes += copy.length;
+        if (pendingWriteBytes > result.waitingBytesMax()) {
+            reset("not-ready", "too much data was written before the protocol handshake finished");
+        } else if (!over) {
+            pendingWrites.add(copy);
+        }
+    }
+
+    @Override
+    public boolean isExpendable() {
+        return result.isExpendable();
+    }
+
+    @Override
+    public long number() {
+        return number;
+    }
+
+    @Override
+    public int credit() {
+        return over ? 0 : credit;
+    }
+
+    @Override
+    public void onCredit(Runnable listener) {
+        onCredit = listener;
+    }
+
+    @Override
+    public void writeInPlace(ByteBuffer data) {
+        credit -= data.remaining();
+        connection.feed(new ConnectionInput.Write(number, data, data.position()));
+    }
+
+    @Override
+    public void finish() {
+        finishRequested = true;
+        if (ready && !handling && !over) {
+            guarded(this::flushPendingWrites);
+            deadlineTimer.update();
+            connection.flushSoon();
+        }
+    }
+
+    @Override
+    public void reset() {
+        reset("reset-here", "the stream was reset locally");
+    }
+
+    private void evict() {
+        if (!over) {
+            connection.host().streamEvicted();
+            reset(ConnectionResources.CODE, "the stream " + StreamExceptions.NO_MEMORY);
+        }
+    }
+
+    private void updateBacklog() {
+        backlog.update(unreadBytes + waitingBytes);
+    }
+
+    private void reset(String code, String reason) {
+        if (over) {
+            return;
+        }
+        if (number == 0) {
+            connectionLost(code, reason);
+        } else {
+            fail(code, reason);
+        }
+    }
+
+    @Override
+    public void reading(boolean wanted) {
+        if (wanted && !reading) {
+            connection.loop().execute(this::resumeReading);
+        }
+        reading = wanted;
+    }
+
+    private void resumeReading() {
+        guarded(() -> {
+            for (byte[] next = reading ? pendingDeliveries.poll() : null;
+                    next != null;
+                    next = reading ? pendingDeliveries.poll() : null) {
+                result.received(ByteBuffer.wrap(next));
+            }
+        });
+        for (byte[] next = reading ? unread.poll() : null; next != null; next = reading ? unread.poll() : null) {
+            unreadBytes -= next.length;
+            updateBacklog();
+            take(ByteBuffer.wrap(next));
+        }
+        endIfRead();
+        // Pass on any data that the callbacks above have written.
+        if (ready && !over) {
+            guarded(this::flushPendingWrites);
+        }
+    }
+
+    /**
+     * Passes received data to the machine. The multiplexer forgets a stream once all its data is consumed, so the end
+     * of the stream must be delivered first.
+     */
+    private void take(ByteBuffer data) {
+        int bytes = data.remaining();
+        feed(new LayerInput.FromBelow(data));
+        endIfRead();
+        connection.feed(new ConnectionInput.Consumed(number, bytes));
+    }
+
+    private void endIfRead() {
+        if (endHeld && reading && unread.isEmpty() && pendingDeliveries.isEmpty()) {
+            endHeld = false;
+            endBelow(false);
+        }
+    }
+
+    private void endBelow(boolean held) {
+        if (held) {
+            endHeld = true;
+            return;
+        }
+        feed(new LayerInput.EndBelow());
+        if (!over) {
+            guarded(result::finished);
+        }
+    }
+
+    /** Runs protocol code. An exception resets this stream and does not affect the connection. */
+    private void guarded(Runnable action) {
+        try {
+            action.run();
+        } catch (RuntimeException e) {
+            connection.host().protocolFailed("a protocol's stream", e);
+            if (!over) {
+                fail("protocol-failed", "the local protocol of this stream threw an exception");
+            }
+        }
+    }
+
+    boolean isBackground() {
+        return result.isBackground();
+    }
+
+    /** Returns whether this stream carries another connection, which closes on its own. */
+    boolean carriesLink() {
+        return result instanceof Link;
+    }
+
+    @Override
+    public long waitingBytes() {
+        return (long) waitingBytes + pendingWriteBytes;
+    }
+
+    boolean hasEnded() {
+        return over;
+    }
+
+    private void ready(R value) {
+        ready = true;
+        result.ready(value);
+    }
+
+    private void feed(LayerInput input) {
+        if (!over) {
+            guarded(() -> {
+                handle(input);
+                if (ready) {
+                    flushPendingWrites();
+                }
+            });
+            deadlineTimer.update();
+            connection.flushSoon();
+        }
+    }
+
+    private void handle(LayerInput input) {
+        handling = true;
+        try {
+            machine.handle(input, env.refreshTime());
+        } finally {
+            handling = false;
+        }
+    }
+
+    /** Passes the buffered writes to the machine in order, and never re-entrantly. */
+    private void flushPendingWrites() {
+        for (byte[] next = pendingWrites.poll(); next != null && !over; next = pendingWrites.poll()) {
+            pendingWriteBytes -= next.length;
+            handle(new LayerInput.FromAbove(ByteBuffer.wrap(next)));
+        }
+        if (finishRequested && !finishGiven && !over) {
+            finishGiven = true;
+            handle(new LayerInput.EndAbove());
+        }
+    }
+
+    private void out(LayerOutput<R> output) {
+        if (over) {
+            return;
+        }
+        switch (output) {
+            case LayerOutput.Down<R>(ByteBuffer data) -> bufferAndSend(data);
+            case LayerOutput.Up<R>(ByteBuffer data) -> {
+                if (reading && pendingDeliveries.isEmpty()) {
+                    result.received(data);
+                } else {
+                    byte[] copy = new byte[data.remaining()];
+                    data.get(copy);
+                    pendingDeliveries.add(copy);
+                }
+            }
+            case LayerOutput.Ready<R>(R value) -> ready(value);
+            case LayerOutput.End<R>() -> {
+                ended = true;
+                finishIfDrained();
+            }
+            case LayerOutput.Fail<R>(String code, String reason) -> fail(code, reason);
+        }
+    }
+
+    private void bufferAndSend(ByteBuffer data) {
+        byte[] copy = new byte[data.remaining()];
+        data.get(copy);
+        waiting.add(ByteBuffer.wrap(copy));
+        waitingBytes += copy.length;
+        if (!ready) {
+            handshakeBytes += copy.length;
+        }
+        if (waitingBytes > result.waitingBytesMax()) {
+            fail("not-reading", "the send buffer is full because the remote peer does not read");
+        } else {
+            send();
+        }
+    }
+
+    private void send() {
+        // A write can call this method again, so each call reports only the bytes that it has written itself.
+        int reported = 0;
+        for (ByteBuffer next = waiting.peek(); next != null && credit > 0 && !over; next = waiting.peek()) {
+            int bytes = Math.min(credit, next.remaining());
+            ByteBuffer part = next.slice(next.position(), bytes);
+            next.position(next.position() + bytes);
+            if (!next.hasRemaining()) {
+                waiting.remove();
+            }
+            credit -= bytes;
+            waitingBytes -= bytes;
+            int own = Math.min(handshakeBytes, bytes);
+            handshakeBytes -= own;
+            reported += bytes - own;
+            connection.feed(new ConnectionInput.Write(number, part));
+        }
+        updateBacklog();
+        if (reported > 0) {
+            result.sent(reported);
+        }
+    }
+
+    private void finishIfDrained() {
+        if (ended && !finishSent && waitingBytes == 0) {
+            finishSent = true;
+            connection.feed(new ConnectionInput.Finish(number));
+        }
+    }
+
+    private void fail(String code, String reason) {
+        end();
+        connection.feed(new ConnectionInput.Reset(number));
+        connection.forget(number);
+        result.ended(code, reason);
+    }
+
+    private void end() {
+        over = true;
+        backlog.close();
+        deadlineTimer.stop();
+    }
+
+    @Override
+    public void data(ByteBuffer data) {
+        if (reading && unread.isEmpty()) {
+            take(data);
+        } else if (!over) {
+            byte[] copy = new byte[data.remaining()];
+            data.get(copy);
+            unread.add(copy);
+            unreadBytes += copy.length;
+            updateBacklog();
+        }
+    }
+
+    @Override
+    public void finished() {
+        endBelow(!reading || !unread.isEmpty() || !pendingDeliveries.isEmpty());
+    }
+
+    @Override
+    public void writable(int bytes) {
+        credit += bytes;
+        if (!over) {
+            send();
+            finishIfDrained();
+            if (onCredit != null) {
+                onCredit.run();
+            }
+        }
+    }
+
+    @Override
+    public void wasReset(String code) {
+        if (!over) {
+            end();
+            result.ended(code, "the other side has reset the stream");
+        }
+    }
+
+    @Override
+    public void connectionLost(String code, String reason) {
+        if (!over) {
+            end();
+            result.ended(code, reason);
+        }
+    }
+
+    @Override
+    public void released() {
+        if (!over) {
+            end();
+            result.ended(StreamUse.DONE, "the stream ended");
+        }
+    }
+}

@@ -1,0 +1,47 @@
+package dev.starling.peer.protocol;
+
+import dev.starling.core.IpAddress;
+import java.time.Duration;
+
+/**
+ * A server for text messages that is independent of the transport. The code that owns the connections passes their
+ * events to it, usually on each connection's event loop. An implementation must be thread-safe and must not block.
+ */
+public interface TextServer {
+    /** Called when a client has connected. Returns the receiver for that client's messages. */
+    Visit enter(Visitor visitor);
+
+    /** Called instead of {@link #enter(Visitor)} if the client's address is known. */
+    default Visit enter(Visitor visitor, IpAddress address) {
+        return enter(visitor);
+    }
+
+    /** Accounts for a received message, and returns how long the transport must wait before it reads the next one. */
+    default Duration throttleDelay(int bytes) {
+        return Duration.ZERO;
+    }
+
+    /**
+     * The server's handle to a client connection. The server may call it from any thread, and its methods must not
+     * block.
+     */
+    interface Visitor {
+        /** Sends a message to the client. */
+        void send(String text);
+
+        /** Closes the connection with a human-readable reason for the client. */
+        void dismiss(String reason);
+    }
+
+    /**
+     * The server's session for one client. The transport calls it on the thread that handles the client's connection,
+     * so it must not block.
+     */
+    interface Visit {
+        /** Called with a message from the client. */
+        void said(String text);
+
+        /** Called when the connection has ended. */
+        void left();
+    }
+}

@@ -1,5 +1,0 @@
-/** Lets simulations reuse the results of cryptographic functions (docs/adr/0054). Real peers never use these caches. */
-@NullMarked
-package dev.starling.identity.simulation;
-
-import org.jspecify.annotations.NullMarked;

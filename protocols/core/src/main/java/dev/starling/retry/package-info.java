@@ -1,5 +1,0 @@
-/** Retry schedules that protocols share. This package is not public API. */
-@NullMarked
-package dev.starling.retry;
-
-import org.jspecify.annotations.NullMarked;

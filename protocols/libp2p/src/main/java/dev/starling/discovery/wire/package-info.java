@@ -1,5 +1,0 @@
-/** The DNS messages that multicast DNS uses, and their encoding (RFC 1035 §4). */
-@NullMarked
-package dev.starling.discovery.wire;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,53 @@
+package dev.starling.internal.libp2p.kad;
+
+import dev.starling.core.Bytes;
+import dev.starling.libp2p.KadPeer;
+import java.util.List;
+
+/**
+ * A query event, which reports the progress or the result of a {@link KadWish}. The last event is {@link Done} or
+ * {@link Failed}.
+ */
+public sealed interface KadNews {
+    /**
+     * A peer has responded.
+     *
+     * @param depth the number of hops that led to the peer
+     */
+    record Heard(KadPeer peer, int depth) implements KadNews {}
+
+    /** Addresses of the requested peer were found. More may follow. */
+    record Found(KadPeer peer) implements KadNews {}
+
+    /** A provider was found. It has no addresses if they have expired. */
+    record Provider(KadPeer peer) implements KadNews {}
+
+    /** The best value found so far. */
+    record Value(Bytes value) implements KadNews {}
+
+    /**
+     * The query has succeeded.
+     *
+     * @param peers the peers that stored the record, or the closest peers, nearest first; for a search, the peers that
+     *     were found or that hold a value
+     * @param asked the number of peers queried
+     */
+    record Done(List<KadPeer> peers, int asked) implements KadNews {}
+
+    /** The query has failed. */
+    record Failed(Reason reason, String text) implements KadNews {}
+
+    /** The reason why a query failed. */
+    enum Reason {
+        /** This node knows no other node. */
+        ALONE,
+        /** None of the queried peers had a result. */
+        NOT_FOUND,
+        /** No peer accepted the record. */
+        REFUSED,
+        /** The key is invalid, or the value is invalid for its key. */
+        INVALID,
+        /** This node has left the network. */
+        LEFT
+    }
+}

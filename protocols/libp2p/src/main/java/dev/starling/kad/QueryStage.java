@@ -1,7 +1,0 @@
-package dev.starling.kad;
-
-/** An asynchronous step of a query. */
-interface QueryStage {
-    /** Ends the stage with the results so far, and runs its completion callback. */
-    void stop();
-}

@@ -1,9 +1,0 @@
-package dev.starling.liveness;
-
-/** The kinds of connection that a network may treat differently. The order is part of the probe protocol. */
-public enum Medium {
-    QUIC,
-    /** TCP, and every other direct transport. */
-    TCP,
-    CIRCUIT
-}

@@ -1,5 +1,0 @@
-/** QUIC's acknowledgments, loss detection, congestion control and MTU discovery (RFC 9002, RFC 9000 §13 and §14). This package is not public API. */
-@NullMarked
-package dev.starling.quic.recovery;
-
-import org.jspecify.annotations.NullMarked;

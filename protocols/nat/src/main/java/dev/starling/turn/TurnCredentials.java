@@ -1,9 +1,0 @@
-package dev.starling.turn;
-
-/** The user name and the password of a TURN client. */
-public record TurnCredentials(String user, String password) {
-    @Override
-    public String toString() {
-        return user + ":***";
-    }
-}

@@ -1,4 +1,0 @@
-package dev.starling.epidemic;
-
-/** The command to broadcast an item to all peers. */
-public record Publish(Item item) {}

@@ -1,9 +1,0 @@
-package dev.starling.gnutella.walk;
-
-/**
- * The command to start a search.
- *
- * @param search a new random id
- * @param key the key to search for
- */
-public record Seek(long search, long key) {}

@@ -1,4 +1,0 @@
-package dev.starling.reputation;
-
-/** The event that reports a peer's global trust value after an EigenTrust round. */
-public record TrustEvent(int round, double trust) {}

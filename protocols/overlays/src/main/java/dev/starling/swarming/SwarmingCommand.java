@@ -1,4 +1,0 @@
-package dev.starling.swarming;
-
-/** The command that starts a swarm peer once its neighbours are linked. */
-public record SwarmingCommand() {}

@@ -1,5 +1,0 @@
-/** Builds the host's own identify information and selects the addresses that each remote peer receives. */
-@NullMarked
-package dev.starling.peer.libp2p.identify;
-
-import org.jspecify.annotations.NullMarked;

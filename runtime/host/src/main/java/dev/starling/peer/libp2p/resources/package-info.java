@@ -1,5 +1,0 @@
-/** Reserves and releases the resources of connections and streams within the host's limits. */
-@NullMarked
-package dev.starling.peer.libp2p.resources;
-
-import org.jspecify.annotations.NullMarked;

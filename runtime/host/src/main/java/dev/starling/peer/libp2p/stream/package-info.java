@@ -1,5 +1,0 @@
-/** The parts that ordinary and resumable streams share, including their buffers. */
-@NullMarked
-package dev.starling.peer.libp2p.stream;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The internal hook through which the inspector observes a peer without changing its behaviour (ADR 55). */
-@NullMarked
-package dev.starling.peer.observe;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Defines what Starling's own modules see of a world, a peer, a host, a connection, a stream and a store. Each type extends the public
- * one, and its method {@code of} converts to it. This package is internal.
- */
-@NullMarked
-package dev.starling.peer.spi;
-
-import org.jspecify.annotations.NullMarked;

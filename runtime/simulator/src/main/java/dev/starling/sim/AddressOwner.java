@@ -1,4 +1,0 @@
-package dev.starling.sim;
-
-/** An occupant of a network address: a host, or the NAT of a nested network. */
-sealed interface AddressOwner permits SimHost, NetworkSite {}

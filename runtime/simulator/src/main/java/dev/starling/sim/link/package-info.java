@@ -1,5 +1,0 @@
-/** Implements the link interfaces for simulated peers on top of simulated TCP. */
-@NullMarked
-package dev.starling.sim.link;
-
-import org.jspecify.annotations.NullMarked;

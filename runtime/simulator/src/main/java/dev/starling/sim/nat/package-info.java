@@ -1,5 +1,0 @@
-/** The tables of a simulated NAT. */
-@NullMarked
-package dev.starling.sim.nat;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-package dev.starling.sim.tcp;
-
-import dev.starling.core.IpAddress;
-
-/** A host as seen by simulated TCP. */
-public interface TcpNode {
-    /** Returns the host's address. */
-    IpAddress ip();
-}

@@ -1,6 +1,0 @@
-package dev.starling.sim.time;
-
-/** An internal simulator event. Unlike a task, it appears in the trace only if it records itself. */
-public interface SimEvent {
-    void fire();
-}

@@ -1,5 +1,0 @@
-/** Classifies the operating system's errors, whatever the language of their messages. */
-@NullMarked
-package dev.starling.net.errno;
-
-import org.jspecify.annotations.NullMarked;

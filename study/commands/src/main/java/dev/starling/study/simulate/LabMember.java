@@ -1,0 +1,45 @@
+package dev.starling.study.simulate;
+
+import dev.starling.cli.frame.BuildInfo;
+import dev.starling.cli.frame.CommandFailed;
+import dev.starling.cli.frame.Console;
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.cli.frame.Shell;
+import dev.starling.cli.frame.StopSignal;
+import dev.starling.core.Endpoint;
+import dev.starling.lab.cluster.ClusterMember;
+import dev.starling.lab.cluster.Lender;
+import dev.starling.lab.experiment.Crew;
+import java.util.List;
+
+/** {@code starling lab member}, which executes runs for other machines. */
+final class LabMember {
+    private LabMember() {}
+
+    /** Runs the cluster member until it is stopped. */
+    static void run(Shell shell, Console console, Endpoint listen, List<Endpoint> others, int threads) {
+        StopSignal stop = new StopSignal();
+        shell.worlds().signalsTo(stop);
+        Lender service = new Lender(BuildInfo.load().name(), threads, new ExperimentCache(shell)::of);
+        try (ClusterMember member = ClusterMember.start(listen, others, service)) {
+            String address = member.address();
+            console.result(
+                    () -> JsonLine.event("listening")
+                            .with("address", address)
+                            .with("threads", threads)
+                            .with("members", member.members()),
+                    () -> "offering " + threads + (threads == 1 ? " thread" : " threads") + " at " + address
+                            + (others.isEmpty() ? "" : ", one of " + member.members() + " members")
+                            + "\nelsewhere: starling lab run all --cluster " + address);
+            if (!listen.ip().isLoopback()) {
+                console.note("any machine that can reach " + address
+                        + " can use this one without a password; allow only machines that you trust");
+            }
+            stop.await();
+        } catch (Crew.Refused e) {
+            throw new CommandFailed(String.valueOf(e.getMessage()));
+        } catch (NoClassDefFoundError e) {
+            throw WorkerPool.withoutHazelcast(e);
+        }
+    }
+}

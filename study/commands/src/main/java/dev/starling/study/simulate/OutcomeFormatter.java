@@ -1,0 +1,174 @@
+package dev.starling.study.simulate;
+
+import dev.starling.cli.frame.JsonLine;
+import dev.starling.lab.experiment.Outcome;
+import dev.starling.lab.experiment.Summary;
+import dev.starling.lab.experiment.Summary.Spread;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.StringJoiner;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
+
+/** Formats experiment outcomes: as JSON with all values, or as text with those that fit a line. */
+final class OutcomeFormatter {
+    private static final int ROW_SHOWN = 12;
+    private static final Properties LABELS = labels();
+
+    private OutcomeFormatter() {}
+
+    /** Formats one run as JSON. */
+    static JsonLine run(Outcome outcome) {
+        JsonLine line = JsonLine.event("run").with("seed", outcome.seed());
+        for (Outcome.Value value : outcome.values()) {
+            if (value.row()) {
+                line.with(value.name(), value.numbers());
+            } else {
+                number(line, value.name(), value.number());
+            }
+        }
+        return line;
+    }
+
+    /** Formats the summary as JSON: the means under the values' names, then their distributions. */
+    static JsonLine summary(Summary summary) {
+        JsonLine line = JsonLine.event("summary").with("runs", summary.runs());
+        summary.spreads().forEach(spread -> line.with(meanName(spread), spread.mean()));
+        summary.rows().forEach(line::with);
+        within(line, "sd", summary, Spread::sd);
+        within(line, "min", summary, Spread::min);
+        within(line, "p50", summary, Spread::p50);
+        within(line, "p90", summary, Spread::p90);
+        within(line, "p99", summary, Spread::p99);
+        within(line, "max", summary, Spread::max);
+        return line.within(
+                "missing",
+                missing -> summary.spreads().stream()
+                        .filter(spread -> spread.missing() > 0)
+                        .forEach(spread -> missing.with(spread.name(), spread.missing())));
+    }
+
+    /** Returns the field for a mean. The summary's field "missing" counts the runs that lack a value. */
+    private static String meanName(Spread spread) {
+        return spread.name().equals("missing") ? "missingMean" : spread.name();
+    }
+
+    private static void within(JsonLine line, String name, Summary summary, ToDoubleFunction<Spread> number) {
+        line.within(
+                name,
+                fields -> summary.spreads()
+                        .forEach(spread -> number(fields, spread.name(), number.applyAsDouble(spread))));
+    }
+
+    /** Adds a number, as an integer if it is whole. */
+    private static void number(JsonLine line, String name, double number) {
+        if (number == Math.rint(number) && Math.abs(number) < 1e15) {
+            line.with(name, (long) number);
+        } else {
+            line.with(name, number);
+        }
+    }
+
+    /** Formats one run as text. */
+    static String text(String simulation, Outcome outcome) {
+        StringJoiner parts = new StringJoiner("; ", "seed " + outcome.seed() + ": ", "");
+        for (Outcome.Value value : outcome.values()) {
+            String label = label(simulation, value.name()).orElse(value.name());
+            if (value.row()) {
+                parts.add(label + " = " + row(value.numbers()));
+            } else if (Double.isFinite(value.number())) {
+                parts.add(label + " = " + text(value.number()));
+            }
+        }
+        return parts.toString();
+    }
+
+    /** Formats the summary as text, with each value's label and its name. A value that does not vary is printed without statistics. */
+    static String text(String simulation, Summary summary) {
+        Map<Spread, String> shown = new LinkedHashMap<>();
+        for (Spread spread : summary.spreads()) {
+            if (spread.missing() < summary.runs() && Double.isFinite(spread.mean())) {
+                shown.put(spread, heading(simulation, spread.name()));
+            }
+        }
+        // With several runs, the line of each run shows its series.
+        Map<String, String> series = new LinkedHashMap<>();
+        if (summary.runs() == 1) {
+            summary.rows().forEach((name, numbers) -> series.put(heading(simulation, name), row(numbers)));
+        }
+        int width = Stream.concat(shown.values().stream(), series.keySet().stream())
+                .mapToInt(String::length)
+                .max()
+                .orElse(0);
+        StringJoiner lines = new StringJoiner("\n", runs(summary.runs()) + ":\n", "");
+        for (Map.Entry<Spread, String> row : shown.entrySet()) {
+            Spread spread = row.getKey();
+            String label = row.getValue() + " ".repeat(width - row.getValue().length());
+            String missing = spread.missing() == 0 ? "" : ", no value in " + runs(spread.missing());
+            if (spread.min() == spread.max()) {
+                String each = summary.runs() == 1 || spread.missing() > 0 ? "" : " in every run";
+                lines.add(String.format(Locale.ROOT, "  %s  %s%s%s", label, text(spread.min()), each, missing));
+                continue;
+            }
+            lines.add(String.format(
+                    Locale.ROOT,
+                    "  %s  mean %s (sd %s), range %s..%s, median %s, 90th percentile %s%s",
+                    label,
+                    text(spread.mean()),
+                    text(spread.sd()),
+                    text(spread.min()),
+                    text(spread.max()),
+                    text(spread.p50()),
+                    text(spread.p90()),
+                    missing));
+        }
+        series.forEach(
+                (heading, numbers) -> lines.add("  " + heading + " ".repeat(width - heading.length() + 2) + numbers));
+        return lines.toString();
+    }
+
+    private static String heading(String simulation, String name) {
+        return label(simulation, name).map(label -> label + " (" + name + ")").orElse(name);
+    }
+
+    private static Optional<String> label(String simulation, String name) {
+        return Optional.ofNullable(LABELS.getProperty(simulation + "." + name, LABELS.getProperty(name)));
+    }
+
+    private static Properties labels() {
+        Properties labels = new Properties();
+        try (InputStream in = Objects.requireNonNull(OutcomeFormatter.class.getResourceAsStream("labels.properties"))) {
+            labels.load(in);
+            return labels;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static String row(double[] numbers) {
+        StringJoiner shown = new StringJoiner(" ", "[", numbers.length > ROW_SHOWN ? " …]" : "]");
+        for (int i = 0; i < Math.min(ROW_SHOWN, numbers.length); i++) {
+            shown.add(text(numbers[i]));
+        }
+        return shown.toString();
+    }
+
+    /** Formats a whole number exactly, and any other with at least four significant digits unless it is tiny. */
+    static String text(double number) {
+        if ((number == Math.rint(number) || Math.abs(number) >= 1000) && Math.abs(number) < 1e15) {
+            return String.valueOf(Math.round(number));
+        }
+        return String.format(Locale.ROOT, Math.abs(number) < 0.01 ? "%.2e" : "%.4g", number);
+    }
+
+    static String runs(int count) {
+        return count + (count == 1 ? " run" : " runs");
+    }
+}

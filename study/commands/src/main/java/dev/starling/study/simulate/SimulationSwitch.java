@@ -1,0 +1,7 @@
+package dev.starling.study.simulate;
+
+/** The values of an on/off option. */
+enum SimulationSwitch {
+    on,
+    off
+}

@@ -1,0 +1,5 @@
+/** A Napster server and client. */
+@NullMarked
+package dev.starling.filesharing.napster.live;
+
+import org.jspecify.annotations.NullMarked;

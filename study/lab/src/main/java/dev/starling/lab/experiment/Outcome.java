@@ -1,0 +1,110 @@
+package dev.starling.lab.experiment;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * The measurements of one run: named numbers and named rows of numbers, in a fixed order. NaN marks an event that did
+ * not occur.
+ */
+public final class Outcome {
+    /**
+     * A named measurement.
+     *
+     * @param numbers one element for a number, or any count for a row
+     * @param row whether the value is a row
+     */
+    public record Value(String name, double[] numbers, boolean row) {
+        /** Returns the number, or the first element of the row. */
+        public double number() {
+            return numbers[0];
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Value that
+                    && name.equals(that.name)
+                    && row == that.row
+                    && Arrays.equals(numbers, that.numbers);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * name.hashCode() + Arrays.hashCode(numbers);
+        }
+
+        @Override
+        public String toString() {
+            return name + "=" + (row ? Arrays.toString(numbers) : String.valueOf(numbers[0]));
+        }
+    }
+
+    private final long seed;
+    private final List<Value> values = new ArrayList<>();
+
+    /** Creates an empty outcome. */
+    public Outcome(long seed) {
+        this.seed = seed;
+    }
+
+    /** Returns the seed of the run. */
+    public long seed() {
+        return seed;
+    }
+
+    /** Adds a number. */
+    public Outcome with(String name, double number) {
+        values.add(new Value(name, new double[] {number}, false));
+        return this;
+    }
+
+    /** Adds a row. */
+    public Outcome with(String name, double[] row) {
+        values.add(new Value(name, row.clone(), true));
+        return this;
+    }
+
+    /** Returns the measurements in order. */
+    public List<Value> values() {
+        return List.copyOf(values);
+    }
+
+    /**
+     * Returns the number with this name.
+     *
+     * @throws IllegalArgumentException if there is no such measurement
+     */
+    public double number(String name) {
+        return value(name).number();
+    }
+
+    /** Returns the row with this name. */
+    public double[] row(String name) {
+        return value(name).numbers().clone();
+    }
+
+    private Value value(String name) {
+        for (Value value : values) {
+            if (value.name().equals(name)) {
+                return value;
+            }
+        }
+        throw new IllegalArgumentException("nothing named " + name + " was measured; the measurements are " + values);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Outcome that && seed == that.seed && values.equals(that.values);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * Long.hashCode(seed) + values.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return "seed " + seed + " " + values;
+    }
+}

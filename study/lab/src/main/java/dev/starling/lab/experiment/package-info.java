@@ -1,0 +1,12 @@
+/**
+ * The lab, which tests published claims about peer-to-peer networks on the production code.
+ *
+ * <p>An {@link dev.starling.lab.experiment.Experiment} consists of settings and a function from a seed to an
+ * {@link dev.starling.lab.experiment.Outcome}. {@link dev.starling.lab.experiment.Series} runs it for many seeds, with the
+ * same results on any number of threads, and {@link dev.starling.lab.experiment.Summary} computes statistics over the
+ * outcomes.
+ */
+@NullMarked
+package dev.starling.lab.experiment;
+
+import org.jspecify.annotations.NullMarked;

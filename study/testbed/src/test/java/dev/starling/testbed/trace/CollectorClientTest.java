@@ -1,0 +1,103 @@
+package dev.starling.testbed.trace;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A collector that closes its first connections without a response. */
+@Tag("system")
+final class CollectorClientTest {
+    private static final byte[] BODY = {1};
+
+    private final AtomicInteger requests = new AtomicInteger();
+    private final AtomicInteger closedConnections = new AtomicInteger(2);
+    private final HttpServer server;
+    private final String authority;
+
+    CollectorClientTest() throws IOException {
+        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/", exchange -> {
+            try (exchange) {
+                if (requests.incrementAndGet() > closedConnections.get()) {
+                    exchange.sendResponseHeaders(200, -1);
+                }
+            }
+        });
+        server.start();
+        authority = "127.0.0.1:" + server.getAddress().getPort();
+    }
+
+    @AfterEach
+    void stop() {
+        server.stop(0);
+    }
+
+    private CollectorClient client(Map<String, List<String>> headers) {
+        return new CollectorClient(
+                URI.create("http://user:secret@" + authority + "/v1/traces?key=secret"), "text/plain", headers);
+    }
+
+    @Test
+    void the_batch_is_posted_again() throws IOException, InterruptedException {
+        try (CollectorClient client = client(Map.of())) {
+            client.send(BODY);
+        }
+
+        assertThat(requests).hasValue(3);
+    }
+
+    @Test
+    void the_last_batch_is_posted_once_more() throws IOException, InterruptedException {
+        closedConnections.set(1);
+        try (CollectorClient client = client(Map.of())) {
+            client.beginShutdown();
+            client.send(BODY);
+        }
+
+        assertThat(requests).hasValue(2);
+    }
+
+    @Test
+    void a_failure_names_the_collector_without_its_secrets() {
+        try (CollectorClient client = client(Map.of())) {
+            client.beginShutdown();
+
+            assertThatIOException()
+                    .isThrownBy(() -> client.send(BODY))
+                    .withMessageContaining("http://" + authority + "/v1/traces")
+                    .withMessageNotContaining("secret");
+        }
+    }
+
+    @Test
+    void an_invalid_header_is_named_without_its_value() {
+        try (CollectorClient client = client(Map.of("x-key", List.of("secret\n")))) {
+            assertThatIOException()
+                    .isThrownBy(() -> client.send(BODY))
+                    .withMessageContaining("x-key")
+                    .withMessageNotContaining("secret");
+        }
+    }
+
+    @Test
+    void a_web_page_is_no_delivery() throws IOException {
+        try (Receiver portal = new Receiver(
+                        new Receiver.Answer(200, 0, "<html>Log in</html>".getBytes(StandardCharsets.UTF_8)));
+                CollectorClient client = new CollectorClient(portal.uri(), "application/json", Map.of())) {
+            assertThatThrownBy(() -> client.send(BODY)).hasMessageContaining("web page");
+        }
+    }
+}

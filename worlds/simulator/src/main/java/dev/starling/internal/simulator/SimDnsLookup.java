@@ -1,0 +1,109 @@
+package dev.starling.internal.simulator;
+
+import dev.starling.core.Env;
+import dev.starling.encoding.Multiaddr;
+import dev.starling.internal.host.link.LoopEnv;
+import dev.starling.internal.host.link.Resolving;
+import dev.starling.internal.host.names.TxtRecords;
+import dev.starling.internal.libp2p.discovery.DnsaddrConfig;
+import dev.starling.internal.libp2p.discovery.DnsaddrInput;
+import dev.starling.internal.libp2p.discovery.DnsaddrMachine;
+import dev.starling.internal.libp2p.discovery.DnsaddrOutput;
+import dev.starling.peer.protocol.LinkLoop;
+import dev.starling.sim.SimNames;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** A simulated DNS lookup, which drives the resolver machine with responses from the world's DNS table. */
+final class SimDnsLookup implements Resolving {
+    private final SimNames names;
+    private final SimHost host;
+    private final LinkLoop loop;
+    private final Consumer<List<Multiaddr>> early;
+    private final Consumer<? super DnsaddrOutput.Done> answer;
+    private final DnsaddrMachine machine = new DnsaddrMachine(DnsaddrConfig.DEFAULT);
+    private final LinkLoop.Timer deadline;
+    private final List<DnsaddrOutput> outputs = new ArrayList<>();
+    private final LoopEnv<DnsaddrOutput> env;
+    private boolean over;
+
+    SimDnsLookup(
+            SimNames names,
+            SimHost host,
+            LinkLoop loop,
+            Consumer<List<Multiaddr>> early,
+            Consumer<? super DnsaddrOutput.Done> answer) {
+        this.names = names;
+        this.host = host;
+        this.loop = loop;
+        env = new LoopEnv<>(loop, outputs::add);
+        this.early = early;
+        this.answer = answer;
+        deadline = loop.timer(() -> feed(new DnsaddrInput.Tick()));
+    }
+
+    SimDnsLookup start(Multiaddr address) {
+        loop.execute(() -> feed(new DnsaddrInput.Ask(address)));
+        return this;
+    }
+
+    @Override
+    public void cancel() {
+        over = true;
+        deadline.at(Env.NEVER);
+    }
+
+    private void feed(DnsaddrInput input) {
+        if (over) {
+            return;
+        }
+        machine.handle(input, env.refreshTime());
+        List<DnsaddrOutput> now = List.copyOf(outputs);
+        outputs.clear();
+        for (DnsaddrOutput output : now) {
+            switch (output) {
+                case DnsaddrOutput.Lookup lookup -> query(names, host, loop, lookup, this::feed);
+                case DnsaddrOutput.Abandon abandoned -> {}
+                case DnsaddrOutput.Done done -> {
+                    cancel();
+                    answer.accept(done);
+                }
+            }
+        }
+        if (!over) {
+            deadline.at(machine.deadlineNs());
+            List<Multiaddr> found = machine.takeNewAddresses();
+            if (!found.isEmpty()) {
+                early.accept(found);
+            }
+        }
+    }
+
+    /** Sends a single query for TXT records, which needs no resolver machine. */
+    static Resolving queryTxt(SimNames names, SimHost host, LinkLoop loop, String name, Consumer<TxtRecords> response) {
+        boolean[] cancelled = {false};
+        DnsaddrOutput.Lookup lookup = new DnsaddrOutput.Lookup(0, DnsaddrOutput.Kind.TXT, name);
+        loop.execute(() -> query(names, host, loop, lookup, result -> {
+            if (!cancelled[0]) {
+                response.accept(
+                        result instanceof DnsaddrInput.Texts found
+                                ? new TxtRecords(found.texts(), names.txtTtl())
+                                : TxtRecords.NONE);
+            }
+        }));
+        return () -> cancelled[0] = true;
+    }
+
+    private static void query(
+            SimNames names, SimHost host, LinkLoop loop, DnsaddrOutput.Lookup lookup, Consumer<DnsaddrInput> response) {
+        names.count();
+        if (host.offline() || !names.answers(lookup.name())) {
+            return;
+        }
+        long latencyNs = host.handle == null ? names.latencyNs(lookup, loop.nowNs()) : host.handle.dnsLatencyNs(lookup);
+        if (latencyNs != Env.NEVER) {
+            loop.timer(() -> response.accept(names.answer(lookup))).at(loop.nowNs() + latencyNs);
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** The Netty event loops and pooled buffers that TCP and QUIC share. */
+@NullMarked
+package dev.starling.internal.sockets.loop;
+
+import org.jspecify.annotations.NullMarked;

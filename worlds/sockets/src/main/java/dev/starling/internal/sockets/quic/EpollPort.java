@@ -1,0 +1,169 @@
+package dev.starling.internal.sockets.quic;
+
+import dev.starling.core.Endpoint;
+import dev.starling.core.IpAddress;
+import dev.starling.internal.host.quic.QuicEnvironment;
+import dev.starling.internal.http.netty.SocketBuffers;
+import dev.starling.internal.sockets.loop.NettyTransport;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelException;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.epoll.EpollChannelOption;
+import io.netty.channel.epoll.EpollDatagramChannel;
+import io.netty.channel.socket.DatagramChannel;
+import io.netty.channel.socket.DatagramPacket;
+import io.netty.channel.socket.SocketProtocolFamily;
+import io.netty.channel.unix.IntegerUnixChannelOption;
+import io.netty.channel.unix.SegmentedDatagramPacket;
+import io.netty.channel.unix.UnixChannelOption;
+import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
+
+/** A UDP port on Netty's epoll transport. The kernel segments and coalesces its datagrams. */
+final class EpollPort extends ChannelPort {
+    private static final int COALESCED_BYTES_MAX = 64 << 10;
+
+    /** Linux's IP_PMTUDISC_PROBE, which sets the don't-fragment bit and ignores ICMP (RFC 9000 §14 and §14.2.1). */
+    private static final int PMTUDISC_PROBE = 3;
+
+    // The options of Linux's socket(7).
+    private static final int SOL_SOCKET = 1;
+    private static final int SO_SNDBUFFORCE = 32;
+    private static final int SO_RCVBUFFORCE = 33;
+
+    private final DatagramChannel channel;
+    private final boolean forbidsFragmentation;
+    private final boolean cappedBuffers;
+    private final SingleBufferAllocator reads = new SingleBufferAllocator(COALESCED_BYTES_MAX, READS_PER_BURST);
+
+    /** Takes over a bound channel before its first read. */
+    EpollPort(DatagramChannel channel, Receiver receiver, QuicEnvironment environment) {
+        super(channel.localAddress(), receiver, environment);
+        this.channel = channel;
+        channel.config()
+                .setAllocator(SocketBuffers.pool())
+                .setRecvByteBufAllocator(reads)
+                .setWriteBufferWaterMark(new WriteBufferWaterMark(SOCKET_BUFFER_BYTES, SOCKET_BUFFER_BYTES));
+        boolean receiveBuffer = enlarge(ChannelOption.SO_RCVBUF, SO_RCVBUFFORCE);
+        boolean sendBuffer = enlarge(ChannelOption.SO_SNDBUF, SO_SNDBUFFORCE);
+        cappedBuffers = !receiveBuffer || !sendBuffer;
+        boolean offload = QuicSwitch.isOffloadOn();
+        setIfSupported(EpollChannelOption.UDP_GRO, offload);
+        forbidsFragmentation = setIfSupported(
+                local().ip().v4()
+                        ? new IntegerUnixChannelOption("IP_MTU_DISCOVER", 0, 10)
+                        : new IntegerUnixChannelOption("IPV6_MTU_DISCOVER", 41, 23),
+                PMTUDISC_PROBE);
+        boolean segments = offload && EpollDatagramChannel.isSegmentedDatagramPacketSupported();
+        channel.pipeline().addLast(new SendFailures(segments, receiver::sendFailed), new Events());
+    }
+
+    /** Enlarges a socket buffer, and returns whether that succeeded. Linux caps it silently, unless a privileged process forces it. */
+    private boolean enlarge(ChannelOption<Integer> size, int forcingOption) {
+        return setIfSupported(size, SOCKET_BUFFER_BYTES)
+                && (channel.config().getOption(size) >= SOCKET_BUFFER_BYTES
+                        || setIfSupported(
+                                new IntegerUnixChannelOption(size + "FORCE", SOL_SOCKET, forcingOption),
+                                SOCKET_BUFFER_BYTES));
+    }
+
+    /** Binds a socket as {@link SocketEnvironment#bindPort} describes. Netty also throws {@link IOException} without declaring it. */
+    static ChannelPort bind(
+            InetSocketAddress address, boolean shared, Receiver receiver, SocketEnvironment environment) {
+        SocketProtocolFamily family =
+                address.getAddress() instanceof Inet4Address ? SocketProtocolFamily.INET : SocketProtocolFamily.INET6;
+        DatagramChannel channel = NettyTransport.EPOLL.restrictTo(family, new EpollDatagramChannel(family));
+        // On the loop, both operations complete before they return. A failed registration closes the channel.
+        EventLoop loop = environment.io();
+        loop.register(channel).syncUninterruptibly();
+        try {
+            if (shared) {
+                channel.config().setOption(UnixChannelOption.SO_REUSEPORT, true);
+            }
+            channel.bind(address).syncUninterruptibly();
+            if (shared) {
+                channel.config().setOption(UnixChannelOption.SO_REUSEPORT, false);
+            }
+            return new EpollPort(channel, receiver, environment);
+        } catch (Exception e) {
+            channel.close();
+            throw e;
+        }
+    }
+
+    @Override
+    void sharePort(boolean shared) {
+        channel.config().setOption(UnixChannelOption.SO_REUSEPORT, shared);
+    }
+
+    private <T> boolean setIfSupported(ChannelOption<T> option, T value) {
+        try {
+            return channel.config().setOption(option, value);
+        } catch (ChannelException | UnsupportedOperationException unsupported) {
+            // Sandboxes such as gVisor lack some options. QUIC works without them.
+            return false;
+        }
+    }
+
+    @Override
+    public boolean forbidsFragmentation() {
+        return forbidsFragmentation;
+    }
+
+    @Override
+    public boolean hasCappedBuffers() {
+        return cappedBuffers;
+    }
+
+    @Override
+    public void send(@Nullable IpAddress from, Endpoint to, byte[] batch, int length, int segmentBytes) {
+        if (!channel.isWritable()) {
+            receiver.sendFailed();
+            return;
+        }
+        ByteBuf content = channel.alloc().directBuffer(length).writeBytes(batch, 0, length);
+        InetSocketAddress remote = addresses.socketAddress(to);
+        channel.writeAndFlush(
+                length > segmentBytes
+                        ? new SegmentedDatagramPacket(content, segmentBytes, remote)
+                        : new DatagramPacket(content, remote));
+    }
+
+    @Override
+    void closeSocket() {
+        channel.close();
+    }
+
+    private final class Events extends ChannelInboundHandlerAdapter {
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) {
+            DatagramPacket packet = (DatagramPacket) message;
+            int length = Math.min(datagram.length, packet.content().readableBytes());
+            packet.content().readBytes(datagram, 0, length);
+            packet.release();
+            deliver(packet.sender(), length);
+        }
+
+        @Override
+        public void channelReadComplete(ChannelHandlerContext context) {
+            receiver.burstEnded();
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            onReadFailed(cause);
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext context) {
+            reads.release();
+            onSocketClosed();
+        }
+    }
+}

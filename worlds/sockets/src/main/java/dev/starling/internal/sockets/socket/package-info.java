@@ -1,0 +1,5 @@
+/** Code that TCP, UDP and QUIC sockets share. */
+@NullMarked
+package dev.starling.internal.sockets.socket;
+
+import org.jspecify.annotations.NullMarked;

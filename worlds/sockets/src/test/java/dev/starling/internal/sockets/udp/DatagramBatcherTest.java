@@ -1,0 +1,118 @@
+package dev.starling.internal.sockets.udp;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.core.Endpoint;
+import dev.starling.core.IpAddress;
+import java.io.IOException;
+import java.nio.channels.Selector;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.JRE;
+import org.junit.jupiter.api.condition.OS;
+
+/** Nobody can tell whether datagrams were sent in batches. */
+@EnabledOnOs(OS.LINUX)
+@EnabledForJreRange(min = JRE.JAVA_22, disabledReason = "batches need the foreign function API")
+@Timeout(60)
+@Tag("system")
+class DatagramBatcherTest {
+    private static final Endpoint HERE = new Endpoint(IpAddress.LOOPBACK, 0);
+    private static final int[] LENGTHS = {0, 1, 40, 500, 501, 1100};
+
+    private final UdpCounters counts = new UdpCounters();
+    private Selector selector;
+    private SocketTable table;
+
+    @BeforeEach
+    void be_busy() throws IOException {
+        selector = Selector.open();
+        table = new SocketTable(selector, LoopOptions.DEFAULT, counts);
+        table.open(DatagramLoop.MAIN, HERE, 1 << 20);
+        Endpoint deaf = table.open(9, HERE, 1).local();
+        while (counts.get(UdpCounter.SENT_IN_BATCHES) == 0
+                && !Thread.currentThread().isInterrupted()) {
+            send(deaf, 100);
+            table.flush();
+        }
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        table.closeAll();
+        selector.close();
+    }
+
+    private void send(Endpoint to, int count) {
+        for (int i = 0; i < count; i++) {
+            table.send(DatagramLoop.MAIN, to, new byte[10]);
+        }
+    }
+
+    private List<byte[]> received(UdpSocket at, int count) {
+        List<byte[]> all = new ArrayList<>();
+        while (all.size() < count && !Thread.currentThread().isInterrupted()) {
+            table.receive(at, (socket, from, data) -> all.add(data));
+        }
+        return all;
+    }
+
+    @Test
+    void each_endpoint_gets_its_datagrams_whole_and_in_their_order_whatever_their_lengths() throws IOException {
+        List<UdpSocket> others = List.of(table.open(1, HERE, 1 << 20), table.open(2, HERE, 1 << 20));
+        SplittableRandom random = new SplittableRandom(1);
+        long before = counts.get(UdpCounter.SENT);
+        for (int round = 1; round <= 100; round++) {
+            List<List<byte[]>> sent = List.of(new ArrayList<>(), new ArrayList<>());
+            int length = 1100;
+            for (int i = 0; i < 90; i++) {
+                length = random.nextInt(round) == 0 ? LENGTHS[random.nextInt(LENGTHS.length)] : length;
+                byte[] data = new byte[length];
+                random.nextBytes(data);
+                int to = random.nextInt(8) / 7;
+                sent.get(to).add(data);
+                table.send(DatagramLoop.MAIN, others.get(to).local(), data);
+            }
+            table.flush();
+            for (int to = 0; to < 2; to++) {
+                assertThat(received(others.get(to), sent.get(to).size())).containsExactlyElementsOf(sent.get(to));
+            }
+        }
+        assertThat(counts.get(UdpCounter.SENT) - before).isEqualTo(9_000);
+        assertThat(counts.get(UdpCounter.SENT_IN_BATCHES)).isGreaterThan(4_500);
+    }
+
+    @Test
+    void what_waits_leaves_before_the_socket_is_closed() throws IOException {
+        UdpSocket other = table.open(1, HERE, 1 << 20);
+        send(other.local(), 30);
+        table.close(DatagramLoop.MAIN);
+        assertThat(received(other, 30)).hasSize(30);
+    }
+
+    @Test
+    void of_a_batch_that_is_refused_each_datagram_is_counted() {
+        send(HERE, 30);
+        send(new Endpoint(IpAddress.parse("::1"), 9), 30);
+        table.flush();
+        assertThat(counts.get(UdpCounter.SEND_UNREACHABLE)).isEqualTo(60);
+    }
+
+    @Test
+    void a_way_that_has_refused_a_batch_gets_none_for_a_while() {
+        send(HERE, DatagramBatcher.REFUSED_FOR);
+        table.flush();
+        assertThat(counts.get(UdpCounter.BATCHES_REFUSED)).isEqualTo(1);
+        send(HERE, 200);
+        table.flush();
+        assertThat(counts.get(UdpCounter.BATCHES_REFUSED)).isEqualTo(2);
+    }
+}
