@@ -23,14 +23,14 @@ import java.util.function.Predicate;
  * of a class name without {@code dev.starling}, a keyword, and {@linkplain Expression expressions}:
  *
  * <pre>
- * rpc.RpcServer          idle       calls                    zero when no operation is running
- * topics.MemberDialer    online     running                  the same, except in a peer that is trying to reconnect
- * swarm.ConnectionTable  connected  byLink byPeer            zero when the connections have ended
- * peer.flow.ByteBudget   open       usedBytes                zero when the peer is closed; only for what its heap budgets hold
- * kad.ValueStore         retained   values                   configuration, stored data or a bounded cache
- * kad.ValueStore         recount    bytes = values.bytes()   equal as long as the peer is open
- * mux.YamuxSender        unchecked  room                     not an account, such as a position or a countdown
- * sim.SimNode            skip       dead                     not visited if this is true; never visited without an expression
+ * RpcServer        idle       calls                    zero when no operation is running
+ * MemberDialer     online     running                  the same, except in a peer that is trying to reconnect
+ * ConnectionTable  connected  byLink byPeer            zero when the connections have ended
+ * ByteBudget       open       usedBytes                zero when the peer is closed; only for what its heap budgets hold
+ * ValueStore       retained   values                   configuration, stored data or a bounded cache
+ * ValueStore       recount    bytes = values.bytes()   equal as long as the peer is open
+ * YamuxSender      unchecked  room                     not an account, such as a position or a countdown
+ * SimNode          skip       dead                     not visited if this is true; never visited without an expression
  * </pre>
  *
  * <p>A peer is never entirely idle, because it pings and refreshes. An account thus fails only if it is wrong in the same object at each of

@@ -96,7 +96,7 @@ final class Heap {
 
     private static boolean hasElements(Class<?> type) {
         // The methods of the simulator's queues can switch tasks, so their fields are read instead.
-        return (Collection.class.isAssignableFrom(type) && !type.getName().startsWith(Ledger.PREFIX + "sim."))
+        return (Collection.class.isAssignableFrom(type) && !Ledger.isOfSimulator(Ledger.nameOf(type)))
                 || Map.class.isAssignableFrom(type)
                 || Object[].class.isAssignableFrom(type)
                 || type == Optional.class

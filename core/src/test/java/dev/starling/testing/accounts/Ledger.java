@@ -141,11 +141,11 @@ final class Ledger {
         Class<?> owner = field.getDeclaringClass();
         Class<?> type = field.getType();
         String name = nameOf(owner);
-        boolean isTable = name.startsWith("tables.") || SIZES.containsKey(owner.getSimpleName());
+        boolean isTable = name.startsWith("internal.core.collections.") || SIZES.containsKey(owner.getSimpleName());
         // A private record holds the state of its owner, whereas the others are messages and values.
         boolean isValue = (owner.isRecord() && !Modifier.isPrivate(owner.getModifiers()))
                 || owner.getSuperclass() == ImmutableSettings.class;
-        if (isValue || owner.isHidden() || field.isSynthetic() || name.startsWith("sim.") || isTable) {
+        if (isValue || owner.isHidden() || field.isSynthetic() || isOfSimulator(name) || isTable) {
             return null;
         }
         String size = SIZES.get(type.getSimpleName());
@@ -169,7 +169,7 @@ final class Ledger {
             return false;
         }
         String name = nameOf(type);
-        if (name.startsWith("sim.")) {
+        if (isOfSimulator(name)) {
             return DRIVERS.matcher(name).matches();
         }
         return skipped.entrySet().stream()
@@ -184,7 +184,11 @@ final class Ledger {
                 && TEST_CODE.matcher(String.valueOf(source.getLocation())).matches();
     }
 
-    private static String nameOf(Class<?> type) {
+    static String nameOf(Class<?> type) {
         return type.getName().replace(PREFIX, "");
+    }
+
+    static boolean isOfSimulator(String name) {
+        return name.startsWith("sim.") || name.startsWith("internal.simulator.");
     }
 }

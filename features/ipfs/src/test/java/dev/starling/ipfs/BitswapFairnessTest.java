@@ -77,7 +77,11 @@ class BitswapFairnessTest extends SimulatedPeers {
 
     @Test
     @StillUses(
-            accounts = {StillUses.OPEN_STREAM, "ipfs.exchange.Exchange inboundStreams", "bitswap.ServeMachine"},
+            accounts = {
+                StillUses.OPEN_STREAM,
+                "internal.ipfs.exchange.Exchange inboundStreams",
+                "internal.ipfs.bitswap.ServeMachine"
+            },
             reason = "the peers never read")
     void peers_that_never_read_do_not_pause_the_responses_to_others() throws IOException {
         serveWithSmallHeap();
@@ -122,7 +126,7 @@ class BitswapFairnessTest extends SimulatedPeers {
 
     @Test
     @StillUses(
-            accounts = {StillUses.OPEN_STREAM, "ipfs.exchange.Exchange inboundStreams"},
+            accounts = {StillUses.OPEN_STREAM, "internal.ipfs.exchange.Exchange inboundStreams"},
             reason = "a peer never reads")
     void a_single_stalled_stream_is_left_alone_while_there_is_enough_memory() throws IOException {
         serveWithSmallHeap();

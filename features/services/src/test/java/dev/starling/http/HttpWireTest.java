@@ -181,7 +181,7 @@ class HttpWireTest extends TwoPeers {
     }
 
     @Test
-    @StillUses(accounts = "peer.serving.InFlight running[thread]", reason = "the handler sleeps")
+    @StillUses(accounts = "internal.host.serving.InFlight running[thread]", reason = "the handler sleeps")
     void the_client_gives_up_on_a_server_that_neither_reads_nor_responds() {
         server.handle("/http/1.1", stream -> world.sleep(Duration.ofMinutes(10)));
         PeerHttpRequest request = PeerHttpRequest.to(address, "/");

@@ -35,7 +35,7 @@ class ForeignThreadsTest {
 
     @Test
     @StillUses(
-            accounts = {"srp.Publisher", "srp.ReplicationTracker"},
+            accounts = {"internal.srp.Publisher", "internal.srp.ReplicationTracker"},
             reason = "the message waits for a neighbour")
     void a_timer_that_publishes_between_two_runs_is_named() {
         var group = world.peer(options -> {}).joinGroup("birds", "secret");

@@ -190,7 +190,7 @@ class PeerDatagramSocketTest {
 
     @Test
     @StillUses(
-            accounts = {StillUses.OPEN_STREAM, StillUses.UNREAD_DATA, StillUses.BLOCKED_WRITE, "quic.stream."},
+            accounts = {StillUses.OPEN_STREAM, StillUses.UNREAD_DATA, StillUses.BLOCKED_WRITE, "internal.quic.stream."},
             reason = "the download has no end")
     void datagrams_leave_a_connection_that_a_download_fills_for_a_second_one_through_the_same_nats() {
         world.bandwidth(8_000_000, 64_000);
@@ -359,7 +359,7 @@ class PeerDatagramSocketTest {
     }
 
     @Test
-    @StillUses(accounts = "datagramprotocol.DatagramQueue", reason = "only one datagram is read")
+    @StillUses(accounts = "internal.libp2p.datagram.DatagramQueue", reason = "only one datagram is read")
     void datagrams_resume_soon_after_an_outage_that_outlasts_the_connection() {
         try (SimulatedWorld network = SimulatedWorld.seeded(7)) {
             Peer server = network.peer(options -> options.srp(false).listen(QUIC));

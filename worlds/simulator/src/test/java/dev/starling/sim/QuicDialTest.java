@@ -70,7 +70,7 @@ final class QuicDialTest {
     }
 
     @Test
-    @StillUses(accounts = "quic.stream.", reason = "no connection reads the dialed link")
+    @StillUses(accounts = "internal.quic.stream.", reason = "no connection reads the dialed link")
     void the_last_flight_of_an_unused_link_is_held_for_one_second() {
         links.dial(address, dial, dial);
         run(1000);
@@ -144,7 +144,7 @@ final class QuicDialTest {
     }
 
     @Test
-    @StillUses(accounts = "quic.stream.", reason = "no connection reads the dialed link")
+    @StillUses(accounts = "internal.quic.stream.", reason = "no connection reads the dialed link")
     void an_anonymous_dial_reveals_neither_the_peer_id_nor_the_listening_port() {
         links.dialUnnamed(address, dial, dial);
         run(1500);
@@ -153,7 +153,7 @@ final class QuicDialTest {
     }
 
     @Test
-    @StillUses(accounts = "quic.stream.", reason = "no connection reads the dialed link")
+    @StillUses(accounts = "internal.quic.stream.", reason = "no connection reads the dialed link")
     void neither_an_anonymous_dial_nor_one_from_a_chosen_port_shares_its_socket() {
         links.dialFromPort(5000, address, dial, dial);
         links.dialFromAnyPort(address, dial, dial);
@@ -220,8 +220,7 @@ final class QuicDialTest {
         assertThat(client.status().counters())
                 .containsEntry("links.links-dialed", 1L)
                 .containsEntry("links.links-open", 1L);
-        assertThat(server.status().counters())
-                .containsEntry("links.links-accepted", 1L);
+        assertThat(server.status().counters()).containsEntry("links.links-accepted", 1L);
         assertThat(counter(client, "link-bytes-out")).isGreaterThan(1200).isEqualTo(counter(server, "link-bytes-in"));
         dial.abort();
         run(2000);

@@ -199,8 +199,8 @@ final class RelayTest {
                 StillUses.OPEN_STREAM,
                 StillUses.UNREAD_DATA,
                 StillUses.BLOCKED_WRITE,
-                "mux.YamuxSendBuffer",
-                "peer.libp2p.resources.StreamMemory"
+                "internal.libp2p.yamux.YamuxSendBuffer",
+                "internal.host.libp2p.resources.StreamMemory"
             },
             reason = "four streams are never read")
     void stalled_readers_block_only_their_own_streams_of_a_circuit() {

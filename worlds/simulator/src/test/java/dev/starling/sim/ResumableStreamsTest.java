@@ -36,7 +36,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @StillUses(
-        accounts = {StillUses.OPEN_STREAM, StillUses.UNREAD_DATA, "resumable.", "peer.liveness.PeerMonitor claims"},
+        accounts = {
+            StillUses.OPEN_STREAM,
+            StillUses.UNREAD_DATA,
+            "resumable.",
+            "internal.host.liveness.PeerMonitor claims"
+        },
         reason = "the streams stay open, and their handlers sleep for hours")
 class ResumableStreamsTest {
     private static final String PROTOCOL = "/session/1";

@@ -131,7 +131,7 @@ class TopicsTest {
 
     @Test
     @Tag("slow")
-    @StillUses(accounts = "peer.host.Mailbox", reason = "the reader needs a minute for each message")
+    @StillUses(accounts = "internal.host.Mailbox", reason = "the reader needs a minute for each message")
     void a_slow_reader_loses_messages_and_is_told_how_many() {
         Peer one = open();
         Peer two = open(one);

@@ -17,11 +17,11 @@ import org.junit.jupiter.params.provider.MethodSource;
             StillUses.UNREAD_DATA,
             StillUses.BLOCKED_WRITE,
             "resumable.",
-            "peer.liveness.PeerMonitor claims",
-            "quic.stream.ChunkPool",
-            "datagramprotocol.DatagramQueue",
-            "srp.Publisher",
-            "srp.ReplicationTracker"
+            "internal.host.liveness.PeerMonitor claims",
+            "internal.quic.stream.ChunkPool",
+            "internal.libp2p.datagram.DatagramQueue",
+            "internal.srp.Publisher",
+            "internal.srp.ReplicationTracker"
         },
         reason = "a case ends as soon as it has its outcome, with open streams and unread data")
 final class ConformanceTest {

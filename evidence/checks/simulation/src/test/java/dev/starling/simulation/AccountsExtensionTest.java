@@ -56,7 +56,7 @@ class AccountsExtensionTest {
         }
 
         @Test
-        @StillUses(accounts = "peer.flow.", reason = "a sample")
+        @StillUses(accounts = "internal.host.flow.", reason = "a sample")
         void declaresAnotherAccount() {
             openStream();
         }
@@ -122,9 +122,9 @@ class AccountsExtensionTest {
 
     @ParameterizedTest
     @CsvSource({
-        "Samples#leavesStream, IDLE peer.serving.InFlight running[stream] is 1",
-        "Samples#leavesStreamAndCloses, IDLE peer.serving.InFlight running[stream] is 1",
-        "Samples#declaresAnotherAccount, IDLE peer.serving.InFlight running[stream] is 1",
+        "Samples#leavesStream, IDLE internal.host.serving.InFlight running[stream] is 1",
+        "Samples#leavesStreamAndCloses, IDLE internal.host.serving.InFlight running[stream] is 1",
+        "Samples#declaresAnotherAccount, IDLE internal.host.serving.InFlight running[stream] is 1",
         "Samples#losesLease, BUSY peer.flow.ByteBudget usedBytes is 100 above",
         "Samples#losesLease, CLOSED peer.flow.ByteBudget usedBytes is 100",
         "Campaigns#forgetsBaseline(dev.starling.junit.Simulation), checks no accounts"

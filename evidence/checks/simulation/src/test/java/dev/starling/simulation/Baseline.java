@@ -21,21 +21,22 @@ import org.junit.jupiter.api.TestInfo;
 /** Checks that peers release their resources. Call it last, because it closes them. */
 final class Baseline {
     /** The account of the claims with which streams and datagram sockets keep a path to their peer. */
-    static final String CLAIMS = "peer.liveness.PeerMonitor claims[!";
+    static final String CLAIMS = "internal.host.liveness.PeerMonitor claims[!";
 
     /** The accounts of a stream that stays open. */
-    static final List<String> OPEN_STREAM = List.of("peer.flow.OutgoingMessage", "peer.serving.InFlight");
+    static final List<String> OPEN_STREAM =
+            List.of("internal.host.flow.OutgoingMessage", "internal.host.serving.InFlight");
 
     /** The accounts of a tunnel connection that stays open, as that of a chat does. Its polls can be in flight at every sample. */
     static final List<String> OPEN_TUNNEL = List.of(
             CLAIMS,
             "net.tunnel.Exposure",
             "net.tunnel.Splices",
-            "peer.flow.OutgoingMessage",
-            "peer.serving.InFlight",
-            "quic.recovery.SentPackets",
-            "quic.stream.ChunkPool$Account",
-            "quic.stream.FlowControl",
+            "internal.host.flow.OutgoingMessage",
+            "internal.host.serving.InFlight",
+            "internal.quic.recovery.SentPackets",
+            "internal.quic.stream.ChunkPool$Account",
+            "internal.quic.stream.FlowControl",
             "resumable.");
 
     private static final Duration RELEASE = Duration.ofMinutes(3);

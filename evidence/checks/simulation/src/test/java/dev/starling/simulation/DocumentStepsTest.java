@@ -143,7 +143,10 @@ final class DocumentStepsTest {
         simulation.world().run(ofSeconds(2));
         assertThat(lines("ann")).doesNotHaveDuplicates().containsAll(stored);
         // The replica is offline, and so keeps looking for its seed.
-        Baseline.check(simulation, () -> {}, List.of("peer.libp2p.BootstrapDialer", "peer.libp2p.NameResolver"));
+        Baseline.check(
+                simulation,
+                () -> {},
+                List.of("internal.host.libp2p.BootstrapDialer", "internal.host.libp2p.NameResolver"));
     }
 
     private void converge(Simulation simulation, Scenario scenario, Node.Program program, Runnable beforeFaults) {

@@ -188,8 +188,8 @@ class FeatureWavesTest {
                         }
                     }
                 }),
-                "gossipsub.PeerScore topics",
-                "gossipsub.SeenMessages");
+                "internal.libp2p.gossipsub.PeerScore topics",
+                "internal.libp2p.gossipsub.SeenMessages");
     }
 
     @Test
@@ -223,7 +223,7 @@ class FeatureWavesTest {
                     ipfs.remove(ipfs.pin(IpfsPath.of(roots.getLast())));
                     roots.forEach(source::remove);
                 },
-                "bitswap.WantMachine finished");
+                "internal.ipfs.bitswap.WantMachine finished");
     }
 
     @Test

@@ -149,7 +149,8 @@ final class FleetHostTest {
         udpEnds.forEach(Runnable::run);
         // The logins stay open with unread data, and a removed machine keeps trying to resume its own through the
         // relay.
-        Baseline.close(world, Baseline.OPEN_TUNNEL, "peer.libp2p.stream.ReceiveBuffer", "reach.RelayAssistedPunch");
+        Baseline.close(
+                world, Baseline.OPEN_TUNNEL, "internal.host.libp2p.stream.ReceiveBuffer", "reach.RelayAssistedPunch");
     }
 
     private void add(String name, Machine machine) {

@@ -152,7 +152,8 @@ final class FleetStepsTest {
         // The tasks of a crashed node unwind when time next passes.
         simulation.world().run(ofMillis(1));
         // A side whose partner has failed waits for another attempt with the same code.
-        Baseline.check(simulation, () -> {}, exchanges == 0 ? List.of() : List.of("transfer.", "wormhole."));
+        Baseline.check(
+                simulation, () -> {}, exchanges == 0 ? List.of() : List.of("transfer.", "internal.transfer.wormhole."));
     }
 
     private boolean exchange(Scenario scenario, String name, Scenario.Operation operation) {

@@ -365,7 +365,7 @@ class HostWavesTest {
                         dht.stopProviding(content);
                     }
                 }),
-                "peer.journal.MemoryProtocolStore");
+                "internal.host.store.MemoryProtocolStore");
         assertReached(first, "dht-store");
     }
 
@@ -422,7 +422,7 @@ class HostWavesTest {
                     topics.forEach(Topic::close);
                     world.run(ofMinutes(2));
                 },
-                "gossipsub.MessageLosses recent");
+                "internal.libp2p.gossipsub.MessageLosses recent");
         assertReached(reader, "topic-validation");
     }
 
@@ -451,9 +451,9 @@ class HostWavesTest {
                         assertThat(received).isNotEmpty();
                     }
                 },
-                "peer.srp.PendingCommands publications",
-                "srp.ReplicationTracker publications",
-                "srp.cache.RecentEvictions");
+                "internal.host.groups.PendingCommands publications",
+                "internal.srp.ReplicationTracker publications",
+                "internal.srp.cache.RecentEvictions");
         assertReached(members.getFirst(), "group-cache");
     }
 }

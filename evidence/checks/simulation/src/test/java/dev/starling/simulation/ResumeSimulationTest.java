@@ -74,9 +74,9 @@ class ResumeSimulationTest {
                 List.of(
                         Baseline.CLAIMS,
                         "resumable.",
-                        "peer.flow.",
-                        "peer.serving.InFlight",
-                        "peer.libp2p.StreamHandlerRunner"));
+                        "internal.host.flow.",
+                        "internal.host.serving.InFlight",
+                        "internal.host.libp2p.StreamHandlerRunner"));
     }
 
     @SimulationTest(seeds = 4, faults = FaultKind.CLOCK_JUMP, regressions = "20270101057,none")

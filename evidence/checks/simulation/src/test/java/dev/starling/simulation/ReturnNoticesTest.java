@@ -40,8 +40,8 @@ class ReturnNoticesTest {
         Baseline.close(
                 world,
                 Baseline.OPEN_TUNNEL,
-                "peer.liveness.ReturnNotices waiting",
-                "peer.liveness.PeerMonitor attempts");
+                "internal.host.liveness.ReturnNotices waiting",
+                "internal.host.liveness.PeerMonitor attempts");
     }
 
     private Peer newPeer() {

@@ -79,7 +79,7 @@ final class RpcStepsTest {
     /** Only the calls of a node that has restarted may need a timeout to end. */
     private static void checkAccounts(Simulation simulation, Scenario scenario) {
         if (!scenario.hadRestart()) {
-            Accounts.checkPromptly(simulation.world(), List.of("rpc.", "peer.serving.InFlight"));
+            Accounts.checkPromptly(simulation.world(), List.of("rpc.", "internal.host.serving.InFlight"));
         }
         Baseline.check(simulation);
     }

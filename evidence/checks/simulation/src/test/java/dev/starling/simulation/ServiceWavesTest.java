@@ -127,7 +127,7 @@ class ServiceWavesTest {
                     pages.forEach(page -> page.visit.onClose());
                     assertThat(rooms.browserCount()).isZero();
                 },
-                "gossipsub.SeenMessages");
+                "internal.libp2p.gossipsub.SeenMessages");
         List.of("rooms", "room-evictions", "room-browsers", "room-document")
                 .forEach(limit -> assertReached(peer, limit));
     }
@@ -262,7 +262,7 @@ class ServiceWavesTest {
                     world.crash(visitor);
                     world.run(ofMinutes(4));
                 },
-                "peerstore.");
+                "internal.libp2p.peerstore.");
         List.of("rendezvous-of-peer", "rendezvous-evicted", "rendezvous-full")
                 .forEach(limit -> assertReached(point, limit));
     }

@@ -130,7 +130,7 @@ class SharingWavesTest {
                         });
                     }
                 },
-                "gnutella.GuidRoutes");
+                "filesharing.gnutella.GuidRoutes");
         assertThat(busyWaves).hasSize(10);
     }
 

@@ -46,7 +46,7 @@ class TopicLimitsTest {
     @AfterEach
     void close() {
         // The polls of a thousand topics take an hour, and a stalled validator keeps its queue.
-        Baseline.close(world, List.of("topics.RendezvousSession polls", "peer.host.Mailbox queue"));
+        Baseline.close(world, List.of("topics.RendezvousSession polls", "internal.host.Mailbox queue"));
     }
 
     private void configure(PeerOptions options) {

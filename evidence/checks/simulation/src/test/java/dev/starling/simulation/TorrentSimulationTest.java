@@ -99,7 +99,7 @@ class TorrentSimulationTest {
         download(simulation, Variety.none(simulation), FAULTS);
         SampleFolder.cutPower(simulation);
         // The tracker has restarted too, so the magnet link may wait for its metadata until the seeder's next announce.
-        Baseline.check(simulation, () -> {}, List.of("peer.host.DefaultPending"));
+        Baseline.check(simulation, () -> {}, List.of("internal.host.DefaultPending"));
     }
 
     private void download(Simulation simulation, Variety variety, Duration occasional) throws IOException {

@@ -70,7 +70,7 @@ class TransferSimulationTest {
      * other accounts must be right before that.
      */
     private static void awaitVanishedRelayClients(Simulation simulation) {
-        Baseline.checkIdle(simulation, List.of("wormhole.transit.RelayDesk"));
+        Baseline.checkIdle(simulation, List.of("internal.transfer.wormhole.transit.RelayDesk"));
         TransitRelay relay = simulation.seedServices().transit().orElseThrow();
         for (int minute = 0; minute < 15 && relay.counters().getOrDefault("connections", 0L) > 0; minute++) {
             simulation.world().run(ofMinutes(1));
