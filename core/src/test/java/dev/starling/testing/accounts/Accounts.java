@@ -20,7 +20,7 @@ import java.util.function.Predicate;
  *
  * <p>No account can be forgotten. <b>Every mutable collection must become empty in an idle peer</b> unless {@code accounts.txt} says
  * otherwise or it is in a record that is not private, and the architecture tests require a line in that file for every number that the code both raises and lowers. A line consists
- * of a class name without {@code dev.starling}, a keyword, and {@linkplain Expression expressions}:
+ * of a class name without {@code dev.starling}, a keyword, and {@linkplain Expression expressions}. These examples omit the packages:
  *
  * <pre>
  * RpcServer        idle       calls                    zero when no operation is running
