@@ -53,6 +53,7 @@
     <module>evidence/checks/fuzz</module>
     <module>evidence/checks/platforms</module>
     <module>evidence/checks/simulation</module>
+    <module>evidence/harness</module>
     <module>evidence/maven/summary</module>
   </modules>
 
@@ -110,11 +111,12 @@
     <surefire.tuning>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</surefire.tuning>
     <!-- Test JVMs per module. A second one has to warm up too, so only modules that the rest of the build waits for set two. -->
     <surefire.forks>1</surefire.forks>
-    <!-- For the last modules of the build, which would leave a core idle in the fast tier but have socket tests in the others. -->
+    <!-- For the modules that would leave a core idle in the fast tier but have socket tests in the others. -->
     <surefire.forks.late>2</surefire.forks.late>
     <!-- The test tier (CONTRIBUTING.md). The profile all-tests changes these. -->
     <starling.test.tier>fast</starling.test.tier>
     <excludedGroups>large,system,slow</excludedGroups>
+    <starling.test.harness>starling-evidence-harness</starling.test.harness>
     <starling.build.directory>${project.basedir}/target</starling.build.directory>
   </properties>
 
@@ -686,6 +688,43 @@
     </profile>
     <profile>
       <!--
+        A module with fault tests gets their harness and the JUnit extension. It also packs them into a test jar, so that
+        evidence/checks/simulation can run the fault tests of all modules in one JVM.
+      -->
+      <id>fault-tests</id>
+      <activation>
+        <file>
+          <exists>src/test/java/dev/starling/simulation/package-info.java</exists>
+        </file>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.starling</groupId>
+          <artifactId>${starling.test.harness}</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>fault-tests</id>
+                <goals>
+                  <goal>test-jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!--
         Main sources only, for the launcher and for installing the library. It does not use maven.test.skip, because that also skips
         the jars of shared test classes, which other modules declare as dependencies.
       -->
@@ -696,8 +735,22 @@
           <value>true</value>
         </property>
       </activation>
+      <properties>
+        <!-- A profile cannot remove a dependency. This substitute is built anyway, so `-am` adds neither the harness nor the JUnit extension. -->
+        <starling.test.harness>starling-nat</starling.test.harness>
+      </properties>
       <build>
         <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>fault-tests</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-resources-plugin</artifactId>

@@ -15,23 +15,23 @@ step attack alone 600 evidence/system/attack/run 30
 step endurance alone 600 evidence/system/endurance/run --connects 10000 --dials 2000
 step leaks alone 600 env LEAKS=paranoid evidence/system/endurance/run --connects 500 --dials 500 --transport ws --security tls
 
-# The gate has run the system tests, but two of them are larger with all seeds. The steps fresh-seeds run the simulation's module.
+# The gate has run the system tests, but two of them are larger with all seeds. Later parts run the package dev.starling.simulation.
 tests=(evidence/test --isolated --check-tags --all-seeds --tags 'slow | !system')
 part library
 step protocols 110 1200 "${tests[@]}" core protocols
 step worlds 90 1200 "${tests[@]}" host worlds
-step features 100 1200 "${tests[@]}" features testing
+step features 100 1200 "${tests[@]}" features testing '!dev.starling.simulation.*'
 step sockets 120 600 evidence/test --isolated --all-seeds --tags 'system & !slow' StalledReadersTest,TransportsTest
 
 part programs
-step study 150 1200 "${tests[@]}" study
+step study 150 1200 "${tests[@]}" study '!dev.starling.simulation.*'
 step others 70 1200 "${tests[@]}" cli apps launcher dist evidence '!dev.starling.simulation.*'
 
 # JDK 21 lacks the foreign function API that DatagramBatcherTest needs.
 part java21
 tests=(evidence/test --isolated --check-tags --java21 --tags '!slow')
 step worlds 90 1200 "${tests[@]}" host worlds '!SmallDiskTest,!DatagramBatcherTest'
-step others 100 1200 "${tests[@]}" core protocols features testing dist
+step others 100 1200 "${tests[@]}" core protocols features testing dist '!dev.starling.simulation.*'
 
 part simulation
 seeds=(env "STARLING_FIRST_SEED=$COMMIT_SEED" evidence/checks/simulation/run 100)

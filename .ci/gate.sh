@@ -26,10 +26,10 @@ part junit
 tests=(.ci/german evidence/test --isolated --check-tags --tags '(large | system) & !slow')
 # system/crash in the full tier gives SmallDiskTest its disk.
 step worlds 70 1200 "${tests[@]}" host worlds '!SmallDiskTest'
-step features 70 1200 "${tests[@]}" features testing
+step features 70 1200 "${tests[@]}" features testing '!dev.starling.simulation.*'
 # These tests encrypt little, and end before the optimizing compiler pays off.
 tests+=(-XX:TieredStopAtLevel=1)
-step apps 60 1200 "${tests[@]}" cli apps
+step apps 60 1200 "${tests[@]}" cli apps '!dev.starling.simulation.*'
 step others 100 1200 "${tests[@]}" core protocols study launcher dist evidence '!dev.starling.simulation.*'
 
 part nat

@@ -72,7 +72,7 @@ build_benchmarks() {
   local stamp=$ROOT/$1/target/built
   outdated "$stamp" "$ROOT/pom.xml" "$ROOT"/{core,host,{protocols,worlds,features,testing,study}/*,"$1"}/{pom.xml,src/main} || return 0
   : >"$WORK/built"
-  maven -Pbench -pl "$1" -am -Dmaven.test.skip=true compile || abort 'the benchmarks do not build'
+  maven -Pbench,main-only -pl "$1" -am -Dmaven.test.skip=true compile || abort 'the benchmarks do not build'
   mv "$WORK/built" "$stamp"
 }
 

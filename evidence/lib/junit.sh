@@ -7,7 +7,7 @@ TEST_BUILD=$ROOT/target/tests
 test_modules() {
   local module
   for module in $(sed -n '/<\/modules>/q; s|.*<module>\(.*\)</module>|\1|p' "$ROOT/pom.xml") evidence/runner; do
-    [[ ! -d $ROOT/$module/src/test ]] || echo "$module"
+    [[ ! -d $ROOT/$module/src/test || $module == evidence/harness ]] || echo "$module"
   done
 }
 
@@ -83,8 +83,10 @@ test_class_path() { cat "$TEST_BUILD/$1/classpath"; }
 # junit MODULE TESTS [JVM_OPTION…]
 # Runs tests after `build_tests`, with all their seeds. TESTS has the form that evidence/test describes, and a pattern that matches no
 # test is a failure. TEST_TAGS may hold a JUnit tag expression, TEST_JDK another JDK, and TEST_EXTENSIONS more of the class path.
+# If TEST_PACKAGE names a package, its tests run from all modules whose test classes are on the module's class path.
 junit() {
-  local module=$1 tests=$2 folder options launcher passed failed skipped status=0
+  local module=$1 tests=$2 classes=$TEST_BUILD/$1/test-classes folder options launcher passed failed skipped status=0
+  [[ -z ${TEST_PACKAGE:-} ]] || classes=$(test_class_path "$module" | tr : '\n' | grep '/test-classes$' | paste -s -d :)
   folder=$(mktemp -d "$WORK/junit.XXXXXX") || abort "$WORK cannot be written"
   read -r -a options < <(sed -n 's|.*<surefire.args>\(.*\)</surefire.args>|\1|p' "$ROOT/$module/pom.xml" "$ROOT/pom.xml")
   [[ $* != *--illegal-native-access=deny* ]] || read -r -a options <<<"${options[*]/--enable-native-access=*/}"
@@ -94,7 +96,7 @@ junit() {
     XDG_RUNTIME_DIR=$folder/runtime "${WITH_FILE_PERMISSIONS[@]}" "${TEST_JDK:-$JAVA_HOME}/bin/java" \
       -ea -XX:+UseSerialGC "${LATE_OPTIMIZATION[@]}" "${options[@]}" "${@:3}" \
       -cp "$(test_class_path "$module"):$launcher:$TEST_BUILD/evidence/runner/classes${TEST_EXTENSIONS:+:$TEST_EXTENSIONS}" \
-      dev.starling.runner.TestRun "$TEST_BUILD/$module/test-classes" "$tests" "${TEST_TAGS:-}" "$folder/counts" </dev/null
+      dev.starling.runner.TestRun "$classes" "${TEST_PACKAGE:-}" "$tests" "${TEST_TAGS:-}" "$folder/counts" </dev/null
   ) || status=$?
   if [[ -s $folder/counts ]]; then
     read -r passed failed skipped <"$folder/counts"

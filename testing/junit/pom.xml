@@ -12,6 +12,7 @@
   <description>Runs a JUnit test in the simulator under random fault schedules, and shrinks a failing one.</description>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
+    <surefire.forks>${surefire.forks.late}</surefire.forks>
   </properties>
   <dependencies>
     <dependency>

@@ -1,5 +1,6 @@
 package dev.starling.runner;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -20,24 +21,34 @@ import org.junit.platform.launcher.TagFilter;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
-/** Runs the selected tests of one module in this JVM. */
+/** Runs the selected tests in this JVM. */
 public final class TestRun {
     private static final Duration DEADLINE = Duration.ofSeconds(Long.getLong(TestDeadline.PROPERTY, 600));
 
     private TestRun() {}
 
     /**
-     * Takes the folder of the test classes, a {@link TestSelection}, a JUnit tag expression or an empty string, and a file for the counts.
-     * The file is written last, so it is missing if a test has ended the JVM.
+     * Takes a path list of folders with test classes, the package to search or an empty string, a {@link TestSelection}, a JUnit tag
+     * expression or an empty string, and a file for the counts. The file is written last, so it is missing if a test has ended the JVM.
      */
     public static void main(String[] arguments) throws IOException {
-        TestReport report = run(Path.of(arguments[0]), new TestSelection(arguments[1]), arguments[2], System.out);
-        Files.writeString(Path.of(arguments[3]), report.counts() + "\n");
+        List<String> classes = new ArrayList<>();
+        for (String folder : arguments[0].split(File.pathSeparator)) {
+            classes.addAll(topLevelClasses(Path.of(folder), arguments[1]));
+        }
+        TestReport report = run(classes, new TestSelection(arguments[2]), arguments[3], System.out);
+        Files.writeString(Path.of(arguments[4]), report.counts() + "\n");
         // A thread that a test has left behind must not keep the JVM running.
         System.exit(0);
     }
 
-    static TestReport run(Path classes, TestSelection selection, String tags, PrintStream out) throws IOException {
+    static TestReport run(List<String> classes, TestSelection selection, String tags, PrintStream out) {
+        List<ClassSelector> selectors = classes.stream()
+                .filter(selection::mayInclude)
+                .distinct()
+                .sorted()
+                .map(DiscoverySelectors::selectClass)
+                .toList();
         List<TestSelection.Test> discovered = new ArrayList<>();
         PostDiscoveryFilter byTag = TagFilter.includeTags(tags.isEmpty() ? "any() | none()" : tags);
         PostDiscoveryFilter filter = descriptor -> {
@@ -53,7 +64,7 @@ public final class TestRun {
         LauncherFactory.create()
                 .execute(
                         LauncherDiscoveryRequestBuilder.request()
-                                .selectors(topLevelClasses(classes, selection))
+                                .selectors(selectors)
                                 .filters(filter)
                                 // As in the root POM, a timeout also ends a test that ignores interrupts.
                                 .configurationParameter(
@@ -71,14 +82,12 @@ public final class TestRun {
         return report;
     }
 
-    private static List<ClassSelector> topLevelClasses(Path classes, TestSelection selection) throws IOException {
-        return SourceSet.filesBelow(classes).stream()
+    static List<String> topLevelClasses(Path classes, String packageName) throws IOException {
+        return SourceSet.filesBelow(classes.resolve(packageName.replace('.', '/'))).stream()
                 .map(file -> classes.relativize(file).toString())
                 .filter(name -> name.matches("[^$-]*\\.class"))
                 .map(name -> name.substring(0, name.lastIndexOf('.'))
                         .replace(classes.getFileSystem().getSeparator(), "."))
-                .filter(selection::mayInclude)
-                .map(DiscoverySelectors::selectClass)
                 .toList();
     }
 

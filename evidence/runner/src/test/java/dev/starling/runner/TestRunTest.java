@@ -59,7 +59,11 @@ class TestRunTest {
     private String run(String patterns, String tags) throws Exception {
         Path classes = Path.of(
                 getClass().getProtectionDomain().getCodeSource().getLocation().toURI());
-        return TestRun.run(classes, new TestSelection(patterns), tags, new PrintStream(output, true, UTF_8))
+        return TestRun.run(
+                        TestRun.topLevelClasses(classes, ""),
+                        new TestSelection(patterns),
+                        tags,
+                        new PrintStream(output, true, UTF_8))
                 .counts();
     }
 }

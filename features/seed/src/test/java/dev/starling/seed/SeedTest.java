@@ -10,8 +10,6 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.dht.Dht;
-import dev.starling.documents.Documents;
-import dev.starling.documents.OpenDocument;
 import dev.starling.internal.host.bootstrap.SeedTurnUser;
 import dev.starling.internal.host.bootstrap.ServiceDirectory;
 import dev.starling.internal.transfer.disk.LocalContents;
@@ -20,7 +18,6 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Pending;
-import dev.starling.peer.Stream;
 import dev.starling.peer.World;
 import dev.starling.sim.Absent;
 import dev.starling.sim.NatKind;
@@ -43,7 +40,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -92,21 +88,6 @@ final class SeedTest {
         assertThat(received.await(TIMEOUT)).contains("hello");
     }
 
-    @Tag("large")
-    @Test
-    void the_copies_of_a_document_find_each_other() {
-        Seed seed = Seed.start(world);
-        Documents.on(client(seed))
-                .open("list", "secret")
-                .edit(document -> document.map("items").set("bread", 1));
-        OpenDocument copy = Documents.on(client(seed)).open("list", "secret");
-        assertThat(world.runUntil(
-                        () -> copy.withLock(
-                                document -> document.map("items").toMap().containsKey("bread")),
-                        TIMEOUT))
-                .isTrue();
-    }
-
     @Test
     void the_dht_stores_provider_records() {
         Seed seed = Seed.start(world);
@@ -130,23 +111,6 @@ final class SeedTest {
         Seed seed = Seed.start(world);
         assertTurnWorks(seed);
         assertThat(seed.peer().drain(TIMEOUT)).hasToString("cut off 2 unfinished operations: TURN allocation (2)");
-    }
-
-    @Test
-    @Tag("large")
-    void an_idle_world_with_relayed_connections_and_an_open_document_drains_cleanly() {
-        Seed seed = Seed.start(world);
-        List<Peer> peers = List.of(client(seed), client(seed));
-        peers.forEach(peer -> Documents.on(peer).open("notes", "a secret"));
-        peers.getFirst().handle("/hello/1", stream -> stream.write(new byte[1]));
-        world.run(Duration.ofMinutes(1));
-        try (Stream stream = peers.getLast().open(peers.getFirst().peerId(), "/hello/1")) {
-            stream.readAll(1);
-        }
-
-        Duration began = world.elapsed();
-        assertThat(world.drain(Duration.ofHours(1)).cutOff()).isEmpty();
-        assertThat(world.elapsed().minus(began)).isLessThan(Duration.ofSeconds(10));
     }
 
     private void assertTurnWorks(Seed seed) {

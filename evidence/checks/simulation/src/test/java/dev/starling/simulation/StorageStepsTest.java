@@ -47,10 +47,6 @@ import dev.starling.transfer.Store;
 import dev.starling.transfer.StreamTransfer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.lang.annotation.ElementType;
-import java.lang.annotation.Retention;
-import java.lang.annotation.RetentionPolicy;
-import java.lang.annotation.Target;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -62,24 +58,6 @@ import org.junit.jupiter.api.Tag;
 
 /** What a store has acknowledged is there after a later power cut, and no interrupted or failed change blocks the next one. */
 final class StorageStepsTest {
-    /** Each seed keeps and loses other unsynced writes. */
-    @Retention(RetentionPolicy.RUNTIME)
-    @Target(ElementType.METHOD)
-    @SimulationTest(
-            everyStep = true,
-            seeds = 4,
-            faults = {
-                FaultKind.CRASH,
-                FaultKind.CRASH_DURING_WRITE,
-                FaultKind.KILL,
-                FaultKind.DISK_ERROR,
-                FaultKind.DISK_FULL,
-                FaultKind.UNORDERED_DISK
-            })
-    @Tag("large")
-    @Tag("steps")
-    @interface EveryDiskStep {}
-
     private static final byte[] CONTENT = Scenario.bytes(5_000, "content");
 
     private int ends;

@@ -1,4 +1,7 @@
-/** Tests of the whole stack under random fault schedules. {@code evidence/checks/simulation/run} runs them for many seeds. */
+/**
+ * The fault tests that span several features, and those of the modules that the JUnit extension depends on. This file activates the Maven
+ * profile {@code fault-tests}.
+ */
 @NullMarked
 package dev.starling.simulation;
 

@@ -37,7 +37,7 @@ final class DocumentStepsTest {
                 scenario,
                 node -> {
                     Documents documents =
-                            Documents.on(scenario.openWithState(node)).onProblem(_ -> {});
+                            Documents.on(scenario.openWithState(node)).onProblem(unused -> {});
                     OpenDocument replica = open(node, documents);
                     scenario.complete(node.name(), () -> store(node, replica, 0));
                     node.cancelWith("close and open", () -> {
@@ -57,7 +57,7 @@ final class DocumentStepsTest {
                 scenario,
                 node -> {
                     OpenDocument replica = open(
-                            node, Documents.on(scenario.openWithState(node)).onProblem(_ -> {}));
+                            node, Documents.on(scenario.openWithState(node)).onProblem(unused -> {}));
                     scenario.awaitFaults();
                     scenario.complete(
                             node.name(), () -> store(node, replica, node.name().equals("ben") ? 50_000 : 0));
@@ -74,10 +74,10 @@ final class DocumentStepsTest {
                 scenario,
                 node -> {
                     node.excludeFaults(FaultKind.DISK_ERROR, FaultKind.DISK_FULL, FaultKind.CRASH_DURING_WRITE);
-                    Peer peer = node.openPeer(
-                            Operations.withState(node).andThen(options -> options.gate((_, _, _) -> false)));
-                    OpenDocument replica =
-                            open(node, Documents.on(peer).onProblem(_ -> {})).replicateThrough(peer.joinGroup(KEYS));
+                    Peer peer = node.openPeer(Operations.withState(node)
+                            .andThen(options -> options.gate((address, id, direction) -> false)));
+                    OpenDocument replica = open(node, Documents.on(peer).onProblem(unused -> {}))
+                            .replicateThrough(peer.joinGroup(KEYS));
                     scenario.awaitFaults();
                     scenario.complete(node.name(), () -> store(node, replica, 2_000));
                 },
@@ -123,7 +123,7 @@ final class DocumentStepsTest {
             node.excludeFaults(
                     FaultKind.PACKET_LOSS, FaultKind.DIAL_FAILURE, FaultKind.STREAM_RESET, FaultKind.CONNECTION_RESET);
             node.host().disconnect(ofHours(1));
-            Documents documents = Documents.on(scenario.openWithState(node)).onProblem(_ -> {});
+            Documents documents = Documents.on(scenario.openWithState(node)).onProblem(unused -> {});
             for (int round = 0; round < 3; round++) {
                 scenario.complete("round " + round, () -> {
                     try (OpenDocument replica = documents.open("notes", "secret")) {

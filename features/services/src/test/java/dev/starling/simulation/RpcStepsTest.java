@@ -119,7 +119,7 @@ final class RpcStepsTest {
     }
 
     private Subscription register(Scenario scenario, Peer peer) {
-        return STORE.serve(peer, _ -> true, (request, call) -> {
+        return STORE.serve(peer, unused -> true, (request, call) -> {
             assertThat(begun.add(request)).as("%s runs once", request).isTrue();
             running.add(request);
             try {
@@ -165,7 +165,7 @@ final class RpcStepsTest {
         Scenario scenario = new Scenario(simulation);
         Node server = scenario.node(
                 "server",
-                node -> STORE.serve(scenario.openAlone(node), _ -> true, (request, call) -> {
+                node -> STORE.serve(scenario.openAlone(node), unused -> true, (request, call) -> {
                     running.add(request);
                     try {
                         // A listener that is added after the cancellation must run too.

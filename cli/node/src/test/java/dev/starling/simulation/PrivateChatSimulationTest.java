@@ -152,7 +152,7 @@ class PrivateChatSimulationTest {
         Baseline.check(simulation, () -> {}, Baseline.OPEN_TUNNEL);
     }
 
-    @StorageStepsTest.EveryDiskStep
+    @EveryDiskStep
     void an_acknowledged_message_survives_a_power_cut_whichever_write_fails(Simulation simulation) {
         Scenario scenario = new Scenario(simulation);
         Node ben = scenario.node("ben", node -> {

@@ -51,7 +51,9 @@ class TunnelSimulationTest {
                 () -> assertThat(Objects.requireNonNull(exposure).connections()).isZero());
     }
 
-    @SimulationTest(seeds = 2, regressions = "129,crash-during-write:desktop@7089+7807,crash-during-write:desktop@9893+20107,"
+    @SimulationTest(
+            seeds = 2,
+            regressions = "129,crash-during-write:desktop@7089+7807,crash-during-write:desktop@9893+20107,"
                     + "disk-error:desktop@14996+12710=100,disk-error:desktop@17254+1024=19,"
                     + "crash-during-write:desktop@29106+894,crash-during-write:desktop@29226+523")
     void a_removed_contact_loses_its_open_and_its_new_connections_at_the_next_poll(Simulation simulation) {

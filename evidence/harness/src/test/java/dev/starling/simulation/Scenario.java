@@ -82,7 +82,7 @@ final class Scenario {
 
     /** Opens a peer that bootstraps from the seed node. */
     Peer openPeer(Node node) {
-        return openPeer(node, _ -> {});
+        return openPeer(node, unused -> {});
     }
 
     Peer openPeer(Node node, Consumer<PeerOptions> more) {
@@ -99,7 +99,7 @@ final class Scenario {
 
     /** Opens a peer that knows no other, and listens at its {@link #address}. */
     Peer openAlone(Node node) {
-        return openAlone(node, _ -> {});
+        return openAlone(node, unused -> {});
     }
 
     Peer openAlone(Node node, Consumer<PeerOptions> more) {
@@ -210,7 +210,7 @@ final class Scenario {
 
     /** Asks twice, because one query of a program may fail. */
     static boolean exists(Path path) {
-        return IntStream.range(0, 2).anyMatch(_ -> Files.exists(path));
+        return IntStream.range(0, 2).anyMatch(unused -> Files.exists(path));
     }
 
     static byte[] bytes(int length, Object seed) {

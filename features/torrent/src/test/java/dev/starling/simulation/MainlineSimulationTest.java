@@ -67,13 +67,13 @@ class MainlineSimulationTest {
     void an_announcement_at_the_only_router_is_found_whichever_step_fails(Simulation simulation) {
         Scenario scenario = new Scenario(simulation);
         routers.add(new Endpoint(
-                scenario.node("router", node -> start(simulation, node, _ -> {}))
+                scenario.node("router", node -> start(simulation, node, unused -> {}))
                         .host()
                         .ip(),
                 DHT_PORT));
         scenario.node(
                 "announcer",
-                node -> start(simulation, node, _ -> {}).command(new DhtCommand.Seek(INFO_HASH, PEER_PORT)));
+                node -> start(simulation, node, unused -> {}).command(new DhtCommand.Seek(INFO_HASH, PEER_PORT)));
         scenario.node("seeker", node -> {
             simulation.world().sleep(ofSeconds(2));
             start(simulation, node, event -> found |= event instanceof DhtEvent.Found)

@@ -78,7 +78,7 @@ class RoomSimulationTest {
         Scenario scenario = new Scenario(simulation);
         Node.Program program = node -> {
             BrowserRooms rooms = BrowserRooms.on(scenario.openPeer(node), BrowserRoomsOptions::openRooms);
-            Page page = pages.computeIfAbsent(node, _ -> new Page(++clients, simulation));
+            Page page = pages.computeIfAbsent(node, unused -> new Page(++clients, simulation));
             scenario.awaitFaults();
             Session session = new Session(rooms, page);
             scenario.complete(node.name(), () -> page.type(node + "\n"));

@@ -26,7 +26,7 @@ class ForeignTunnelTest {
         Peer server = world.peer(options -> options.srp(false)
                 .listen("/ip4/0.0.0.0/tcp/4001")
                 .listen("/ip4/0.0.0.0/udp/4001/quic-v1")
-                .gate((remote, _, _) -> acceptsTcp || !remote.has(MultiaddrProtocol.TCP)));
+                .gate((remote, id, direction) -> acceptsTcp || !remote.has(MultiaddrProtocol.TCP)));
         server.handle("/x/web", Stream::read);
         RemoteService service = Tunnels.on(world.peer(options -> options.srp(false)))
                 .service(
