@@ -8,12 +8,13 @@ module dev.starling.transfer {
     requires jdk.zipfs; // magic-wormhole sends folders as zip files with permissions.
 
     exports dev.starling.transfer;
-    exports dev.starling.internal.transfer.address to
-            dev.starling.seed;
     exports dev.starling.internal.transfer.disk to
             dev.starling,
             dev.starling.ipfs,
+            dev.starling.programs,
             dev.starling.torrent;
     exports dev.starling.internal.transfer.web to
+            dev.starling.seed;
+    exports dev.starling.internal.transfer.wormhole to
             dev.starling.seed;
 }

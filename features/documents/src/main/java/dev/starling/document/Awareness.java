@@ -31,21 +31,21 @@ public final class Awareness {
      *
      * @param origin {@code "local"} for the local client, {@code "timeout"} for silent clients, and otherwise the
      *     origin that the caller passed
-     * @param different true for the event that lists only actual changes, and false for the event that also lists
+     * @param changed true for the event that lists only actual changes, and false for the event that also lists
      *     renewals
      */
-    public record News(
+    public record Event(
             List<Long> added,
             List<Long> updated,
             List<Long> removed,
             @Nullable Object origin,
-            boolean different) {}
+            boolean changed) {}
 
     /** A callback for changes of the awareness state. */
     @FunctionalInterface
     public interface Listener {
         /** Handles one event, on the thread that caused it. */
-        void changed(News event);
+        void changed(Event event);
     }
 
     private final long client;
@@ -60,7 +60,7 @@ public final class Awareness {
     }
 
     /**
-     * Adds a listener. It is called twice for a change: once with {@code different} set, for rendering, and once
+     * Adds a listener. It is called twice for a change: once with {@code changed} set, for rendering, and once
      * without, for forwarding to other peers. The second call also reports clients that only renewed their state.
      */
     public void onChange(Listener listener) {
@@ -96,20 +96,20 @@ public final class Awareness {
         if (state == null) {
             states.remove(client);
             notifyListeners(
-                    new News(List.of(), List.of(), self, "local", true),
-                    new News(List.of(), List.of(), self, "local", false));
+                    new Event(List.of(), List.of(), self, "local", true),
+                    new Event(List.of(), List.of(), self, "local", false));
             return;
         }
         states.put(client, state);
         if (shown == null) {
             notifyListeners(
-                    new News(self, List.of(), List.of(), "local", true),
-                    new News(self, List.of(), List.of(), "local", false));
+                    new Event(self, List.of(), List.of(), "local", true),
+                    new Event(self, List.of(), List.of(), "local", false));
         } else {
             List<Long> different = Objects.equals(shown, state) ? List.of() : self;
             notifyListeners(
-                    new News(List.of(), different, List.of(), "local", true),
-                    new News(List.of(), self, List.of(), "local", false));
+                    new Event(List.of(), different, List.of(), "local", true),
+                    new Event(List.of(), self, List.of(), "local", false));
         }
     }
 
@@ -137,8 +137,8 @@ public final class Awareness {
         }
         if (!removed.isEmpty()) {
             notifyListeners(
-                    new News(List.of(), List.of(), removed, origin, true),
-                    new News(List.of(), List.of(), removed, origin, false));
+                    new Event(List.of(), List.of(), removed, origin, true),
+                    new Event(List.of(), List.of(), removed, origin, false));
         }
     }
 
@@ -173,7 +173,7 @@ public final class Awareness {
     /**
      * Applies a remote awareness update. For each client, the state with the higher clock wins.
      *
-     * @throws dev.starling.internal.documents.wire.MalformedUpdate if the bytes are not an awareness update
+     * @throws MalformedUpdate if the bytes are not an awareness update
      */
     public void apply(byte[] update, @Nullable Object origin, long nowMs) {
         ByteReader in = new ByteReader(update);
@@ -216,7 +216,7 @@ public final class Awareness {
             }
         }
         notifyListeners(
-                new News(added, different, removed, origin, true), new News(added, updated, removed, origin, false));
+                new Event(added, different, removed, origin, true), new Event(added, updated, removed, origin, false));
     }
 
     @SuppressWarnings("unchecked") // JSON objects have string keys.
@@ -225,8 +225,8 @@ public final class Awareness {
         return json == null ? null : json instanceof Map<?, ?> map ? (Map<String, @Nullable Object>) map : Map.of();
     }
 
-    private void notifyListeners(News different, News all) {
-        for (News event : List.of(different, all)) {
+    private void notifyListeners(Event different, Event all) {
+        for (Event event : List.of(different, all)) {
             if (!event.added.isEmpty() || !event.updated.isEmpty() || !event.removed.isEmpty()) {
                 Callbacks.forEach(List.copyOf(listeners), listener -> listener.changed(event));
             }

@@ -1,10 +1,12 @@
 package dev.starling.document;
 
+import static dev.starling.internal.documents.sync.DocumentAccess.CRDT;
+
 import dev.starling.core.Bytes;
+import dev.starling.document.MalformedUpdate.DocumentFull;
+import dev.starling.internal.documents.sync.DocumentProvider;
 import dev.starling.internal.documents.wire.ByteReader;
 import dev.starling.internal.documents.wire.ByteWriter;
-import dev.starling.internal.documents.wire.MalformedUpdate;
-import dev.starling.internal.documents.wire.MalformedUpdate.DocumentFull;
 import dev.starling.internal.documents.wire.StructReader;
 import dev.starling.internal.documents.wire.StructWriter;
 import java.util.ArrayDeque;
@@ -36,26 +38,10 @@ import org.jspecify.annotations.Nullable;
 public final class Document {
     private static final long CLIENT_MAX = (1L << 53) - 1;
 
-    /** A transaction that adds more memory than this is passed to a {@link Provider} in parts. */
+    /** A transaction that adds more memory than this is passed to a {@link DocumentProvider} in parts. */
     private static final long UNDIVIDED_WEIGHT_MAX = 4 << 20;
 
     private static final int PART_BYTES = 64 << 10;
-
-    /** The one component that stores and replicates a document, such as an {@code OpenDocument}. */
-    public interface Provider {
-        /**
-         * Called after a transaction has changed the document, before any {@link UpdateListener}.
-         *
-         * @param parts the change as updates in format 1; only a large one has several, so that it needs no single large array
-         */
-        void updated(List<byte[]> parts, @Nullable Object origin);
-
-        /** Called after a transaction has held back an update, in format 1, whose dependencies are missing. */
-        default void held(byte[] update, @Nullable Object origin) {}
-
-        /** Returns the {@link #memoryBytes} beyond which a transaction with this origin is refused if it makes the document grow. */
-        long memoryBytesMax(@Nullable Object origin);
-    }
 
     /** A callback for the updates that other replicas need. */
     @FunctionalInterface
@@ -90,7 +76,7 @@ public final class Document {
     private long dropped;
     private @Nullable Transaction current;
     private @Nullable Consumer<Runnable> guard;
-    private @Nullable Provider provider;
+    private @Nullable DocumentProvider provider;
     private @Nullable LongSupplier spareClientIds;
     private boolean cleaning;
     /** Whether any type of this document has ever had an observer. */
@@ -111,7 +97,7 @@ public final class Document {
      * Creates an empty document.
      *
      * @param client the client id, as in {@link #Document(long)}
-     * @param collecting whether to garbage-collect deleted content; pass false to read snapshots of earlier states
+     * @param collecting whether to garbage-collect deleted content; pass false if Yjs applications read snapshots of earlier states
      */
     public Document(long client, boolean collecting) {
         if (client < 0 || client > CLIENT_MAX) {
@@ -128,7 +114,7 @@ public final class Document {
     }
 
     /** Makes this replica take an unused id from the supplier whenever an update shows that another one has written under its id. */
-    public void redrawClientIdFrom(LongSupplier ids) {
+    void redrawClientIdFrom(LongSupplier ids) {
         spareClientIds = Objects.requireNonNull(ids, "ids");
     }
 
@@ -234,7 +220,7 @@ public final class Document {
      *
      * @throws IllegalStateException if the document already has one, as that of an {@code OpenDocument} does
      */
-    public void provider(Provider only) {
+    void provider(DocumentProvider only) {
         if (provider != null) {
             throw new IllegalStateException("this document already has a provider, which cannot be replaced");
         }
@@ -302,7 +288,7 @@ public final class Document {
      * @param guard runs each task at once on the calling thread; tasks can be nested
      * @throws IllegalStateException if the document already has a guard, as that of an {@code OpenDocument} does
      */
-    public void guardEdits(Consumer<Runnable> guard) {
+    void guardEdits(Consumer<Runnable> guard) {
         if (this.guard != null) {
             throw new IllegalStateException(
                     "this document already has a guard for its edits, which cannot be replaced");
@@ -470,7 +456,7 @@ public final class Document {
             // All forms are encoded first, because a listener may edit the document.
             byte[] update = listeners.isEmpty() ? null : update(completed, StructWriter.format1());
             byte[] update2 = listeners2.isEmpty() ? null : update(completed, StructWriter.format2());
-            Provider present = provider;
+            DocumentProvider present = provider;
             if (present != null) {
                 List<byte[]> parts = parts(completed, update);
                 errors.tell(() -> present.updated(parts, completed.origin()));
@@ -478,7 +464,7 @@ public final class Document {
             notifyListeners(listeners, update, completed, errors);
             notifyListeners(listeners2, update2, completed, errors);
         }
-        Provider storing = provider;
+        DocumentProvider storing = provider;
         if (storing != null) {
             completed.held().forEach(update -> errors.tell(() -> storing.held(update, completed.origin())));
         }
@@ -511,7 +497,7 @@ public final class Document {
 
     /** Returns the document with its pending structs and deletions as updates that each depend only on earlier ones. */
     List<byte[]> stateInParts() {
-        List<byte[]> parts = new UpdateParts(this, Updates.writtenIds(this)).rest(PART_BYTES);
+        List<byte[]> parts = new UpdateParts(this, CRDT.writtenIds(this)).rest(PART_BYTES);
         if (!pending.isEmpty()) {
             StructWriter out = StructWriter.format1();
             StructCodec.write(out, UpdateMerger.of(List.of(pending.structs())));
@@ -561,7 +547,7 @@ public final class Document {
      * Applies an update in format 1 from another replica. If any dependency is missing, all of the update is held back until that
      * has arrived, and is not part of {@link #encodeState} meanwhile. Applying an update twice has no effect.
      *
-     * @throws dev.starling.internal.documents.wire.MalformedUpdate if the update is invalid; none of it is then applied
+     * @throws MalformedUpdate if the update is invalid; none of it is then applied
      * @throws DocumentFull if the document would exceed {@link #memoryBytesMax()}
      */
     public void apply(byte[] update) {
@@ -612,7 +598,7 @@ public final class Document {
      * Like {@link #apply(byte[], Object)}, but as in Yjs: only the insertions and deletions that lack a dependency stay pending, so
      * readers may see half of an edit. Use it to load the state of a replica that had pending updates.
      */
-    public void applyPartially(byte[] update, @Nullable Object origin) {
+    void applyPartially(byte[] update, @Nullable Object origin) {
         runRemote(origin, transaction -> {
             DecodedUpdate decoded = DecodedUpdate.read(update, store);
             makeRoom(StructCodec.weightOfNewStructs(decoded.structs()));
@@ -751,7 +737,7 @@ public final class Document {
         return (!first.isDeleted() && first.clock < from) || (!last.isDeleted() && last.end() > until);
     }
 
-    /** Returns the whole document as an update in format 1, including what {@link #applyPartially} has left pending. */
+    /** Returns the whole document as an update in format 1. */
     public byte[] encodeState() {
         return difference(StructWriter.format1(), Map.of());
     }
@@ -765,7 +751,7 @@ public final class Document {
      * Returns the update, in format 1, that the replica with the given {@link #stateVector} lacks. It contains all
      * deletions, because a state vector does not cover them.
      *
-     * @throws dev.starling.internal.documents.wire.MalformedUpdate if the state vector is invalid
+     * @throws MalformedUpdate if the state vector is invalid
      */
     public byte[] encodeDiff(byte[] stateVector) {
         return difference(StructWriter.format1(), readVector(new ByteReader(stateVector)));

@@ -1,5 +1,7 @@
 package dev.starling.document;
 
+import static dev.starling.internal.documents.sync.DocumentAccess.CRDT;
+
 import dev.starling.core.Bytes;
 import dev.starling.internal.documents.wire.StructWriter;
 import java.util.ArrayDeque;
@@ -132,7 +134,7 @@ final class HeldUpdates {
             Source first = source(client, client.nextClock());
             Set<Held> cycle = first == null ? Set.of() : complete(first.held, blocked);
             if (cycle.size() > 1) {
-                return List.of(Bytes.wrap(Updates.merge(cycle.stream()
+                return List.of(Bytes.wrap(CRDT.merge(cycle.stream()
                         .map(held -> take(held, transaction).backingArray())
                         .toList())));
             }

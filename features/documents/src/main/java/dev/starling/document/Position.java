@@ -2,7 +2,6 @@ package dev.starling.document;
 
 import dev.starling.internal.documents.wire.ByteReader;
 import dev.starling.internal.documents.wire.ByteWriter;
-import dev.starling.internal.documents.wire.MalformedUpdate;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -89,13 +88,13 @@ public final class Position {
     }
 
     /** An absolute position: a type and a current index in it. */
-    public record Place(SharedType type, int index) {}
+    public record Location(SharedType type, int index) {}
 
     /**
      * Resolves the position in a document. The result is empty if its content has not arrived yet or was
      * garbage-collected.
      */
-    public Optional<Place> resolve(Document document) {
+    public Optional<Location> resolve(Document document) {
         if (root != null) {
             return Optional.of(end(document.root(root)));
         }
@@ -118,11 +117,11 @@ public final class Position {
                 index += before.isVisible() ? before.length : 0;
             }
         }
-        return Optional.of(new Place(type.view(), (int) index));
+        return Optional.of(new Location(type.view(), (int) index));
     }
 
-    private Place end(TypeNode type) {
-        return new Place(type.view(), side < 0 ? 0 : (int) type.length);
+    private Location end(TypeNode type) {
+        return new Location(type.view(), side < 0 ? 0 : (int) type.length);
     }
 
     /** Returns whether the position sticks to the unit on its left. */

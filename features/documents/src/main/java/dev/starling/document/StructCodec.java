@@ -1,6 +1,5 @@
 package dev.starling.document;
 
-import dev.starling.internal.documents.wire.MalformedUpdate;
 import dev.starling.internal.documents.wire.StructReader;
 import dev.starling.internal.documents.wire.StructWriter;
 import java.util.ArrayList;

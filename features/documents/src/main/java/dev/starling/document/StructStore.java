@@ -1,10 +1,9 @@
 package dev.starling.document;
 
+import dev.starling.document.MalformedUpdate.DocumentFull;
 import dev.starling.internal.documents.sync.Digest;
 import dev.starling.internal.documents.sync.IdRanges;
 import dev.starling.internal.documents.wire.ByteReader;
-import dev.starling.internal.documents.wire.MalformedUpdate;
-import dev.starling.internal.documents.wire.MalformedUpdate.DocumentFull;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.IdentityHashMap;

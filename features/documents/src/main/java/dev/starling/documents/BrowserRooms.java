@@ -192,7 +192,7 @@ public final class BrowserRooms implements AutoCloseable {
     private void announceUrls(OpenRoom room) {
         room.document
                 .presence(options.limits())
-                .handle(new RoomInput.Doors(publicUrls != null ? publicUrls : List.copyOf(listening)));
+                .handle(new RoomInput.OwnUrls(publicUrls != null ? publicUrls : List.copyOf(listening)));
     }
 
     /**
@@ -202,7 +202,7 @@ public final class BrowserRooms implements AutoCloseable {
     private void announceFallbackUrls(Key key, OpenRoom room) {
         room.document
                 .presence(options.limits())
-                .handle(new RoomInput.SpareDoors(room.pinned ? List.of() : fallbackUrls(key.password)));
+                .handle(new RoomInput.FallbackUrls(room.pinned ? List.of() : fallbackUrls(key.password)));
     }
 
     private List<String> fallbackUrls(String password) {

@@ -71,7 +71,7 @@ final class DocumentJournals {
         this.store = store;
         this.epochMs = epochMs;
         this.onEvicted = onEvicted;
-        // This shelf is opened before any guest's, so the store also writes it first.
+        // This protocol store is opened before any guest's, so the peer's store also writes it first.
         list = InternalStore.of(store).protocolStore(LIST);
         load(list.readBlob());
         if (list.isIncomplete()) {
@@ -135,9 +135,9 @@ final class DocumentJournals {
         return journal;
     }
 
-    /** Opens the journal of a shelf. It may block on the disk. */
+    /** Opens the journal of a protocol store. It may block on the disk. */
     static Journal journal(PeerStore store, String name) {
-        return new ShelfJournal(InternalStore.of(store).protocolStore(name));
+        return new MigratingJournal(InternalStore.of(store).protocolStore(name));
     }
 
     /** Removes a document from the guests, because the local application has opened it. */

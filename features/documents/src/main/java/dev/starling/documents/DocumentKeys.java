@@ -1,10 +1,10 @@
 package dev.starling.documents;
 
 import dev.starling.core.Bytes;
+import dev.starling.document.MalformedUpdate;
 import dev.starling.internal.core.crypto.Hashes;
 import dev.starling.internal.core.crypto.PasswordSeal;
 import dev.starling.internal.core.crypto.simulation.ResultCache;
-import dev.starling.internal.documents.wire.MalformedUpdate;
 import dev.starling.internal.host.faults.SimulatedLoop;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;

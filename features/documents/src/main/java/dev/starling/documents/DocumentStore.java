@@ -1,9 +1,10 @@
 package dev.starling.documents;
 
+import static dev.starling.internal.documents.sync.DocumentAccess.CRDT;
+
 import dev.starling.core.Bytes;
 import dev.starling.document.Document;
-import dev.starling.document.Updates;
-import dev.starling.internal.documents.wire.MalformedUpdate;
+import dev.starling.document.MalformedUpdate;
 import dev.starling.internal.host.store.Journal;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.time.Duration;
@@ -110,7 +111,7 @@ final class DocumentStore {
                     document.apply(entry.backingArray());
                 } else {
                     // A snapshot of an earlier release includes the structs that were pending.
-                    document.applyPartially(entry.backingArray(), null);
+                    CRDT.applyPartially(document, entry.backingArray(), null);
                 }
             } catch (MalformedUpdate invalid) {
                 problems.report(ProblemReporter.Kind.DAMAGED);
@@ -262,8 +263,8 @@ final class DocumentStore {
 
     private List<Bytes> snapshot() {
         List<Bytes> entries = new ArrayList<>();
-        Updates.stateInParts(document).forEach(part -> entries.add(Bytes.wrap(part)));
-        Updates.heldUpdates(document).forEach(update -> entries.add(Bytes.concat(HELD, update)));
+        CRDT.stateInParts(document).forEach(part -> entries.add(Bytes.wrap(part)));
+        CRDT.heldUpdates(document).forEach(update -> entries.add(Bytes.concat(HELD, update)));
         // Without any entry, the journal would be deleted with its damaged copies.
         return entries.isEmpty() ? List.of(Bytes.wrap(document.encodeState())) : entries;
     }
@@ -271,7 +272,7 @@ final class DocumentStore {
     private void compact(int alwaysUpToBytes) {
         long bytesMax = Math.max(alwaysUpToBytes, storedBytes / COMPACTION_GAIN);
         // A large document is measured first, so that it is not copied only to find that a snapshot gains nothing.
-        if (storedBytes < MEASURED_FROM_BYTES || !Updates.differenceExceeds(document, EMPTY_VECTOR, bytesMax)) {
+        if (storedBytes < MEASURED_FROM_BYTES || !CRDT.differenceExceeds(document, EMPTY_VECTOR, bytesMax)) {
             List<Bytes> snapshot = snapshot();
             if (storedSize(snapshot) <= bytesMax) {
                 write(snapshot);

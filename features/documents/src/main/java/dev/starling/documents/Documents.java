@@ -1,7 +1,7 @@
 package dev.starling.documents;
 
 import dev.starling.core.Bytes;
-import dev.starling.internal.documents.wire.MalformedUpdate;
+import dev.starling.document.MalformedUpdate;
 import dev.starling.internal.host.rendezvous.RendezvousPoint;
 import dev.starling.internal.host.serving.InFlight;
 import dev.starling.internal.host.spi.InternalHost;

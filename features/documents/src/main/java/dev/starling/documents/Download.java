@@ -1,15 +1,16 @@
 package dev.starling.documents;
 
+import static dev.starling.internal.documents.sync.DocumentAccess.CRDT;
+
 import dev.starling.document.Document;
-import dev.starling.document.StagedUpdate;
-import dev.starling.document.Updates;
+import dev.starling.document.MalformedUpdate;
+import dev.starling.document.MalformedUpdate.DocumentFull;
 import dev.starling.documents.SyncChannel.Kind;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.documents.sync.Digest;
 import dev.starling.internal.documents.sync.IdRanges;
+import dev.starling.internal.documents.sync.StagedUpdate;
 import dev.starling.internal.documents.wire.ByteReader;
-import dev.starling.internal.documents.wire.MalformedUpdate;
-import dev.starling.internal.documents.wire.MalformedUpdate.DocumentFull;
 import dev.starling.peer.PeerException;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,18 +46,18 @@ final class Download {
     }
 
     SyncResult run(Digest remote) {
-        if (document.locked(Updates::digest).equals(remote)) {
+        if (document.locked(CRDT::digest).equals(remote)) {
             return SyncResult.COMPLETE;
         }
         // Neighbours with equal digests offer the same updates, so the others need not even be queried.
         if (!transfers.beginDownload(source, remote.written() + remote.deleted())) {
             return SyncResult.BUSY;
         }
-        StagedUpdate staged = transfers.staged(source, document.locked(StagedUpdate::new));
+        StagedUpdate staged = transfers.staged(source, document.locked(CRDT::stage));
         boolean resumable = false;
         try {
             resume(staged);
-            if (document.locked(Updates::digest).written() != remote.written() && !fetchInsertions(staged)) {
+            if (document.locked(CRDT::digest).written() != remote.written() && !fetchInsertions(staged)) {
                 transfers.releaseClaims(source);
                 resumable = staged.memoryBytes() >= KEPT_BYTES_MIN;
                 return SyncResult.BUSY;

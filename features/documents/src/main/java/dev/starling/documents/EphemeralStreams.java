@@ -1,10 +1,10 @@
 package dev.starling.documents;
 
 import dev.starling.core.Bytes;
+import dev.starling.document.MalformedUpdate;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.documents.rooms.RoomInput;
 import dev.starling.internal.documents.rooms.RoomMachine;
-import dev.starling.internal.documents.wire.MalformedUpdate;
 import dev.starling.internal.host.problems.Limit;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -91,8 +91,8 @@ final class EphemeralStreams {
     /** Sends updates on an incoming stream until the receiver leaves. */
     void answer(Stream stream) {
         PeerId to = stream.connection().remote();
-        Inbox<Bytes> receiver =
-                host.inbox("glimpses for " + to, updates -> write(stream, updates), Bytes::length, ended -> {});
+        Inbox<Bytes> receiver = host.inbox(
+                "ephemeral updates for " + to, updates -> write(stream, updates), Bytes::length, ended -> {});
         Inbox<Bytes> before = receivers.put(to, receiver);
         if (before != null) {
             before.close();
@@ -150,7 +150,7 @@ final class EphemeralStreams {
                 askedNs.put(neighbour, nowNs);
                 if (slots.acquire(neighbour)) {
                     senders.add(neighbour);
-                    host.spawn("glimpses of " + neighbour, () -> receiveFrom(neighbour));
+                    host.spawn("ephemeral updates of " + neighbour, () -> receiveFrom(neighbour));
                 } else {
                     ProblemReporter.reached(host, Slots.LIMIT);
                 }
@@ -164,7 +164,8 @@ final class EphemeralStreams {
             stream.write(keys.id().toArray());
             while (!closed) {
                 for (int i = 0; i < RoomMachine.TAKEN_AT_ONCE; i++) {
-                    machine.accept(new RoomInput.Glimpsed(from, Bytes.wrap(keys.readFrame(stream, MESSAGE_BYTES_MAX))));
+                    machine.accept(new RoomInput.EphemeralReceived(
+                            from, Bytes.wrap(keys.readFrame(stream, MESSAGE_BYTES_MAX))));
                 }
                 stream.write(ACK);
             }
@@ -174,7 +175,7 @@ final class EphemeralStreams {
             inbound.remove(from);
             slots.release(from);
             senders.remove(from);
-            machine.accept(new RoomInput.Glimpsed(from, Bytes.EMPTY));
+            machine.accept(new RoomInput.EphemeralReceived(from, Bytes.EMPTY));
         }
     }
 

@@ -1,9 +1,9 @@
 package dev.starling.documents;
 
+import dev.starling.document.MalformedUpdate;
 import dev.starling.documents.SyncChannel.Kind;
 import dev.starling.internal.documents.sync.Digest;
 import dev.starling.internal.documents.wire.ByteReader;
-import dev.starling.internal.documents.wire.MalformedUpdate;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

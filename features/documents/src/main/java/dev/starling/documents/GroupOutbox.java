@@ -1,7 +1,8 @@
 package dev.starling.documents;
 
+import static dev.starling.internal.documents.sync.DocumentAccess.CRDT;
+
 import dev.starling.core.Bytes;
-import dev.starling.document.Updates;
 import dev.starling.internal.documents.wire.ByteReader;
 import dev.starling.internal.documents.wire.ByteWriter;
 import dev.starling.internal.host.serving.Linger;
@@ -55,7 +56,7 @@ final class GroupOutbox {
 
     private final OpenDocument document;
     private final ProtocolHost host;
-    private final String shelfName;
+    private final String storeName;
     private final @Nullable Journal journal;
     private final Function<byte[], Publication> publish;
     private final ProblemReporter problems;
@@ -97,9 +98,9 @@ final class GroupOutbox {
         this.host = host;
         this.publish = publish;
         this.problems = problems;
-        shelfName = shelfName(DocumentJournals.nameOf(keys), index);
+        storeName = storeName(DocumentJournals.nameOf(keys), index);
         journal = host.store()
-                .map(store -> DocumentJournals.journal(store, shelfName))
+                .map(store -> DocumentJournals.journal(store, storeName))
                 .orElse(null);
         if (journal != null) {
             journal.read(new Loader());
@@ -149,16 +150,16 @@ final class GroupOutbox {
         }
     }
 
-    private static String shelfName(String documentShelf, int index) {
+    private static String storeName(String documentStoreName, int index) {
         String start = PREFIX + index;
-        return start + documentShelf.substring(start.length());
+        return start + documentStoreName.substring(start.length());
     }
 
     /** Deletes the stored updates of a document that is not open. */
-    static void delete(PeerStore store, String documentShelf) {
+    static void delete(PeerStore store, String documentStoreName) {
         boolean found = true;
         for (int index = 0; found || index < USUAL_GROUPS_MAX; index++) {
-            String name = shelfName(documentShelf, index);
+            String name = storeName(documentStoreName, index);
             Journal stored = DocumentJournals.journal(store, name);
             found = !stored.isEmpty();
             if (found) {
@@ -186,7 +187,7 @@ final class GroupOutbox {
             journalBytes += size(update);
         }
         if (bytes > nextCheckBytes) {
-            document.locked(open -> Updates.condense(updates(), open, BATCH_BYTES_MAX, bytes / 2))
+            document.locked(open -> CRDT.condense(updates(), open, BATCH_BYTES_MAX, bytes / 2))
                     .ifPresent(this::replaceBy);
             nextCheckBytes = bytes + Math.max(WINDOW_BYTES, bytes / 2);
         }
@@ -233,7 +234,7 @@ final class GroupOutbox {
     /** Publishes the queued updates, as far as the group takes them now. */
     void flush() {
         for (List<Queued> all = nextBatch(); !all.isEmpty(); all = nextBatch()) {
-            byte[] merged = Updates.merge(all.stream().map(Queued::update).toList());
+            byte[] merged = CRDT.merge(all.stream().map(Queued::update).toList());
             try {
                 Batch batch = new Batch(
                         merged,
@@ -358,7 +359,7 @@ final class GroupOutbox {
             clear();
             closed = true;
             if (journal != null) {
-                host.store().orElseThrow().releaseProtocolStore(shelfName);
+                host.store().orElseThrow().releaseProtocolStore(storeName);
             }
         }
     }

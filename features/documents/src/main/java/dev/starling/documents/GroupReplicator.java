@@ -1,18 +1,18 @@
 package dev.starling.documents;
 
+import static dev.starling.internal.documents.sync.DocumentAccess.CRDT;
+
 import dev.starling.core.Bytes;
 import dev.starling.document.Document;
-import dev.starling.document.Snapshot;
-import dev.starling.document.StagedUpdate;
-import dev.starling.document.Updates;
+import dev.starling.document.MalformedUpdate;
+import dev.starling.document.MalformedUpdate.DocumentFull;
 import dev.starling.internal.core.crypto.Hashes;
 import dev.starling.internal.core.retry.Backoff;
 import dev.starling.internal.documents.sync.Digest;
 import dev.starling.internal.documents.sync.IdRanges;
+import dev.starling.internal.documents.sync.StagedUpdate;
 import dev.starling.internal.documents.wire.ByteReader;
 import dev.starling.internal.documents.wire.ByteWriter;
-import dev.starling.internal.documents.wire.MalformedUpdate;
-import dev.starling.internal.documents.wire.MalformedUpdate.DocumentFull;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerGroup;
 import dev.starling.peer.PublishOptions;
@@ -87,7 +87,7 @@ final class GroupReplicator {
     /** A value that takes a pass over the document, and the state for which it is valid. */
     private record Memo<T>(Digest digest, T value) {
         static <T> Memo<T> refresh(@Nullable Memo<T> memo, Document document, Function<Document, T> compute) {
-            Digest digest = Updates.digest(document);
+            Digest digest = CRDT.digest(document);
             return memo != null && memo.digest.equals(digest) ? memo : new Memo<>(digest, compute.apply(document));
         }
     }
@@ -216,7 +216,7 @@ final class GroupReplicator {
                 offers.clear();
             }
             List<Bytes> members = group.peers();
-            Digest digest = document.locked(Updates::digest);
+            Digest digest = document.locked(CRDT::digest);
             if (!digest.equals(lastDigest)
                     || (!members.equals(knownMembers)
                             && !Set.copyOf(knownMembers).containsAll(members))) {
@@ -240,14 +240,13 @@ final class GroupReplicator {
 
     /** Returns the hash by which all releases recognize equal replicas. */
     private byte[] snapshotHash(Document open) {
-        Memo<byte[]> memo = Memo.refresh(
-                snapshotHash, open, any -> Hashes.sha256(Snapshot.of(open).format1()));
+        Memo<byte[]> memo = Memo.refresh(snapshotHash, open, any -> Hashes.sha256(CRDT.snapshot(open)));
         snapshotHash = memo;
         return memo.value;
     }
 
     private IdRanges deletedIds(Document open) {
-        Memo<IdRanges> memo = Memo.refresh(deletedIds, open, Updates::deletedIds);
+        Memo<IdRanges> memo = Memo.refresh(deletedIds, open, CRDT::deletedIds);
         deletedIds = memo;
         return memo.value;
     }
@@ -265,7 +264,7 @@ final class GroupReplicator {
 
     private void onInsertions(Bytes member, long fingerprint, byte[] insertions) {
         Search started = document.locked(open -> {
-            StagedUpdate staged = new StagedUpdate(open);
+            StagedUpdate staged = CRDT.stage(open);
             staged.add(insertions);
             return new Search(staged, fingerprint, new RangeQuery(deletedIds(open)));
         });
@@ -355,7 +354,7 @@ final class GroupReplicator {
         if (!equal && asksBack) {
             ask(member, COUNTER_REQUEST);
         }
-        if (!equal && document.locked(open -> Updates.differenceExceeds(open, vector, PUBLISHED_BYTES_MAX))) {
+        if (!equal && document.locked(open -> CRDT.differenceExceeds(open, vector, PUBLISHED_BYTES_MAX))) {
             problems.report(ProblemReporter.Kind.TOO_LONG_FOR_GROUP);
             return;
         }
@@ -378,16 +377,16 @@ final class GroupReplicator {
 
     /** Returns a response that fits into a direct message, if there is one. */
     private Optional<byte[]> directResponse(Document open, byte[] vector) {
-        byte[] lacking = Updates.integratedDifference(open, vector);
+        byte[] lacking = CRDT.integratedDifference(open, vector);
         if (lacking.length <= DIRECT_BYTES_MAX) {
             return Optional.of(sealed(RESPONSE, lacking));
         }
         // The deletions are the same for all requesters and mostly known to them, so try a response without them.
-        byte[] written = Updates.withoutDeletions(lacking);
+        byte[] written = CRDT.withoutDeletions(lacking);
         if (written.length > DIRECT_BYTES_MAX) {
             return Optional.empty();
         }
-        long fingerprint = Updates.digest(open).deleted();
+        long fingerprint = CRDT.digest(open).deleted();
         offers.putLast(fingerprint, deletedIds(open));
         offeredNs = nowNs;
         if (offers.size() > OFFERS_MAX) {
@@ -404,7 +403,7 @@ final class GroupReplicator {
         scheduledVector = null;
         if (vector != null) {
             publishedNs = nowNs;
-            byte[] lacking = document.locked(open -> Updates.integratedDifference(open, vector));
+            byte[] lacking = document.locked(open -> CRDT.integratedDifference(open, vector));
             group.publish(PublishOptions.DEFAULT.event(event).ttl(ANSWER_LIVES), sealed(RESPONSE, lacking));
             host.incrementCounter("documents-answers-published");
         }

@@ -1,11 +1,12 @@
 package dev.starling.documents;
 
+import static dev.starling.internal.documents.sync.DocumentAccess.CRDT;
+
 import dev.starling.document.Change;
 import dev.starling.document.Delta;
 import dev.starling.document.Document;
 import dev.starling.document.SharedArray;
 import dev.starling.document.SharedType;
-import dev.starling.document.Updates;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
@@ -132,7 +133,7 @@ public final class History {
                     ? ids.stream().filter(History::isId).map(String::valueOf).toList()
                     : List.of();
             // A message is appended after its predecessors, and a deleted element has lost its id.
-            if (!after.stream().allMatch(order::isKnown) && Updates.followsDeletion(list, index, CONCURRENT_MAX)) {
+            if (!after.stream().allMatch(order::isKnown) && CRDT.followsDeletion(list, index, CONCURRENT_MAX)) {
                 after = after.stream().filter(order::isKnown).toList();
             }
             Object id = fields.remove(ID);

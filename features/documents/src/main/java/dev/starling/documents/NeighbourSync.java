@@ -1,8 +1,8 @@
 package dev.starling.documents;
 
+import dev.starling.document.MalformedUpdate;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.documents.sync.Digest;
-import dev.starling.internal.documents.wire.MalformedUpdate;
 import dev.starling.internal.host.serving.Succession;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;

@@ -1,18 +1,20 @@
 package dev.starling.documents;
 
+import static dev.starling.internal.documents.sync.DocumentAccess.CRDT;
+
 import dev.starling.config.RoomConfig;
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.document.Document;
-import dev.starling.document.StagedUpdate;
-import dev.starling.document.Updates;
+import dev.starling.document.MalformedUpdate;
+import dev.starling.document.MalformedUpdate.DocumentFull;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.core.util.Callbacks;
 import dev.starling.internal.core.util.Nanos;
 import dev.starling.internal.documents.rooms.RoomInput;
 import dev.starling.internal.documents.sync.Digest;
-import dev.starling.internal.documents.wire.MalformedUpdate;
-import dev.starling.internal.documents.wire.MalformedUpdate.DocumentFull;
+import dev.starling.internal.documents.sync.DocumentProvider;
+import dev.starling.internal.documents.sync.StagedUpdate;
 import dev.starling.internal.host.serving.Linger;
 import dev.starling.internal.host.serving.Succession;
 import dev.starling.peer.Peer;
@@ -140,11 +142,11 @@ public final class OpenDocument implements AutoCloseable {
         this.closed = closed;
         random = shared.random();
         document = new Document(random.nextLong(1L << CLIENT_BITS));
-        document.redrawClientIdFrom(() -> random.nextLong(1L << CLIENT_BITS));
+        CRDT.redrawClientIdFrom(document, () -> random.nextLong(1L << CLIENT_BITS));
         document.memoryBytesMax(shared.documentsBytesMax());
         lock = document;
         gate = new EditGate(lock);
-        document.guardEdits(gate::edit);
+        CRDT.guardEdits(document, gate::edit);
         ephemeral = new EphemeralStreams(shared, keys, this::toPresence);
         long empty = document.memoryBytes();
         store = storeFactory.apply(document);
@@ -154,7 +156,7 @@ public final class OpenDocument implements AutoCloseable {
                 .orElse(null);
         loaded = document.memoryBytes() - empty;
         account(document.memoryBytes());
-        document.provider(new Replication());
+        CRDT.setProvider(document, new Replication());
         changes = host.inbox(
                 "changes of " + keys.name(),
                 (Boolean remote) -> Callbacks.forEach(observers, observer -> observer.accept(remote)),
@@ -321,7 +323,7 @@ public final class OpenDocument implements AutoCloseable {
             return false;
         }
         byte[] vector = stored.locked(Document::stateVector);
-        byte[] difference = locked(own -> Updates.integratedDifference(own, vector));
+        byte[] difference = locked(own -> CRDT.integratedDifference(own, vector));
         return stored.applyDifference(difference) && stored.awaitConfirmable(timeout);
     }
 
@@ -409,7 +411,7 @@ public final class OpenDocument implements AutoCloseable {
     // ---- sending and receiving
 
     /** Receives the document's changes. The document calls it under the lock. */
-    private final class Replication implements Document.Provider {
+    private final class Replication implements DocumentProvider {
         @Override
         public void updated(List<byte[]> parts, @Nullable Object origin) {
             changed(parts, origin);
@@ -464,7 +466,7 @@ public final class OpenDocument implements AutoCloseable {
     private void send(List<byte[]> parts, long edit) {
         boolean joinable = parts.size() == 1
                 || parts.stream().mapToLong(part -> part.length).sum() <= JOINED_BYTES_MAX;
-        byte[] update = joinable ? Updates.merge(parts) : null;
+        byte[] update = joinable ? CRDT.merge(parts) : null;
         announcementDue |= update == null
                 || update.length >= MESSAGE_BYTES_MAX
                 || announcementDue
@@ -585,7 +587,7 @@ public final class OpenDocument implements AutoCloseable {
                 presence.tick(now);
                 ephemeral.connect(presence.ephemeralSources(), this::neighbours, now);
             }
-            digest = Updates.digest(document);
+            digest = CRDT.digest(document);
             hasGap = document.hasPendingUpdates();
             spread = unannounced.isDue(now);
         }

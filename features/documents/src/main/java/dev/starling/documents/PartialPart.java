@@ -1,6 +1,6 @@
 package dev.starling.documents;
 
-import dev.starling.internal.documents.wire.MalformedUpdate;
+import dev.starling.document.MalformedUpdate;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -167,13 +167,13 @@ public final class Presence {
 
     List<String> urls() {
         synchronized (lock) {
-            return room.doors();
+            return room.allUrls();
         }
     }
 
     boolean wasPeerUrl(String address) {
         synchronized (lock) {
-            return room.wasDoor(address);
+            return room.wasPeerOrigin(address);
         }
     }
 
@@ -248,7 +248,7 @@ public final class Presence {
             }
             case RoomOutput.Publish(Bytes payload) ->
                 publish.accept(payload, () -> soon.put(new RoomInput.Published()));
-            case RoomOutput.Glimpse(PeerId neighbour, Bytes glimpses) -> sendEphemeral.accept(neighbour, glimpses);
+            case RoomOutput.SendEphemeral(PeerId neighbour, Bytes updates) -> sendEphemeral.accept(neighbour, updates);
             case RoomOutput.Rest rest ->
                 host.eventLoop().execute(() -> resting.at(host.eventLoop().nowNs() + BATCH_NS));
             case RoomOutput.Changed changed -> changes.put(true);

@@ -1,9 +1,9 @@
 package dev.starling.documents;
 
+import dev.starling.document.MalformedUpdate;
 import dev.starling.internal.documents.sync.IdRanges;
 import dev.starling.internal.documents.wire.ByteReader;
 import dev.starling.internal.documents.wire.ByteWriter;
-import dev.starling.internal.documents.wire.MalformedUpdate;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -1,12 +1,12 @@
 package dev.starling.documents;
 
 import dev.starling.core.Bytes;
+import dev.starling.document.MalformedUpdate;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.core.crypto.Hashes;
 import dev.starling.internal.documents.sync.Digest;
 import dev.starling.internal.documents.wire.ByteReader;
 import dev.starling.internal.documents.wire.ByteWriter;
-import dev.starling.internal.documents.wire.MalformedUpdate;
 import dev.starling.peer.Stream;
 import java.nio.ByteBuffer;
 import java.time.Duration;

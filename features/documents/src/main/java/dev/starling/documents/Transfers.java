@@ -3,8 +3,8 @@ package dev.starling.documents;
 import static dev.starling.internal.core.util.Nanos.SECOND;
 
 import dev.starling.core.Env;
-import dev.starling.document.StagedUpdate;
 import dev.starling.encoding.PeerId;
+import dev.starling.internal.documents.sync.StagedUpdate;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;

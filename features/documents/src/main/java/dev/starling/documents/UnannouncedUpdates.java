@@ -1,8 +1,9 @@
 package dev.starling.documents;
 
+import static dev.starling.internal.documents.sync.DocumentAccess.CRDT;
+
 import dev.starling.core.Env;
-import dev.starling.document.Updates;
-import dev.starling.internal.documents.wire.MalformedUpdate;
+import dev.starling.document.MalformedUpdate;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -44,8 +45,7 @@ final class UnannouncedUpdates {
             return false;
         }
         try {
-            return fetchedBytes > SEEN_BYTES_MAX
-                    || !Updates.isContainedIn(Updates.merge(List.copyOf(fetched)), seenInTopic);
+            return fetchedBytes > SEEN_BYTES_MAX || !CRDT.isContainedIn(CRDT.merge(List.copyOf(fetched)), seenInTopic);
         } catch (MalformedUpdate tooLong) {
             return true;
         } finally {

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Maps updates to a shelf's records. A short update is one record. A longer one is split into fragments:
+ * Maps updates to a protocol store's records. A short update is one record. A longer one is split into fragments:
  *
  * <pre>
  *   ten bytes 0xff | the first 16 bytes of the update's SHA-256 | index (4) | count (4) | part of the update

@@ -1,12 +1,13 @@
 package dev.starling.documents;
 
-import dev.starling.document.Updates;
+import static dev.starling.internal.documents.sync.DocumentAccess.CRDT;
+
+import dev.starling.document.MalformedUpdate;
 import dev.starling.documents.SyncChannel.Kind;
 import dev.starling.internal.documents.sync.Digest;
 import dev.starling.internal.documents.sync.IdRanges;
 import dev.starling.internal.documents.sync.PartSource;
 import dev.starling.internal.documents.wire.ByteReader;
-import dev.starling.internal.documents.wire.MalformedUpdate;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -37,8 +38,8 @@ final class Upload {
     /** Returns the digest of the present state, whose insertions the neighbour's queries then refer to. */
     Digest offer() {
         return document.locked(open -> {
-            written = Updates.writtenIds(open);
-            return Updates.digest(open);
+            written = CRDT.writtenIds(open);
+            return CRDT.digest(open);
         });
     }
 
@@ -68,7 +69,7 @@ final class Upload {
                 }
                 case WANT -> {
                     IdRanges wanted = IdRanges.read(in);
-                    parts = document.locked(open -> Updates.inParts(open, wanted));
+                    parts = document.locked(open -> CRDT.inParts(open, wanted));
                     sendNextPart();
                 }
                 case NEXT -> sendNextPart();
@@ -90,9 +91,8 @@ final class Upload {
         int bytesMax = transfers.partBytes();
         tail.clear();
         boolean deletionsDiffer = document.locked(open -> {
-            tail.addAll(Updates.inParts(open, Updates.writtenIds(open).minus(written))
-                    .rest(bytesMax));
-            deleted = Updates.digest(open).deleted() == deletedFingerprint ? null : Updates.deletedIds(open);
+            tail.addAll(CRDT.inParts(open, CRDT.writtenIds(open).minus(written)).rest(bytesMax));
+            deleted = CRDT.digest(open).deleted() == deletedFingerprint ? null : CRDT.deletedIds(open);
             return deleted != null;
         });
         channel.send(Kind.CUT, out -> {

@@ -4,8 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.core.Bytes;
-import dev.starling.internal.documents.wire.MalformedUpdate;
-import dev.starling.internal.documents.wire.MalformedUpdate.DocumentFull;
+import dev.starling.document.MalformedUpdate.DocumentFull;
 import dev.starling.internal.documents.wire.StructWriter;
 import java.util.Collections;
 import java.util.List;

@@ -1,11 +1,12 @@
 package dev.starling.document;
 
+import static dev.starling.internal.documents.sync.DocumentAccess.CRDT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.starling.internal.documents.crdt.SyncMessages;
-import dev.starling.internal.documents.wire.MalformedUpdate;
+import dev.starling.internal.documents.rooms.SyncMessages;
+import dev.starling.internal.documents.sync.DocumentProvider;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -81,7 +82,7 @@ class RollbackTest {
                     edit(plain, new SplittableRandom(-edits));
                 });
                 assertThat(failing.encodeState()).isEqualTo(plain.encodeState());
-                assertThat(Updates.digest(failing)).isEqualTo(Updates.digest(plain));
+                assertThat(CRDT.digest(failing)).isEqualTo(CRDT.digest(plain));
                 assertThat(failing.memoryBytes()).isEqualTo(plain.memoryBytes());
             }
             assertThat(seen).isEqualTo(expected);
@@ -164,7 +165,7 @@ class RollbackTest {
 
         for (Consumer<Document> delivery : List.<Consumer<Document>>of(
                 copy -> copy.apply(early),
-                copy -> copy.applyV2(Updates.toFormat2(early), null),
+                copy -> copy.applyV2(CRDT.toFormat2(early), null),
                 copy -> SyncMessages.handle(step2, copy, null))) {
             Document copy = new Document(2);
             copy.apply(first);
@@ -194,10 +195,10 @@ class RollbackTest {
                 edit(authors.get(random.nextInt(authors.size())), random);
             }
             Document copy = new Document(4);
-            bundles.stream().filter(bundle -> !bundle.isEmpty()).forEach(bundle -> copy.apply(Updates.merge(bundle)));
+            bundles.stream().filter(bundle -> !bundle.isEmpty()).forEach(bundle -> copy.apply(CRDT.merge(bundle)));
 
             assertThat(copy.hasPendingUpdates()).as("seed %d", seed).isFalse();
-            assertThat(Updates.digest(copy)).isEqualTo(Updates.digest(authors.getFirst()));
+            assertThat(CRDT.digest(copy)).isEqualTo(CRDT.digest(authors.getFirst()));
         }
     }
 
@@ -297,14 +298,14 @@ class RollbackTest {
                 edit(author, random);
             }
             List<byte[]> parts = new ArrayList<>(
-                    Updates.condense(backlog, author, 200, Long.MAX_VALUE).orElseThrow());
-            parts.add(Updates.merge(List.of(parts.removeFirst(), parts.removeFirst())));
+                    CRDT.condense(backlog, author, 200, Long.MAX_VALUE).orElseThrow());
+            parts.add(CRDT.merge(List.of(parts.removeFirst(), parts.removeFirst())));
             List<Object> before = content(copy);
             while (!parts.isEmpty()) {
                 assertThat(content(copy)).isEqualTo(before);
                 copy.apply(parts.remove(random.nextInt(parts.size())));
             }
-            assertThat(Updates.digest(copy)).isEqualTo(Updates.digest(author));
+            assertThat(CRDT.digest(copy)).isEqualTo(CRDT.digest(author));
         }
     }
 
@@ -337,7 +338,7 @@ class RollbackTest {
         author.map("m").set("b", 2);
         List<Object> origins = new ArrayList<>();
         Document reader = new Document(2);
-        reader.provider(new Document.Provider() {
+        reader.provider(new DocumentProvider() {
             @Override
             public void updated(List<byte[]> parts, Object origin) {}
 

@@ -6,7 +6,7 @@ import dev.starling.config.RoomConfig;
 import dev.starling.core.Bytes;
 import dev.starling.document.Awareness;
 import dev.starling.document.Document;
-import dev.starling.internal.documents.crdt.SyncMessages;
+import dev.starling.internal.documents.rooms.SyncMessages;
 import dev.starling.internal.documents.wire.ByteReader;
 import dev.starling.internal.documents.wire.ByteWriter;
 import dev.starling.internal.simulator.MemoryStore;
@@ -61,7 +61,7 @@ class BrowserRoomsTest {
             awareness = new Awareness(number, 0);
             awareness.setLocalStateField("user", "client " + number, 0);
             awareness.onChange(news -> {
-                if (!news.different()) {
+                if (!news.changed()) {
                     List<Long> changed = new ArrayList<>(news.added());
                     changed.addAll(news.updated());
                     changed.addAll(news.removed());

@@ -1,11 +1,10 @@
 package dev.starling.documents;
 
+import static dev.starling.internal.documents.sync.DocumentAccess.CRDT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.document.Document;
 import dev.starling.document.SharedMap;
-import dev.starling.document.Snapshot;
-import dev.starling.document.Updates;
 import dev.starling.internal.documents.sync.IdRanges;
 import dev.starling.internal.documents.sync.PartSource;
 import dev.starling.internal.documents.wire.ByteReader;
@@ -38,14 +37,14 @@ class DifferenceTest {
     }
 
     private void download(Document from, Document to, int partBytes) {
-        PartSource parts = Updates.inParts(from, missing(Updates::writtenIds, from, to));
+        PartSource parts = CRDT.inParts(from, missing(CRDT::writtenIds, from, to));
         while (parts.hasNext()) {
             to.apply(parts.next(partBytes));
             assertThat(to.hasPendingUpdates())
                     .as("a part depends on a later one")
                     .isFalse();
         }
-        to.apply(missing(Updates::deletedIds, from, to).toDeletions());
+        to.apply(missing(CRDT::deletedIds, from, to).toDeletions());
     }
 
     private static void edit(Document document, SplittableRandom random) {
@@ -87,15 +86,14 @@ class DifferenceTest {
                     case 1 -> one.apply(other.encodeDiff(one.stateVector()));
                     default -> edit(one, random);
                 }
-                assertThat(Updates.digest(one).equals(Updates.digest(other)))
-                        .isEqualTo(Arrays.equals(
-                                Snapshot.of(one).format1(), Snapshot.of(other).format1()));
+                assertThat(CRDT.digest(one).equals(CRDT.digest(other)))
+                        .isEqualTo(Arrays.equals(CRDT.snapshot(one), CRDT.snapshot(other)));
             }
             Document first = all.getFirst();
             all.forEach(other -> download(other, first, 50));
             for (Document other : all) {
                 download(first, other, 50);
-                assertThat(Updates.digest(other)).isEqualTo(Updates.digest(first));
+                assertThat(CRDT.digest(other)).isEqualTo(CRDT.digest(first));
                 assertThat(content(other)).isEqualTo(content(first));
             }
         }
@@ -131,7 +129,7 @@ class DifferenceTest {
 
         download(from, to, 1 << 20);
 
-        assertThat(Updates.digest(to)).isEqualTo(Updates.digest(from));
+        assertThat(CRDT.digest(to)).isEqualTo(CRDT.digest(from));
         assertThat(queryBytes).isLessThan(2_000);
     }
 }

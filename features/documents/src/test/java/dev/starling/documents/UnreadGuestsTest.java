@@ -65,7 +65,8 @@ class UnreadGuestsTest {
             run(store -> store.protocolStore("doc").writeBlob(content));
             run(store -> {
                 host.failDisk(1, Duration.ofSeconds(1));
-                ShelfJournal journal = new ShelfJournal(InternalStore.of(store).protocolStore("doc"));
+                MigratingJournal journal =
+                        new MigratingJournal(InternalStore.of(store).protocolStore("doc"));
                 world.sleep(Duration.ofSeconds(2));
                 assertThat(journal.isEmpty()).isFalse();
                 journal.replace(Bytes.EMPTY);

@@ -1,5 +1,6 @@
 package dev.starling.simulation;
 
+import static dev.starling.internal.documents.sync.DocumentAccess.CRDT;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,7 +10,6 @@ import dev.starling.config.RelayLimits;
 import dev.starling.config.ServicePolicy;
 import dev.starling.core.Bytes;
 import dev.starling.document.Document;
-import dev.starling.document.Updates;
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
 import dev.starling.internal.simulator.MemoryStore;
@@ -85,7 +85,7 @@ class DocumentCostTest {
     }
 
     private void awaitEqual(OpenDocument one, OpenDocument other, Duration timeout) {
-        await(() -> one.withLock(Updates::digest).equals(other.withLock(Updates::digest)), timeout);
+        await(() -> one.withLock(CRDT::digest).equals(other.withLock(CRDT::digest)), timeout);
     }
 
     /** Polls between runs of the simulation, so that the condition may block. */

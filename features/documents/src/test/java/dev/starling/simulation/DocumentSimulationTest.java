@@ -1,10 +1,10 @@
 package dev.starling.simulation;
 
+import static dev.starling.internal.documents.sync.DocumentAccess.CRDT;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.document.Updates;
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
 import dev.starling.junit.FaultKind;
@@ -69,7 +69,7 @@ class DocumentSimulationTest {
                     .forEach(name ->
                             assertThat(words(name)).as("the words of %s", name).isEqualTo(first));
             assertThat(replicas.values().stream()
-                            .map(replica -> replica.withLock(Updates::digest))
+                            .map(replica -> replica.withLock(CRDT::digest))
                             .distinct())
                     .hasSize(1);
             if (showsPresence) {

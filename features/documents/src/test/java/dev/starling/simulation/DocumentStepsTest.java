@@ -1,12 +1,12 @@
 package dev.starling.simulation;
 
+import static dev.starling.internal.documents.sync.DocumentAccess.CRDT;
 import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.document.Updates;
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
 import dev.starling.internal.srp.ClusterKeys;
@@ -158,7 +158,7 @@ final class DocumentStepsTest {
             assertThat(scenario.completed()).hasSize(2);
             assertThat(lines("ann")).doesNotHaveDuplicates().containsAll(stored).isEqualTo(lines("ben"));
             assertThat(replicas.values().stream()
-                            .map(replica -> replica.withLock(Updates::digest))
+                            .map(replica -> replica.withLock(CRDT::digest))
                             .distinct())
                     .hasSize(1);
         });

@@ -1,5 +1,6 @@
 package dev.starling.simulation;
 
+import static dev.starling.internal.documents.sync.DocumentAccess.CRDT;
 import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
@@ -10,13 +11,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.core.Bytes;
 import dev.starling.document.Document;
-import dev.starling.document.Updates;
 import dev.starling.documents.Browser;
 import dev.starling.documents.BrowserRooms;
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
 import dev.starling.documents.Visit;
-import dev.starling.internal.documents.crdt.SyncMessages;
+import dev.starling.internal.documents.rooms.SyncMessages;
 import dev.starling.internal.host.serving.Succession;
 import dev.starling.net.StateFolder;
 import dev.starling.peer.Peer;
@@ -297,7 +297,7 @@ class DurableDocumentsTest {
         own.array("notes").push("first");
         byte[] first = own.encodeState();
         own.array("notes").push("second");
-        byte[] second = own.encodeDiff(Updates.stateVector(first));
+        byte[] second = own.encodeDiff(CRDT.stateVector(first));
         visit.onMessage(Bytes.concat(Bytes.of((byte) 0), Bytes.wrap(SyncMessages.update(second))));
         visit.onMessage(Bytes.concat(Bytes.of((byte) 0), Bytes.wrap(SyncMessages.syncStep1(own))));
         assertThat(world.runUntil(() -> page.kinds.contains(1), TIMEOUT)).isTrue();

@@ -12,7 +12,7 @@ import dev.starling.documents.Browser;
 import dev.starling.documents.BrowserRooms;
 import dev.starling.documents.BrowserRoomsOptions;
 import dev.starling.documents.Visit;
-import dev.starling.internal.documents.crdt.SyncMessages;
+import dev.starling.internal.documents.rooms.SyncMessages;
 import dev.starling.internal.documents.wire.ByteReader;
 import dev.starling.internal.documents.wire.ByteWriter;
 import dev.starling.junit.FaultKind;
@@ -135,7 +135,7 @@ class RoomSimulationTest {
             awareness = new Awareness(client, nowMs());
             awareness.setLocalStateField("user", "visitor " + client, nowMs());
             awareness.onChange(change -> {
-                if (!change.different() && change.updated().contains(client)) {
+                if (!change.changed() && change.updated().contains(client)) {
                     announce();
                 }
             });

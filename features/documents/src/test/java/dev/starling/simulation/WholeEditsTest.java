@@ -1,12 +1,12 @@
 package dev.starling.simulation;
 
+import static dev.starling.internal.documents.sync.DocumentAccess.CRDT;
 import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.document.Updates;
 import dev.starling.documents.Documents;
 import dev.starling.documents.History;
 import dev.starling.documents.OpenDocument;
@@ -83,7 +83,7 @@ class WholeEditsTest {
         assertThat(problems).singleElement().asString().contains("missing");
         OpenDocument restarted = open(world.restart(world.crash(back)));
         assertThat(trip(restarted)).isEqualTo(Map.of("hotel", "Seaview"));
-        assertThat(restarted.withLock(Updates::heldUpdates)).isNotEmpty();
+        assertThat(restarted.withLock(CRDT::heldUpdates)).isNotEmpty();
     }
 
     @ParameterizedTest
@@ -172,7 +172,7 @@ class WholeEditsTest {
         }
         world.sleep(ofSeconds(15));
 
-        assertThat(copy.withLock(Updates::digest)).isEqualTo(original.withLock(Updates::digest));
+        assertThat(copy.withLock(CRDT::digest)).isEqualTo(original.withLock(CRDT::digest));
         assertThat(sentBytes(ann) - before).isLessThan(3 << 20);
     }
 
@@ -270,7 +270,7 @@ class WholeEditsTest {
             world.sleep(ofSeconds(1));
         }
         assertThat(written.awaitStored(ofSeconds(5))).isTrue();
-        Digest expected = written.withLock(Updates::digest);
+        Digest expected = written.withLock(CRDT::digest);
         if (restarts) {
             Absent away = world.crash(author);
             world.sleep(ofHours(14));
@@ -286,7 +286,7 @@ class WholeEditsTest {
                 Long.valueOf(open.map("files").size()).equals(open.map("trip").get("files")))));
         read.replicateThrough(group);
         world.sleep(ofMinutes(1));
-        assertThat(read.withLock(Updates::digest)).isEqualTo(expected);
+        assertThat(read.withLock(CRDT::digest)).isEqualTo(expected);
         assertThat(whole).containsOnly(true);
     }
 }

@@ -4,12 +4,15 @@ import dev.starling.dht.Dht;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.http.UrlText;
 import dev.starling.internal.host.link.LinkDriver;
+import dev.starling.internal.host.spi.InternalWorld;
 import dev.starling.internal.ipfs.exchange.Routing;
 import dev.starling.peer.Peer;
+import dev.starling.peer.World;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The options of {@link Ipfs#on(Peer, IpfsOptions)}. Instances are immutable and thread-safe, and each method returns a changed copy. */
@@ -19,7 +22,7 @@ public final class IpfsOptions {
     private @Nullable BlockStore store;
     private boolean usesDht = true;
     private @Nullable Dht dht;
-    private @Nullable LinkDriver http;
+    private Supplier<@Nullable LinkDriver> http = () -> null;
     private List<URI> routers = List.of();
     private List<URI> gateways = List.of();
     private DagLimits limits = DagLimits.DEFAULT;
@@ -69,12 +72,17 @@ public final class IpfsOptions {
     /**
      * Adds HTTP services, which learn the CIDs that this peer asks for. They need not be trusted, because every block is verified.
      *
-     * @param client the HTTP client, from {@code InternalWorld.newLinkDriver}; the simulated world has none
+     * @param world the peer's world, which provides the HTTP client; a simulated world has none
      * @param delegatedRouters the base URLs of servers that name providers, such as {@code https://delegated-ipfs.dev}
      * @param trustlessGateways the base URLs of servers that send blocks, such as {@code https://trustless-gateway.link}
      * @throws IllegalArgumentException if a URL is not an HTTP or HTTPS URL with a host and without a query
      */
-    public IpfsOptions http(LinkDriver client, List<URI> delegatedRouters, List<URI> trustlessGateways) {
+    public IpfsOptions http(World world, List<URI> delegatedRouters, List<URI> trustlessGateways) {
+        return httpThrough(() -> InternalWorld.of(world).newLinkDriver(), delegatedRouters, trustlessGateways);
+    }
+
+    IpfsOptions httpThrough(
+            Supplier<@Nullable LinkDriver> client, List<URI> delegatedRouters, List<URI> trustlessGateways) {
         delegatedRouters.forEach(IpfsOptions::checkUrl);
         trustlessGateways.forEach(IpfsOptions::checkUrl);
         return with(copy -> {
@@ -125,7 +133,7 @@ public final class IpfsOptions {
     }
 
     Routing routing(Peer peer) {
-        return new Routing(!usesDht ? null : dht == null ? Dht.on(peer) : dht, http, routers, gateways, timeout);
+        return new Routing(!usesDht ? null : dht == null ? Dht.on(peer) : dht, http.get(), routers, gateways, timeout);
     }
 
     DagLimits dagLimits() {

@@ -2,7 +2,7 @@
  * IPFS content without a daemon: adds files and folders, serves them with Bitswap, and fetches them by CID, in the real and the simulated
  * world.
  *
- * <p>Start with {@link dev.starling.ipfs.Ipfs}. The class {@code dev.starling.internal.ipfs.disk.IpfsDisk} connects it to the file system.
+ * <p>Start with {@link dev.starling.ipfs.Ipfs}. The class {@code dev.starling.net.files.IpfsFiles} connects it to the file system.
  *
  * <pre>{@code
  * Ipfs ipfs = Ipfs.on(peer);

@@ -77,7 +77,7 @@ class WebSourcesTest extends SimulatedPeers {
             }
         };
         LinkDriver router = http(request -> new SequenceInputStream(providerRecord(), search));
-        assertThat(cat(start(newPeer(), DIRECT.http(router, SERVER, List.of())), path))
+        assertThat(cat(start(newPeer(), DIRECT.httpThrough(() -> router, SERVER, List.of())), path))
                 .isEqualTo(film);
         assertThat(world.elapsed()).isLessThan(Duration.ofSeconds(5));
         assertThat(routerRequests).containsOnly("application/x-ndjson, application/json within PT30S");
@@ -96,8 +96,8 @@ class WebSourcesTest extends SimulatedPeers {
         });
         Peer client = newPeer();
         Cid root = path.cid().orElseThrow();
-        IpfsRetrieval retrieval =
-                start(client, DIRECT.http(router, SERVER, List.of())).retrieve(root);
+        IpfsRetrieval retrieval = start(client, DIRECT.httpThrough(() -> router, SERVER, List.of()))
+                .retrieve(root);
         world.spawn("cancel", () -> {
             world.sleep(Duration.ofSeconds(2));
             retrieval.close();
@@ -117,7 +117,7 @@ class WebSourcesTest extends SimulatedPeers {
             refuseUntil(end);
             return providerRecord();
         });
-        assertThat(cat(start(newPeer(), DIRECT.http(router, SERVER, List.of())), path))
+        assertThat(cat(start(newPeer(), DIRECT.httpThrough(() -> router, SERVER, List.of())), path))
                 .isEqualTo(film);
         assertThat(requests.get(1)).isBetween(end, end.plusMillis(100));
     }
@@ -131,7 +131,7 @@ class WebSourcesTest extends SimulatedPeers {
             }
             return block(request);
         });
-        assertThat(cat(start(newPeer(), DIRECT.http(gateway, List.of(), SERVER)), path))
+        assertThat(cat(start(newPeer(), DIRECT.httpThrough(() -> gateway, List.of(), SERVER)), path))
                 .isEqualTo(film);
         assertThat(requests).noneMatch(time -> time.toSeconds() >= 1 && time.compareTo(end) < 0);
         assertThat(world.elapsed()).isLessThan(end.plusSeconds(1));
@@ -143,7 +143,7 @@ class WebSourcesTest extends SimulatedPeers {
             refuseUntil(Duration.ofMinutes(5));
             return block(request);
         });
-        Ipfs ipfs = start(newPeer(), DIRECT.http(gateway, List.of(), SERVER));
+        Ipfs ipfs = start(newPeer(), DIRECT.httpThrough(() -> gateway, List.of(), SERVER));
         assertFails(PeerException.Code.TIMEOUT, "127.0.0.1:1 failed: status 429", () -> cat(ipfs, path));
         assertThat(requests).hasSize(1);
     }

@@ -14,9 +14,9 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.World;
 import dev.starling.peer.protocol.DatagramDriver;
 import dev.starling.reach.RelayService;
-import dev.starling.transfer.Hints;
 import dev.starling.transfer.Mailboxes;
 import dev.starling.transfer.TransferOptions;
+import dev.starling.transfer.TransitAddress;
 import dev.starling.transfer.TransitRelay;
 import dev.starling.webrtc.WebRtcOptions;
 import java.net.URI;
@@ -185,7 +185,7 @@ public final class Seed implements AutoCloseable {
         client.server(mailboxUrl())
                 .relay(services()
                         .transitEndpoint
-                        .map(at -> new Hints.Place(at.ip().toString(), at.port())));
+                        .map(at -> new TransitAddress(at.ip().toString(), at.port())));
     }
 
     /** Returns the circuit relay, or empty if it is disabled. */

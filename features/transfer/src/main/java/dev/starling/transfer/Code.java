@@ -122,7 +122,7 @@ public record Code(String text) {
      * Returns the code that was probably meant if exactly one word of a generated code is mistyped. A code allows only
      * one attempt, so the caller should ask the user.
      */
-    public Optional<Code> meant() {
+    public Optional<Code> suggestion() {
         List<String> words = new ArrayList<>(words(text));
         List<Integer> unknown = unknown(text);
         if (unknown.size() != 1 || words.size() < 2) {

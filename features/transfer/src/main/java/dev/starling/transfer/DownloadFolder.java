@@ -1,6 +1,5 @@
 package dev.starling.transfer;
 
-import dev.starling.internal.store.disk.FileProblems;
 import dev.starling.internal.store.disk.UserPaths;
 import dev.starling.internal.transfer.disk.NameRules;
 import dev.starling.internal.transfer.disk.PartialDownload;
@@ -149,18 +148,6 @@ public final class DownloadFolder implements Store {
         }
     }
 
-    public void refuseIfThere() {
-        if (exists()) {
-            throw new PeerException(
-                    PeerException.Code.STORAGE,
-                    target() + " exists, and is not replaced; move it, or save under another name");
-        }
-        if (!Files.exists(folder.toAbsolutePath())) {
-            throw new PeerException(
-                    PeerException.Code.STORAGE, "there is no folder " + folder + "; create it, or save somewhere else");
-        }
-    }
-
     @Override
     public Part part(Listing listing) {
         return part(listing, listing.pieceBytes());
@@ -168,12 +155,12 @@ public final class DownloadFolder implements Store {
 
     @Override
     public Part part(Listing listing, int pieceBytes) {
-        refuseIfThere();
+        WorkingFiles.checkTarget(folder, target());
         try {
             return new PartialDownload(
                     target(), workingName(listing, pieceBytes), listing, pieceBytes, links, renamed());
         } catch (IOException e) {
-            throw cannotWrite(target(), e);
+            throw WorkingFiles.cannotWrite(target(), e);
         }
     }
 
@@ -197,15 +184,11 @@ public final class DownloadFolder implements Store {
 
     @Override
     public Part zipped(String folderName, long bytes, long contentBytes) {
-        refuseIfThere();
+        WorkingFiles.checkTarget(folder, target());
         try {
             return new ZippedPart(target(), bytes, contentBytes, renamed());
         } catch (IOException e) {
-            throw cannotWrite(target(), e);
+            throw WorkingFiles.cannotWrite(target(), e);
         }
-    }
-
-    public static PeerException cannotWrite(Path path, IOException e) {
-        return new PeerException(FileProblems.code(e), "cannot write " + path + ": " + FileProblems.text(e), e);
     }
 }

@@ -2,7 +2,7 @@ package dev.starling.transfer;
 
 import dev.starling.encoding.Multiaddr;
 import dev.starling.internal.host.protocol.TextStreams;
-import dev.starling.internal.transfer.address.MailboxUrl;
+import dev.starling.internal.transfer.wormhole.MailboxUrl;
 import dev.starling.internal.transfer.wormhole.WormholePlan;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;

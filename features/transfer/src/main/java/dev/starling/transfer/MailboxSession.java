@@ -6,7 +6,7 @@ import dev.starling.internal.host.MessageQueue;
 import dev.starling.internal.host.link.LoopEnv;
 import dev.starling.internal.host.link.TextLink;
 import dev.starling.internal.host.spi.InternalHost;
-import dev.starling.internal.transfer.address.MailboxUrl;
+import dev.starling.internal.transfer.wormhole.MailboxUrl;
 import dev.starling.internal.transfer.wormhole.WormholeInput;
 import dev.starling.internal.transfer.wormhole.WormholeMachine;
 import dev.starling.internal.transfer.wormhole.WormholeOutput;

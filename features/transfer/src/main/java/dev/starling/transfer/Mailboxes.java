@@ -33,7 +33,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * A magic-wormhole mailbox server that runs on a peer. A server such as {@code dev.starling.internal.transfer.web.MailboxWebServer} owns
+ * A magic-wormhole mailbox server that runs on a peer. A WebSocket server, such as that of a seed, owns
  * the connections and passes their messages in. Waiting messages are persisted in the peer's store. This class is
  * thread-safe, and its methods do not block. Refusals are logged to the {@link System.Logger}
  * {@code dev.starling.mailbox} at the level DEBUG.
@@ -45,11 +45,11 @@ public final class Mailboxes implements TextServer {
      */
     private static final long PERSIST_DELAY_NS = 200_000_000L;
 
-    private static final String SHELF = "mailboxes";
+    private static final String STORE_NAME = "mailboxes";
 
     private final ProtocolHost host;
     private final MailboxServer server;
-    private final ProtocolStore shelf;
+    private final ProtocolStore protocolStore;
     private final LoopEnv<MailboxOutput> env;
     private final LinkLoop.Timer tickTimer;
     private final LinkLoop.Timer persistTimer;
@@ -66,12 +66,12 @@ public final class Mailboxes implements TextServer {
         this.host = host;
         this.limits = limits;
         server = new MailboxServer(limits, notice);
-        shelf = host.protocolStore(SHELF);
+        protocolStore = host.protocolStore(STORE_NAME);
         env = new LoopEnv<>(host.eventLoop(), this::perform);
         tickTimer = host.eventLoop().timer(() -> handle(new MailboxInput.Tick()));
         persistTimer = host.eventLoop().timer(this::persist);
-        host.eventLoop().execute(() -> restore(shelf.readBlob()));
-        InternalProtocolStore.of(shelf)
+        host.eventLoop().execute(() -> restore(protocolStore.readBlob()));
+        InternalProtocolStore.of(protocolStore)
                 .onLateBlob((stored, merged) -> host.eventLoop().execute(() -> {
                     restore(stored);
                     persist();
@@ -327,6 +327,6 @@ public final class Mailboxes implements TextServer {
     private void persist() {
         changed = false;
         persistTimer.at(Env.NEVER);
-        shelf.writeBlob(server.snapshot());
+        protocolStore.writeBlob(server.snapshot());
     }
 }

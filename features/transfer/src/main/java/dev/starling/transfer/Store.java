@@ -8,7 +8,7 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
- * The destination of an incoming transfer. {@code dev.starling.internal.transfer.disk} implements it for a folder on disk. Its
+ * The destination of an incoming transfer. {@link DownloadFolder} implements it for a folder on disk. Its
  * methods may block on the disk.
  */
 public interface Store {

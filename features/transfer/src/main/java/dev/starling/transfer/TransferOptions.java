@@ -17,7 +17,7 @@ public final class TransferOptions {
     /** The default server of magic-wormhole's programs. Starling tries its TLS address on port 443 first, and then this one. */
     public static final URI PUBLIC_SERVER = URI.create("ws://relay.magic-wormhole.io:4000/v1");
     /** The default transit relay of magic-wormhole's programs. */
-    public static final Hints.Place PUBLIC_RELAY = new Hints.Place("transit.magic-wormhole.io", 4001);
+    public static final TransitAddress PUBLIC_RELAY = new TransitAddress("transit.magic-wormhole.io", 4001);
 
     private static final URI PUBLIC_SERVER_TLS = URI.create("wss://relay.magic-wormhole.io/v1");
 
@@ -25,7 +25,7 @@ public final class TransferOptions {
 
     private URI server = PUBLIC_SERVER;
     private List<Multiaddr> seeds = List.of();
-    private Optional<Hints.Place> relay = Optional.of(PUBLIC_RELAY);
+    private Optional<TransitAddress> relay = Optional.of(PUBLIC_RELAY);
     private Optional<Code> code = Optional.empty();
     private String from = "";
     private int words = 2;
@@ -57,7 +57,7 @@ public final class TransferOptions {
      * Sets the transit relay, which forwards the encrypted data if there is no direct connection. An empty value
      * disables it. The default is {@link #PUBLIC_RELAY}.
      */
-    public TransferOptions relay(Optional<Hints.Place> value) {
+    public TransferOptions relay(Optional<TransitAddress> value) {
         relay = value;
         return this;
     }
@@ -149,7 +149,7 @@ public final class TransferOptions {
         return server.equals(PUBLIC_SERVER) ? List.of(PUBLIC_SERVER_TLS, PUBLIC_SERVER) : List.of(server);
     }
 
-    Optional<Hints.Place> relay() {
+    Optional<TransitAddress> relay() {
         return relay;
     }
 

@@ -23,7 +23,7 @@ import java.util.function.UnaryOperator;
  * thread-safe.
  *
  * <pre>{@code
- * OutgoingTransfer sending = Transfers.on(peer).send(FolderContents.of(Path.of("holiday")), options -> {});
+ * OutgoingTransfer sending = Transfers.on(peer).sendFiles(FolderContents.of(Path.of("holiday")), options -> {});
  * System.out.println(sending.code());
  * sending.await();
  * }</pre>

@@ -40,7 +40,7 @@ final class TransitConnector implements AutoCloseable {
 
     private final ProtocolHost host;
     private final boolean sender;
-    private final Optional<Hints.Place> relay;
+    private final Optional<TransitAddress> relay;
     private final LoopbackPolicy addressPolicy;
     private final MessageQueue<LinkPipe> found;
     /** The random id of this side, which is the same on all relay connections. */
@@ -100,7 +100,7 @@ final class TransitConnector implements AutoCloseable {
         return new Hints(
                 (outside.isEmpty() ? all : outside)
                         .stream()
-                                .map(at -> new Hints.Place(at.ip().toString(), at.port()))
+                                .map(at -> new TransitAddress(at.ip().toString(), at.port()))
                                 .distinct()
                                 .toList(),
                 relay.stream().toList());
@@ -141,7 +141,7 @@ final class TransitConnector implements AutoCloseable {
                     PeerException.Code.CLOSED,
                     "this attempt to connect was cancelled, because the transfer no longer needs it");
         }
-        List<Hints.Place> relays = new ArrayList<>(theirs.relays());
+        List<TransitAddress> relays = new ArrayList<>(theirs.relays());
         relay.filter(own -> !relays.contains(own)).ifPresent(relays::add);
         if (relaysAfter.isZero() && relays.isEmpty() && listenings.isEmpty()) {
             throw new PeerException(
@@ -163,7 +163,7 @@ final class TransitConnector implements AutoCloseable {
         return pipe;
     }
 
-    private void dial(Hints.Place hint, boolean relayed) {
+    private void dial(TransitAddress hint, boolean relayed) {
         if (!isOwnRelay(hint) && addressPolicy.refuses(hint.host())) {
             refused(hint);
             return;
@@ -194,16 +194,16 @@ final class TransitConnector implements AutoCloseable {
                 .orElseGet(() -> host.dialRaw(address, link -> reached(link, hint, relayed), failure)));
     }
 
-    private boolean isOwnRelay(Hints.Place hint) {
+    private boolean isOwnRelay(TransitAddress hint) {
         return relay.equals(Optional.of(hint));
     }
 
-    private void refused(Hints.Place hint) {
+    private void refused(TransitAddress hint) {
         host.incrementCounter("transit-place-refused");
         reasons.addIfAbsent(hint + " is this machine");
     }
 
-    private LinkHandler reached(Link link, Hints.Place hint, boolean relayed) {
+    private LinkHandler reached(Link link, TransitAddress hint, boolean relayed) {
         if (!isOwnRelay(hint) && addressPolicy.refuses(link.remoteAddress())) {
             // The resolved address is known only now. The connection is closed before anything is sent.
             refused(hint);
@@ -214,7 +214,7 @@ final class TransitConnector implements AutoCloseable {
         return connected(link, hint, relayed);
     }
 
-    private LinkHandler connected(Link link, Hints.Place hint, boolean relayed) {
+    private LinkHandler connected(Link link, TransitAddress hint, boolean relayed) {
         if (!relayed) {
             hasReached = true;
         }
@@ -227,13 +227,13 @@ final class TransitConnector implements AutoCloseable {
     }
 
     /** Dials a relay again, because it may have been restarting. */
-    private void dialAgain(Hints.Place relayed) {
+    private void dialAgain(TransitAddress relayed) {
         if (!closed && !hasFound) {
             dial(relayed, true);
         }
     }
 
-    private static Multiaddr address(Hints.Place hint) {
+    private static Multiaddr address(TransitAddress hint) {
         IpAddress ip;
         try {
             ip = IpAddress.parse(hint.host());

@@ -181,7 +181,7 @@ class TransferMeetingsTest {
         });
         try (IncomingTransfer getting = get(code)) {
             getting.accept(disk);
-            assertThat(getting.progress().kept()).isEqualTo(1 << 20);
+            assertThat(getting.progress().resumed()).isEqualTo(1 << 20);
         }
         assertThat(Arrays.mismatch(disk.bytes, film.bytes)).isEqualTo(-1);
     }

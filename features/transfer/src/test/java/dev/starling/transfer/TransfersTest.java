@@ -383,7 +383,7 @@ class TransfersTest {
         Peer seed = open();
         Multiaddr at = Multiaddr.parse("/ip4/0.0.0.0/tcp/4002");
         TransitRelay relay = TransitRelay.on(seed, at, 1 << 20);
-        Hints.Place place = new Hints.Place(
+        TransitAddress place = new TransitAddress(
                 relay.addresses().getFirst().endpoint().orElseThrow().ip().toString(), 4002);
         Consumer<TransferOptions> byRelay =
                 options -> options.server(SERVER).acceptDirectConnections(false).relay(Optional.of(place));
@@ -517,7 +517,7 @@ class TransfersTest {
                                 new Film(),
                                 options -> options.server(SERVER)
                                         .acceptDirectConnections(false)
-                                        .relay(Optional.of(new Hints.Place(host, 4001))));
+                                        .relay(Optional.of(new TransitAddress(host, 4001))));
                 IncomingTransfer getting = Transfers.on(receiver)
                         .receive(sending.code(), options -> set(options.acceptDirectConnections(false)))) {
             assertThatThrownBy(() -> getting.accept(new Disk())).hasMessageContaining("is this machine");

@@ -51,7 +51,7 @@ class TransitRateTest {
 
     /** Starts a transfer, whose result says whether the file has arrived intact. */
     private Pending<Boolean> transfer(TransitRelay relay, int bytes) {
-        Hints.Place place = new Hints.Place(
+        TransitAddress place = new TransitAddress(
                 relay.addresses().getFirst().endpoint().orElseThrow().ip().toString(), PORT);
         Consumer<TransferOptions> relayed =
                 options -> options.server(SERVER).acceptDirectConnections(false).relay(Optional.of(place));

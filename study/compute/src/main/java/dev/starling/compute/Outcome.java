@@ -6,9 +6,9 @@ package dev.starling.compute;
  * @param code the program's exit code
  * @param fuel the fuel consumed
  * @param output the standard output
- * @param said the standard error, or a human-readable reason why there is no result
+ * @param message the standard error, or a human-readable reason why there is no result
  */
-public record Outcome(Kind kind, int code, long fuel, byte[] output, String said) {
+public record Outcome(Kind kind, int code, long fuel, byte[] output, String message) {
     /** The ways in which a run can end. */
     public enum Kind {
         /** The program exited. A non-zero exit code indicates failure. */
@@ -35,7 +35,7 @@ public record Outcome(Kind kind, int code, long fuel, byte[] output, String said
     }
 
     /** Tests whether a retry on another machine could have a different outcome. */
-    public boolean isOfThisMachine() {
+    public boolean isMachineSpecific() {
         return kind == Kind.LATE || kind == Kind.GONE || kind == Kind.REFUSED;
     }
 }

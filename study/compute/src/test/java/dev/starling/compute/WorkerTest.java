@@ -33,7 +33,7 @@ class WorkerTest {
     void one_result_after_another_comes_from_the_same_process() {
         try (Worker worker = Worker.of(program(0x01), ENDLESS)) {
             Outcome first = worker.run(new byte[0]);
-            assertThat(first.isDone()).as(first.said()).isTrue();
+            assertThat(first.isDone()).as(first.message()).isTrue();
             assertThat(worker.run(new byte[9]).fuel()).isEqualTo(first.fuel());
         }
     }
@@ -44,7 +44,7 @@ class WorkerTest {
         Limits second = new Limits(Long.MAX_VALUE, 1 << 20, 100, Duration.ofSeconds(1));
         try (Worker worker = Worker.of(FOR_EVER, second)) {
             assertThat(worker.run(new byte[0]).kind()).isEqualTo(Kind.LATE);
-            assertThat(worker.run(new byte[0]).said()).isEqualTo("it took longer than 1 s");
+            assertThat(worker.run(new byte[0]).message()).isEqualTo("it took longer than 1 s");
         }
     }
 
@@ -73,7 +73,7 @@ class WorkerTest {
         worker.close();
         assertThat(runs.join(Duration.ofSeconds(30))).isTrue();
         assertThat(outcome.get().kind()).isEqualTo(Kind.GONE);
-        assertThat(worker.run(new byte[0]).said()).isEqualTo("its process was stopped before it ran");
+        assertThat(worker.run(new byte[0]).message()).isEqualTo("its process was stopped before it ran");
     }
 
     @Test
@@ -114,7 +114,7 @@ class WorkerTest {
         Limits much = new Limits(1L << 40, 64 << 20, 16 << 20, Duration.ofMinutes(1));
         try (Worker worker = Worker.of(greedy, much)) {
             Outcome all = worker.run(new byte[0]);
-            assertThat(all.kind()).as(all.said()).isEqualTo(Kind.ENDED);
+            assertThat(all.kind()).as(all.message()).isEqualTo(Kind.ENDED);
             // Growing costs 20,000 steps a time, and 1023 times there is a page more.
             assertThat(all.fuel()).isBetween(1024 * 20_000L, 1025 * 20_000L);
         }
@@ -126,7 +126,7 @@ class WorkerTest {
         try (Worker worker = Worker.of(program(0x01), ENDLESS)) {
             Outcome none = worker.run(new byte[200 << 20]);
             assertThat(none.kind()).isEqualTo(Kind.GONE);
-            assertThat(none.said()).isEqualTo("its process had too little memory");
+            assertThat(none.message()).isEqualTo("its process had too little memory");
             assertThat(worker.run(new byte[0]).isDone()).isTrue();
         }
     }
@@ -163,7 +163,7 @@ class WorkerTest {
         Arrays.fill(nothing, nothing.length - 2, nothing.length, (byte) 0x01);
         try (Worker worker = Worker.of(many(1, joined(bytes(0), nothing, bytes(0x0b))), ENDLESS)) {
             Outcome slow = worker.run(new byte[0]);
-            assertThat(slow.isDone()).as(slow.said()).isTrue();
+            assertThat(slow.isDone()).as(slow.message()).isTrue();
             assertThat(slow.fuel()).isEqualTo(2 * 66_666 + 3);
         }
     }
@@ -177,8 +177,8 @@ class WorkerTest {
                 .toBytes();
         try (Worker worker = Worker.of(outside, ENDLESS)) {
             Outcome refused = worker.run(new byte[0]);
-            assertThat(refused.kind()).as(refused.said()).isEqualTo(Kind.REFUSED);
-            assertThat(worker.run(new byte[0]).said()).as("the same reason").isEqualTo(refused.said());
+            assertThat(refused.kind()).as(refused.message()).isEqualTo(Kind.REFUSED);
+            assertThat(worker.run(new byte[0]).message()).as("the same reason").isEqualTo(refused.message());
         }
     }
 }

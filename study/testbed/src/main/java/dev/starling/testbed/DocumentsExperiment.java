@@ -1,8 +1,9 @@
 package dev.starling.testbed;
 
+import static dev.starling.internal.documents.sync.DocumentAccess.CRDT;
+
 import dev.starling.core.Bytes;
 import dev.starling.document.Document;
-import dev.starling.document.Snapshot;
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
 import dev.starling.internal.simulator.MemoryStore;
@@ -231,7 +232,7 @@ public final class DocumentsExperiment {
     private record Seen(Bytes known, String content) {
         static Seen of(Document document) {
             return new Seen(
-                    Bytes.wrap(Snapshot.of(document).format1()),
+                    Bytes.wrap(CRDT.snapshot(document)),
                     document.text("words") + "\n"
                             + document.map("last").toMap().entrySet().stream()
                                     .sorted(Map.Entry.comparingByKey())

@@ -1,7 +1,5 @@
 package dev.starling.junit;
 
-import dev.starling.internal.junit.checks.Checks;
-import dev.starling.internal.junit.checks.Violation;
 import dev.starling.internal.simulator.Simulator;
 import dev.starling.internal.simulator.handler.HandlerBlockedException;
 import java.util.Arrays;

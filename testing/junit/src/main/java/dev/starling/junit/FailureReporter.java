@@ -3,7 +3,6 @@ package dev.starling.junit;
 import dev.starling.inspector.Inspector;
 import dev.starling.internal.host.platform.CommandShell;
 import dev.starling.internal.host.platform.Platform;
-import dev.starling.internal.junit.report.LogExcerpt;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package dev.starling.junit;
 
-import dev.starling.internal.junit.report.LogExcerpt;
 import dev.starling.junit.HistoryOperation.Moment;
 import dev.starling.junit.HistoryOperation.Outcome;
 import dev.starling.junit.LinearizationSearch.Verdict;

@@ -2,7 +2,6 @@ package dev.starling.junit;
 
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
-import dev.starling.internal.junit.checks.Violation;
 import dev.starling.internal.simulator.handler.SimHandler;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;

@@ -1,8 +1,6 @@
 package dev.starling.junit;
 
 import dev.starling.inspector.Inspector;
-import dev.starling.internal.junit.report.EventRecording;
-import dev.starling.internal.junit.report.LogExcerpt;
 import dev.starling.internal.junit.scope.RunScope;
 import dev.starling.internal.simulator.handler.SimHandler;
 import dev.starling.internal.simulator.time.ExecutionContext;

@@ -1,7 +1,6 @@
 package dev.starling.junit;
 
 import dev.starling.inspector.Inspector;
-import dev.starling.internal.junit.report.EventRecording;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package dev.starling.junit;
 
-import dev.starling.internal.junit.report.Misspellings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -90,8 +89,9 @@ final class Settings {
             default -> throw invalid("escapes", "warn or fail");
         };
         chooseKinds(annotation);
-        regressions =
-                Arrays.stream(annotation.regressions()).map(RunSpec::parseRegression).toList();
+        regressions = Arrays.stream(annotation.regressions())
+                .map(RunSpec::parseRegression)
+                .toList();
         replay = get("replay").map(RunSpec::parse);
         gradle = properties.apply("org.gradle.test.worker").isPresent();
         reports = Path.of(get("reports").orElse(gradle ? "build/starling" : "target/starling"))

@@ -1,8 +1,6 @@
 package dev.starling.junit;
 
 import dev.starling.core.Endpoint;
-import dev.starling.internal.junit.checks.Checks;
-import dev.starling.internal.junit.checks.Violation;
 import dev.starling.internal.junit.threads.FreshStart;
 import dev.starling.internal.junit.threads.ThreadScope;
 import dev.starling.peer.PeerException;
@@ -24,7 +22,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.function.Executable;

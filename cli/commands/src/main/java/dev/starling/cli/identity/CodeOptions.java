@@ -11,7 +11,7 @@ import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
-import dev.starling.internal.transfer.address.MailboxUrl;
+import dev.starling.internal.transfer.wormhole.MailboxUrl;
 import dev.starling.node.profile.IdentityUse;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
@@ -81,7 +81,7 @@ final class CodeOptions {
         } catch (IllegalArgumentException e) {
             throw command.usage(String.valueOf(e.getMessage()));
         }
-        typed.meant().ifPresent(meant -> {
+        typed.suggestion().ifPresent(meant -> {
             throw command.usage("\"" + typed + "\" looks mistyped, and each code allows only one attempt; did you mean "
                     + meant + "?");
         });

@@ -17,7 +17,6 @@ import dev.starling.encoding.Cid;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.internal.host.problems.Subcode;
-import dev.starling.internal.host.spi.InternalWorld;
 import dev.starling.ipfs.BlockStore;
 import dev.starling.ipfs.DagLimits;
 import dev.starling.ipfs.Ipfs;
@@ -98,8 +97,7 @@ final class IpfsSession implements AutoCloseable {
                     .timeout(searches ? SEARCH_TIMEOUT : network.settings.timeout());
             return fetch.routers.isEmpty() && fetch.gateways.isEmpty()
                     ? chosen
-                    : chosen.http(
-                            InternalWorld.of(session.host.world()).newLinkDriver(), fetch.routers, fetch.gateways);
+                    : chosen.http(session.host.world(), fetch.routers, fetch.gateways);
         };
         return session.start(options, !lasting && !fetch.findsProviders() && network.settings.state() == null);
     }

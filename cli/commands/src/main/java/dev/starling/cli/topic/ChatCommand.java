@@ -21,7 +21,7 @@ import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
 import dev.starling.internal.store.disk.FileProblems;
 import dev.starling.internal.store.disk.FileSync;
-import dev.starling.internal.transfer.address.MailboxUrl;
+import dev.starling.internal.transfer.wormhole.MailboxUrl;
 import dev.starling.node.rooms.ChatConfirmations;
 import dev.starling.node.rooms.ChatFiles;
 import dev.starling.node.rooms.ChatRoom;

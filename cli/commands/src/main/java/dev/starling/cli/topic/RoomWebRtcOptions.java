@@ -9,7 +9,7 @@ import dev.starling.cli.session.WebRtcSupport;
 import dev.starling.cli.terminal.QrCodeRenderer;
 import dev.starling.internal.store.disk.FileProblems;
 import dev.starling.internal.store.disk.OutputFile;
-import dev.starling.internal.transfer.wormhole.json.JsonValues;
+import dev.starling.internal.transfer.wormhole.JsonValues;
 import dev.starling.node.rooms.browser.InvitedBrowsers;
 import dev.starling.node.rooms.browser.WebRtcRoom;
 import dev.starling.node.rooms.browser.YWebRtcMember;

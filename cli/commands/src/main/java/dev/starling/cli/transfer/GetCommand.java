@@ -215,9 +215,9 @@ public final class GetCommand extends CliCommand {
             boolean content = typed.matches("(?s)(Qm|baf)\\w{40,}.*|.*ip[fn]s[:/].*");
             throw usage(e.getMessage() + (content ? "; for IPFS content, use 'starling ipfs get'" : ""));
         }
-        if (!asTyped && given.meant().isPresent()) {
+        if (!asTyped && given.suggestion().isPresent()) {
             throw usage("\"" + given + "\" looks mistyped, and each code allows only one attempt; did you mean "
-                    + given.meant().get() + "? If not, add --as-typed");
+                    + given.suggestion().get() + "? If not, add --as-typed");
         }
         return given;
     }
@@ -312,8 +312,8 @@ public final class GetCommand extends CliCommand {
                 () -> report.addTo(JsonLine.event("received")
                         .with("path", where)
                         .with("bytes", files.bytes())
-                        .with("kept", end.kept())
-                        .with("way", end.way())),
+                        .with("kept", end.resumed())
+                        .with("way", end.path())),
                 () -> "saved: " + TerminalText.inline(where) + report.suffix());
     }
 

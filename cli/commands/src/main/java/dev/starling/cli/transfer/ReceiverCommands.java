@@ -4,8 +4,8 @@ import dev.starling.cli.frame.TerminalText;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.internal.host.netcheck.AddressScope;
 import dev.starling.transfer.Code;
-import dev.starling.transfer.Hints;
 import dev.starling.transfer.TransferOptions;
+import dev.starling.transfer.TransitAddress;
 import java.net.URI;
 import java.util.List;
 import java.util.Objects;
@@ -18,7 +18,7 @@ import java.util.Optional;
  * @param server the mailbox server, or empty for the default
  * @param relay the transit relay, or empty if it is disabled
  */
-record ReceiverCommands(Optional<URI> server, Optional<Hints.Place> relay, List<Multiaddr> bootstrap) {
+record ReceiverCommands(Optional<URI> server, Optional<TransitAddress> relay, List<Multiaddr> bootstrap) {
     /** Returns the command for Starling. */
     String starling(Code code) {
         StringBuilder command = new StringBuilder("starling get ").append(sharedOptions());
@@ -50,7 +50,7 @@ record ReceiverCommands(Optional<URI> server, Optional<Hints.Place> relay, List<
         return scope.compareTo(mailbox) <= 0;
     }
 
-    private static String hint(Hints.Place place) {
+    private static String hint(TransitAddress place) {
         return "tcp:" + (place.host().contains(":") ? "[" + place.host() + "]" : place.host()) + ":" + place.port();
     }
 

@@ -39,7 +39,7 @@ public final class TransferProgressLine implements AutoCloseable {
         return begin(shell, quiet, () -> {
             Progress now = progress.get();
             return new Progress(
-                    now.total(), now.done(), now.kept(), now.receivers() > 0 ? label : "", now.receivers(), 0);
+                    now.total(), now.done(), now.resumed(), now.receivers() > 0 ? label : "", now.receivers(), 0);
         });
     }
 
@@ -58,7 +58,7 @@ public final class TransferProgressLine implements AutoCloseable {
     }
 
     String text(Progress now, long nowNs) {
-        if (now.total() == 0 || now.way().isEmpty()) {
+        if (now.total() == 0 || now.path().isEmpty()) {
             return "";
         }
         int slot = count % SAMPLES;
@@ -80,7 +80,7 @@ public final class TransferProgressLine implements AutoCloseable {
         if (now.receivers() > 1) {
             text.append(", ").append(now.receivers()).append(" receivers");
         }
-        return text.append(", ").append(now.way()).toString();
+        return text.append(", ").append(now.path()).toString();
     }
 
     @Override

@@ -10,10 +10,10 @@ import dev.starling.cli.session.HostSettings;
 import dev.starling.internal.core.hostname.HostAndPort;
 import dev.starling.internal.core.text.Texts;
 import dev.starling.internal.host.listen.DualStack;
-import dev.starling.internal.transfer.address.MailboxUrl;
+import dev.starling.internal.transfer.wormhole.MailboxUrl;
 import dev.starling.peer.PeerOptions;
-import dev.starling.transfer.Hints;
 import dev.starling.transfer.TransferOptions;
+import dev.starling.transfer.TransitAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -92,7 +92,7 @@ final class TransferServerOptions {
         return url.isEmpty() ? Optional.empty() : Optional.of(server(url, command));
     }
 
-    private Optional<Hints.Place> transitRelay(CliCommand command) {
+    private Optional<TransitAddress> transitRelay(CliCommand command) {
         String helper = Texts.pasted(relay == null ? command.shell().variable(RELAY_VARIABLE) : relay);
         return switch (helper) {
             case "" -> Optional.of(TransferOptions.PUBLIC_RELAY);
@@ -148,14 +148,14 @@ final class TransferServerOptions {
                         + SERVER_VARIABLE));
     }
 
-    private static Hints.Place place(String helper, CliCommand command) {
+    private static TransitAddress place(String helper, CliCommand command) {
         String reason = "";
         if (helper.startsWith("tcp:")) {
             try {
                 // The port is never left out here, so an IPv6 address needs no brackets.
                 HostAndPort relay =
                         HostAndPort.parse(helper.substring(4).replaceFirst("^([^\\[]*:.*)(:[^:]*)$", "[$1]$2"));
-                return new Hints.Place(relay.host(), relay.port());
+                return new TransitAddress(relay.host(), relay.port());
             } catch (IllegalArgumentException e) {
                 reason = " (" + e.getMessage() + ")";
             }

@@ -3,7 +3,7 @@ package dev.starling.cli.address;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Endpoint;
-import dev.starling.internal.transfer.address.MailboxUrl;
+import dev.starling.internal.transfer.wormhole.MailboxUrl;
 import org.junit.jupiter.api.Test;
 
 final class PastedServersTest {

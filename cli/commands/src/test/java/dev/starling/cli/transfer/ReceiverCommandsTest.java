@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.encoding.Multiaddr;
 import dev.starling.transfer.Code;
-import dev.starling.transfer.Hints;
 import dev.starling.transfer.TransferOptions;
+import dev.starling.transfer.TransitAddress;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +18,7 @@ class ReceiverCommandsTest {
     private static ReceiverCommands commands(String mailboxHost, String seedIp) {
         return new ReceiverCommands(
                 Optional.of(URI.create("ws://" + mailboxHost + ":4000/v1")),
-                Optional.of(new Hints.Place(seedIp, 4001)),
+                Optional.of(new TransitAddress(seedIp, 4001)),
                 List.of(Multiaddr.parse("/ip4/" + seedIp + "/tcp/9001")));
     }
 

@@ -97,7 +97,7 @@ public final class Delivery {
                 } catch (PeerException failure) {
                     Wait why = classify(failure);
                     Progress reached = progress();
-                    if (reached.done() > reached.kept()) {
+                    if (reached.done() > reached.resumed()) {
                         since = world.elapsed();
                         fruitless = 0;
                         failures = 1;

@@ -273,7 +273,7 @@ public final class Inbox {
                 listener.accepted(attempt.sender(), attempt.listing());
                 save(attempt, store.get());
                 locked(() -> commit(
-                        attempt, attempt.id(), attempt.transfer().progress().kept()));
+                        attempt, attempt.id(), attempt.transfer().progress().resumed()));
             }
         } finally {
             release(attempt);

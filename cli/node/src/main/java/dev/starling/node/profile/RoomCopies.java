@@ -1,7 +1,8 @@
 package dev.starling.node.profile;
 
+import static dev.starling.internal.documents.sync.DocumentAccess.CRDT;
+
 import dev.starling.document.Document;
-import dev.starling.document.Updates;
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
 import dev.starling.identity.Identity;
@@ -127,7 +128,7 @@ public final class RoomCopies implements AutoCloseable {
         try (Peer reader = world.peer(
                         options -> options.srp(false).listenByDefault(false).store(store));
                 OpenDocument stored = Documents.on(reader).onProblem(warnings).open(name, secret)) {
-            return stored.withLock(document -> Updates.integratedDifference(document, new Document(0).stateVector()));
+            return stored.withLock(document -> CRDT.integratedDifference(document, new Document(0).stateVector()));
         }
     }
 

@@ -1,7 +1,8 @@
 package dev.starling.node.rooms;
 
+import static dev.starling.internal.documents.sync.DocumentAccess.CRDT;
+
 import dev.starling.document.Document;
-import dev.starling.document.Updates;
 import dev.starling.documents.OpenDocument;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
@@ -49,7 +50,7 @@ public final class ChatConfirmations implements AutoCloseable {
             OpenDocument other = replica;
             if (other != null && other.peerCount() > 0) {
                 byte[] known = other.withLock(Document::stateVector);
-                byte[] missing = document.withLock(own -> Updates.integratedDifference(own, known));
+                byte[] missing = document.withLock(own -> CRDT.integratedDifference(own, known));
                 other.edit(this, copy -> copy.apply(missing, this));
                 return other.awaitSynced(timeout) || (document.peerCount() > 0 && document.awaitSynced(timeout));
             }

@@ -7,7 +7,7 @@ import dev.starling.internal.core.text.SizeText;
 import dev.starling.internal.core.text.Times;
 import dev.starling.internal.core.text.VisibleText;
 import dev.starling.internal.host.protocol.TextStreams;
-import dev.starling.internal.transfer.address.MailboxUrl;
+import dev.starling.internal.transfer.wormhole.MailboxUrl;
 import dev.starling.node.rooms.ChatRoom.Offer;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;

@@ -21,7 +21,7 @@ enum Layer {
             libp2p internal.nat internal.srp internal.libp2p internal.quic
             document internal.documents
             transfer.Code transfer.Hints internal.transfer.wormhole
-            internal.ipfs.bitswap internal.ipfs.delegated internal.ipfs.ipld internal.ipfs.unixfs
+            internal.ipfs.bitswap internal.ipfs.exchange.ProviderRecord internal.ipfs.ipld internal.ipfs.unixfs
             internal.torrent
             internal.webrtc.datachannel internal.webrtc.dtls internal.webrtc.ice internal.webrtc.sctp internal.webrtc.sdp
             programs.jobs.WorkRules internal.programs.work overlay.snapshot
@@ -40,7 +40,7 @@ enum Layer {
     /** The real world, and the features' disk and web code. */
     NET("""
             net internal.sockets internal.http internal.store internal.host.errno
-            transfer.DownloadFolder transfer.FolderWalk internal.transfer.disk internal.transfer.web
+            transfer.DownloadFolder internal.transfer.disk internal.transfer.web
             internal.documents.web internal.ipfs.disk internal.ipfs.gateway internal.torrent.disk internal.torrent.access node.control
             """, "*"),
     SEED("seed internal.seed"),

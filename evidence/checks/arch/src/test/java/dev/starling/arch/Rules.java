@@ -130,7 +130,6 @@ final class Rules {
         return Stream.of(
                         "net.tunnel.",
                         "net.torrent.",
-                        "transfer.FolderWalk",
                         "internal.ipfs.",
                         "internal.torrent.disk.",
                         "internal.torrent.access.",

@@ -1,5 +1,6 @@
 package dev.starling.fuzz;
 
+import static dev.starling.internal.documents.sync.DocumentAccess.CRDT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.config.RoomConfig;
@@ -7,9 +8,9 @@ import dev.starling.core.Bytes;
 import dev.starling.document.Awareness;
 import dev.starling.document.Change;
 import dev.starling.document.Document;
+import dev.starling.document.MalformedUpdate;
 import dev.starling.document.Position;
 import dev.starling.document.SharedMap;
-import dev.starling.document.Updates;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.internal.documents.rooms.RoomInput;
@@ -19,7 +20,6 @@ import dev.starling.internal.documents.rooms.SignalInput;
 import dev.starling.internal.documents.rooms.SignalMachine;
 import dev.starling.internal.documents.rooms.SignalOutput;
 import dev.starling.internal.documents.wire.Json;
-import dev.starling.internal.documents.wire.MalformedUpdate;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -76,14 +76,14 @@ final class DocumentTargets {
         document.text("t").observeDeep(reading);
         document.array("a").observeDeep(reading);
         document.map("m").observeDeep(reading);
-        document.onUpdate((update, origin) -> Updates.toFormat2(update));
+        document.onUpdate((update, origin) -> CRDT.toFormat2(update));
         for (Script script = new Script(input); script.more(); ) {
             byte[] update = script.bytes(script.number()).toArray();
             if (second) {
                 mayBeRefused(() -> document.applyV2(update, null));
             } else {
                 mayBeRefused(() -> document.apply(update));
-                mayBeRefused(() -> Updates.merge(List.of(update, document.encodeState())));
+                mayBeRefused(() -> CRDT.merge(List.of(update, document.encodeState())));
                 mayBeRefused(() -> document.encodeDiff(update));
                 mayBeRefused(() -> Position.of(update).resolve(document));
                 mayBeRefused(() -> new Awareness(1, 0).apply(update, null, 0));
@@ -132,7 +132,7 @@ final class DocumentTargets {
             RoomInput one = switch (choice & 7) {
                 case 0, 1 -> new RoomInput.Said(choice & 1, said);
                 case 2 -> new RoomInput.Heard(OTHER, said);
-                case 3 -> new RoomInput.Glimpsed(OTHER, said);
+                case 3 -> new RoomInput.EphemeralReceived(OTHER, said);
                 case 4 -> new RoomInput.Near(OTHER, said.isEmpty());
                 case 5 -> new RoomInput.Took(OTHER);
                 case 6 -> new RoomInput.Rested();

@@ -12,6 +12,7 @@ import dev.starling.internal.host.link.LinkDriver;
 import dev.starling.internal.ipfs.disk.IpfsDisk;
 import dev.starling.ipfs.BlockStore;
 import dev.starling.ipfs.CarSelection;
+import dev.starling.ipfs.FakeHttp;
 import dev.starling.ipfs.GetResult;
 import dev.starling.ipfs.ImportProfile;
 import dev.starling.ipfs.Ipfs;
@@ -99,7 +100,7 @@ class IpfsSimulationTest {
         });
         List<URI> routers = List.of(URI.create("http://127.0.0.1:1"));
         simulation.node("reader", node -> {
-            Ipfs ipfs = Ipfs.on(variety.openPeer(node), direct.http(routerFor(provider), routers, List.of()));
+            Ipfs ipfs = Ipfs.on(variety.openPeer(node), FakeHttp.options(routerFor(provider), routers, List.of()));
             // Each round outlasts the cached record, so name servers are asked during the faults and after them.
             while (!verified) {
                 boolean healed = simulation.isHealed();

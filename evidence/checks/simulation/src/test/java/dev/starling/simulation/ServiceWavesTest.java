@@ -16,7 +16,7 @@ import dev.starling.documents.Browser;
 import dev.starling.documents.BrowserRooms;
 import dev.starling.documents.Visit;
 import dev.starling.internal.core.crypto.Hashes;
-import dev.starling.internal.documents.crdt.SyncMessages;
+import dev.starling.internal.documents.rooms.SyncMessages;
 import dev.starling.internal.host.rendezvous.RendezvousPoint;
 import dev.starling.net.tunnel.Exposure;
 import dev.starling.net.tunnel.Forwarding;

@@ -145,7 +145,7 @@ class TransferSimulationTest {
                         .ifPresent(saved -> folder.acknowledge(node));
                 simulation.sometimes(
                         "a download resumes after a restart",
-                        node.starts() > 1 && transfer.progress().kept() > 0);
+                        node.starts() > 1 && transfer.progress().resumed() > 0);
             }
         }
     }

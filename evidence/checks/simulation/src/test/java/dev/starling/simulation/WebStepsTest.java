@@ -15,6 +15,7 @@ import dev.starling.internal.host.spi.InternalWorld;
 import dev.starling.internal.ipfs.disk.IpfsDisk;
 import dev.starling.internal.torrent.client.TorrentMaker;
 import dev.starling.internal.transfer.disk.LocalContents;
+import dev.starling.ipfs.FakeHttp;
 import dev.starling.ipfs.Ipfs;
 import dev.starling.ipfs.IpfsOptions;
 import dev.starling.ipfs.IpfsPath;
@@ -105,8 +106,7 @@ final class WebStepsTest {
             // The download has a peer of its own, which has no connection on which it could use Bitswap.
             Peer peer = simulation.world().peer(options -> options.srp(false));
             LinkDriver http = client(simulation, TcpPeers.open(simulation, node), TcpPeers.address(server));
-            Ipfs ipfs =
-                    Ipfs.on(peer, IpfsOptions.defaults().withoutDht().http(http, List.of(), List.of(URI.create(URL))));
+            Ipfs ipfs = Ipfs.on(peer, FakeHttp.options(http, List.of(), List.of(URI.create(URL))));
             scenario.complete("download", () -> {
                 if (!SampleFolder.isOn(node)) {
                     ipfs.get(IpfsPath.of(roots.getFirst()), IpfsDisk.destination(SampleFolder.on(node)));

@@ -7,11 +7,11 @@ import static dev.starling.yjs.Language.text;
 
 import dev.starling.document.Awareness;
 import dev.starling.document.Document;
+import dev.starling.document.MalformedUpdate;
 import dev.starling.document.Position;
 import dev.starling.document.SharedType;
 import dev.starling.document.UndoHistory;
-import dev.starling.internal.documents.crdt.SyncMessages;
-import dev.starling.internal.documents.wire.MalformedUpdate;
+import dev.starling.internal.documents.rooms.SyncMessages;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -41,7 +41,7 @@ final class Company {
         document.apply(Vectors.unhex(given.get("later")));
         List<@Nullable Object> after = new ArrayList<>();
         for (Position position : positions) {
-            Optional<Position.Place> place = position.resolve(document);
+            Optional<Position.Location> place = position.resolve(document);
             after.add(place.map(at -> Map.of("index", (long) at.index(), "assoc", position.sticksToLeft() ? -1L : 0L))
                     .orElse(null));
         }
@@ -192,10 +192,10 @@ final class Company {
         return rows;
     }
 
-    private static Map<String, @Nullable Object> event(int at, Awareness.News news) {
+    private static Map<String, @Nullable Object> event(int at, Awareness.Event news) {
         Map<String, @Nullable Object> event = new LinkedHashMap<>();
         event.put("at", (long) at);
-        event.put("event", news.different() ? "change" : "update");
+        event.put("event", news.changed() ? "change" : "update");
         event.put("added", news.added());
         event.put("updated", news.updated());
         event.put("removed", news.removed());

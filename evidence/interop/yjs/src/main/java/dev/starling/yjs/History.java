@@ -1,5 +1,6 @@
 package dev.starling.yjs;
 
+import static dev.starling.internal.documents.sync.DocumentAccess.CRDT;
 import static dev.starling.yjs.Language.list;
 import static dev.starling.yjs.Language.number;
 import static dev.starling.yjs.Language.object;
@@ -63,15 +64,15 @@ final class History {
             return;
         }
         if (event.get("r") != null) {
-            list(event.get("r")).forEach(update -> document.applyPartially(log.get(number(update)), REMOTE));
+            list(event.get("r")).forEach(update -> CRDT.applyPartially(document, log.get(number(update)), REMOTE));
         } else {
             Document source = documents.get(number(event.get("s")));
-            document.applyPartially(source.encodeDiff(document.stateVector()), REMOTE);
+            CRDT.applyPartially(document, source.encodeDiff(document.stateVector()), REMOTE);
         }
         if (event.get("u") != null) {
             for (Object update : list(event.get("u"))) {
                 byte[] tidied = Vectors.unhex(update);
-                document.applyPartially(tidied, REMOTE);
+                CRDT.applyPartially(document, tidied, REMOTE);
                 emitted.add(Vectors.hex(tidied));
                 log.add(tidied);
             }

@@ -1,5 +1,6 @@
 package dev.starling.yjs;
 
+import static dev.starling.internal.documents.sync.DocumentAccess.CRDT;
 import static dev.starling.yjs.Language.list;
 import static dev.starling.yjs.Language.number;
 import static dev.starling.yjs.Language.object;
@@ -8,10 +9,8 @@ import static dev.starling.yjs.Language.wideNumber;
 
 import dev.starling.core.Bytes;
 import dev.starling.document.Document;
-import dev.starling.document.Snapshot;
-import dev.starling.document.Updates;
 import dev.starling.internal.core.crypto.PasswordSeal;
-import dev.starling.internal.documents.crdt.RoomSeal;
+import dev.starling.internal.documents.rooms.RoomSeal;
 import dev.starling.internal.documents.wire.ByteReader;
 import dev.starling.internal.documents.wire.ByteWriter;
 import dev.starling.internal.documents.wire.Json;
@@ -197,17 +196,16 @@ public final class Vectors {
     private static byte[] tool(Map<String, @Nullable Object> given) {
         List<@Nullable Object> in = list(given.get("in"));
         return switch (text(given.get("tool"))) {
-            case "mergeUpdates" -> Updates.merge(all(in.getFirst()));
-            case "mergeUpdatesV2" -> Updates.mergeV2(all(in.getFirst()));
-            case "diffUpdate" -> Updates.difference(unhex(in.get(0)), unhex(in.get(1)));
-            case "encodeStateVectorFromUpdate" -> Updates.stateVector(unhex(in.getFirst()));
-            case "convertUpdateFormatV1ToV2" -> Updates.toFormat2(unhex(in.getFirst()));
-            case "convertUpdateFormatV2ToV1" -> Updates.toFormat1(unhex(in.getFirst()));
+            case "mergeUpdates" -> CRDT.merge(all(in.getFirst()));
+            case "mergeUpdatesV2" -> CRDT.mergeV2(all(in.getFirst()));
+            case "diffUpdate" -> CRDT.difference(unhex(in.get(0)), unhex(in.get(1)));
+            case "encodeStateVectorFromUpdate" -> CRDT.stateVector(unhex(in.getFirst()));
+            case "convertUpdateFormatV1ToV2" -> CRDT.toFormat2(unhex(in.getFirst()));
+            case "convertUpdateFormatV2ToV1" -> CRDT.toFormat1(unhex(in.getFirst()));
             case "snapshot", "snapshotV2" -> {
                 Document document = new Document(0, false);
                 document.apply(unhex(in.getFirst()));
-                Snapshot snapshot = Snapshot.of(document);
-                yield text(given.get("tool")).equals("snapshot") ? snapshot.format1() : snapshot.format2();
+                yield text(given.get("tool")).equals("snapshot") ? CRDT.snapshot(document) : CRDT.snapshotV2(document);
             }
             default -> throw new IllegalArgumentException("no such tool: " + given.get("tool"));
         };

@@ -1,6 +1,5 @@
 package dev.starling.net.web;
 
-import dev.starling.internal.http.site.Site;
 import dev.starling.internal.http.site.WebAnswer;
 import dev.starling.internal.http.site.WebRequest;
 import java.io.IOException;
@@ -17,7 +16,7 @@ import java.util.function.UnaryOperator;
  * Its resources are under {@code /-/}, and {@code /-/cursors.js?room=NAME} adds cursors to any page. It loads nothing
  * from other sites.
  */
-public final class RoomPage implements Site {
+public final class RoomPage {
     private static final Map<String, String> TYPES = Map.of(
             "html", "text/html; charset=utf-8",
             "js", "text/javascript; charset=utf-8",
@@ -52,8 +51,7 @@ public final class RoomPage implements Site {
         this.ice = ice;
     }
 
-    @Override
-    public WebAnswer answer(WebRequest request) {
+    WebAnswer answer(WebRequest request) {
         String path = request.path();
         if (!path.startsWith("/-/")) {
             return file("index.html");

@@ -204,11 +204,10 @@ public final class RoomServer implements AutoCloseable {
     /**
      * Starts the server and announces its URLs to the rooms.
      *
-     * @param site the pages, which receive only GET requests
-     * @throws LocalServer.PortTaken if the port is in use
+     * @throws IOException if the port is in use or cannot be opened
      */
-    public static RoomServer open(BrowserRooms rooms, Settings settings, Site site) throws IOException {
-        return open(rooms, settings, site, defaultBacklog());
+    public static RoomServer open(BrowserRooms rooms, Settings settings, RoomPage page) throws IOException {
+        return open(rooms, settings, page::answer, defaultBacklog());
     }
 
     static RoomServer open(BrowserRooms rooms, Settings settings, Site site, MemoryBudget backlog) throws IOException {
@@ -224,12 +223,12 @@ public final class RoomServer implements AutoCloseable {
     /**
      * Starts like {@link #open}, with a certificate that stays the same for one identity, so that a browser asks its user only once.
      */
-    public static RoomServer openWithHttps(BrowserRooms rooms, Settings settings, Site site, Identity identity)
+    public static RoomServer openWithHttps(BrowserRooms rooms, Settings settings, RoomPage page, Identity identity)
             throws IOException {
-        return start(rooms, settings, site, defaultBacklog(), identity, InetAddress::isLoopbackAddress);
+        return start(rooms, settings, page::answer, defaultBacklog(), identity, InetAddress::isLoopbackAddress);
     }
 
-    private static MemoryBudget defaultBacklog() {
+    static MemoryBudget defaultBacklog() {
         return new MemoryBudget(WAITING_BYTES_MAX, HeapBudgets.PROCESS.limitBytes(HeapBudgets.Use.ROOM_QUEUES));
     }
 

@@ -1,15 +1,15 @@
 /**
- * Web servers and clients for applications.
+ * The web server through which browsers edit shared documents, on the real network only.
  *
- * <ul>
- *   <li>{@code LocalServer} listens on loopback only. It checks the host, the origin, the token and the sizes of
- *       each request before a {@code Site} sees it ({@code docs/adr/0024-local-page.md}).
- *   <li>{@link dev.starling.net.web.RoomServer} serves rooms to browsers, and {@code MailboxWebServer} is a magic-wormhole
- *       mailbox server. Other machines can reach both. Neither has TLS.
- *   <li>{@code TextClient} is a WebSocket client.
- * </ul>
+ * <p>{@link dev.starling.net.web.RoomServer} serves the rooms of {@link dev.starling.documents.BrowserRooms} to Yjs clients, and a
+ * {@link dev.starling.net.web.RoomPage} for each room. See docs/protocol/rooms.md.
  *
- * <p>It is for authors of protocols, transports and tools.
+ * <pre>{@code
+ * RoomPage page = new RoomPage(() -> "", room -> "");
+ * try (RoomServer server = RoomServer.open(BrowserRooms.on(peer), RoomServer.Settings.of("127.0.0.1", 0), page)) {
+ *     System.out.println("http://127.0.0.1:" + server.port() + "/plan#secret");
+ * }
+ * }</pre>
  */
 @NullMarked
 package dev.starling.net.web;

@@ -54,7 +54,7 @@ public final class TorrentClient implements AutoCloseable {
     /**
      * Hashes the contents, writes a version 1 torrent file, and returns its magnet link. This method blocks.
      *
-     * @param contents a file or a folder, such as a {@code LocalContents}, which stays open
+     * @param contents a file or a folder, such as a {@code FolderContents}, which stays open
      * @param torrentFile the file to write, which must not exist
      * @param trackers the announce URLs; without any, peers are found through the DHT
      * @throws IllegalArgumentException if the contents have no data

@@ -5,6 +5,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.internal.core.hostname.HostAndPort;
+import dev.starling.internal.core.text.VisibleText;
 import dev.starling.internal.torrent.client.TorrentEngine;
 import dev.starling.internal.torrent.metainfo.Metainfo;
 import dev.starling.peer.PeerException;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,8 +44,8 @@ public final class TorrentOptions {
     String name;
 
     Consumer<? super Metainfo> metadataListener = metainfo -> {};
-    Consumer<? super String> noticeListener = DownloadLog::notice;
-    BiConsumer<? super TorrentDownload, ? super Duration> stallListener = DownloadLog::stall;
+    Consumer<? super String> noticeListener = TorrentOptions::logNotice;
+    BiConsumer<? super TorrentDownload, ? super Duration> stallListener = TorrentOptions::logStall;
 
     /** Creates options with all defaults. */
     public TorrentOptions() {}
@@ -196,5 +198,22 @@ public final class TorrentOptions {
         return bypassesProxy
                 ? TorrentEngine.openBypassingProxy(world, listen, chosen)
                 : TorrentEngine.open(world, listen, chosen);
+    }
+
+    private static void logNotice(String notice) {
+        log(System.Logger.Level.INFO, notice);
+    }
+
+    private static void logStall(TorrentDownload download, Duration idle) {
+        log(
+                System.Logger.Level.WARNING,
+                download + " has received no data for " + idle.toSeconds() + " s and keeps trying; "
+                        + download.sources().stream()
+                                .map(TorrentSource::describe)
+                                .collect(Collectors.joining("; ")));
+    }
+
+    private static void log(System.Logger.Level level, String message) {
+        System.getLogger("dev.starling.torrent").log(level, VisibleText.inline(message));
     }
 }

@@ -16,12 +16,14 @@ import dev.starling.cli.session.HostSettings;
 import dev.starling.cli.session.SecretOptions;
 import dev.starling.cli.transfer.WalkOptions;
 import dev.starling.compute.Limits;
+import dev.starling.compute.ProgramRefused;
 import dev.starling.compute.Worker;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.Multibase;
 import dev.starling.identity.Identity;
 import dev.starling.internal.core.crypto.Hashes;
 import dev.starling.internal.core.text.SizeText;
+import dev.starling.internal.programs.jobs.JobInspection;
 import dev.starling.internal.programs.local.DistributedUnits;
 import dev.starling.internal.programs.local.FolderUnits;
 import dev.starling.internal.programs.local.Journal;
@@ -31,7 +33,6 @@ import dev.starling.internal.programs.local.ResultFolder;
 import dev.starling.internal.programs.local.ResultStore;
 import dev.starling.internal.programs.local.SavedJobAddress;
 import dev.starling.internal.programs.local.WorkUnits;
-import dev.starling.internal.programs.wasm.ProgramRefused;
 import dev.starling.internal.store.disk.FileProblems;
 import dev.starling.node.profile.IdentityUse;
 import dev.starling.node.profile.NameFolder;
@@ -317,7 +318,8 @@ public final class ComputeCommand extends CliCommand {
                     company.warnIfUnconnected(session, console);
                     do {
                         if (options.cores() == 0) {
-                            session.await("progress", () -> job.snapshot(1)).ifPresent(report::warnIfStalled);
+                            session.await("progress", () -> JobInspection.snapshot(job, 1))
+                                    .ifPresent(report::warnIfStalled);
                         }
                     } while (!session.await("results", () -> job.await(POLL_INTERVAL)));
                 }

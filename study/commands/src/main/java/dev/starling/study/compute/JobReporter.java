@@ -7,12 +7,12 @@ import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.compute.Outcome;
 import dev.starling.compute.Worker;
-import dev.starling.internal.programs.jobs.JobPicture;
+import dev.starling.internal.programs.jobs.JobSnapshot;
 import dev.starling.internal.programs.local.ResultStore;
 import dev.starling.internal.programs.local.UnitListener;
 import dev.starling.programs.jobs.Job;
 import dev.starling.programs.jobs.JobStatus;
-import dev.starling.programs.jobs.JobStatus.Helper;
+import dev.starling.programs.jobs.JobStatus.WorkerStatus;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -86,7 +86,7 @@ final class JobReporter implements UnitListener {
     }
 
     /** Reports once, until the job moves again, that answers wait for confirmation or that no volunteer is computing. */
-    void warnIfStalled(JobPicture picture) {
+    void warnIfStalled(JobSnapshot picture) {
         boolean now = picture.needsConfirmingWorkers();
         if (now && !stalled) {
             note(
@@ -104,7 +104,7 @@ final class JobReporter implements UnitListener {
 
     /** Prints the volunteers' contributions and the summary, and returns the exit code. */
     int finish(JobStatus status, int unconfirmed) throws IOException {
-        List<Helper> helpers = status.workers().stream()
+        List<WorkerStatus> helpers = status.workers().stream()
                 .filter(one -> !one.peer().equals(Job.OWN) && (one.credit() > 0 || one.caught()))
                 .toList();
         if (console.json()) {
@@ -122,8 +122,8 @@ final class JobReporter implements UnitListener {
         if (status.disputes() > 0) {
             note("units on which volunteers disagreed: " + status.disputes());
         }
-        long credit = status.workers().stream().mapToLong(Helper::credit).sum();
-        long theirs = helpers.stream().mapToLong(Helper::credit).sum();
+        long credit = status.workers().stream().mapToLong(WorkerStatus::credit).sum();
+        long theirs = helpers.stream().mapToLong(WorkerStatus::credit).sum();
         return finish(
                 status.computations(),
                 helpers.isEmpty()
@@ -176,7 +176,7 @@ final class JobReporter implements UnitListener {
     }
 
     private static String reason(Outcome outcome) {
-        String stderr = outcome.said().strip();
+        String stderr = outcome.message().strip();
         // The cause of a failure is at the end of the program's stderr.
         stderr = stderr.isEmpty() ? "" : ": " + (stderr.length() <= STDERR_CHARS_MAX ? stderr : "… " + last(stderr));
         return switch (outcome.kind()) {
@@ -185,7 +185,7 @@ final class JobReporter implements UnitListener {
             case OUT_OF_FUEL -> "the program exceeded its step limit; allow more with --fuel" + stderr;
             case TOO_DEEP -> "stack overflow: more than 10000 nested calls; reduce the recursion" + stderr;
             case TOO_LONG -> "the result is larger than 16 MiB; split the input" + stderr;
-            case LATE, GONE -> withRemedy(outcome.said());
+            case LATE, GONE -> withRemedy(outcome.message());
             case REFUSED -> "the program cannot be run" + stderr;
         };
     }

@@ -17,9 +17,9 @@ import dev.starling.internal.programs.local.DailyTimeRange;
 import dev.starling.internal.programs.local.IdleMonitor;
 import dev.starling.node.profile.NameFolder;
 import dev.starling.node.profile.UserFolders;
-import dev.starling.programs.jobs.Employment;
 import dev.starling.programs.jobs.JobAccess;
 import dev.starling.programs.jobs.Volunteer;
+import dev.starling.programs.jobs.VolunteerJob;
 import dev.starling.programs.jobs.VolunteerOptions;
 import java.security.SecureRandom;
 import java.util.HashMap;
@@ -194,15 +194,15 @@ public final class VolunteerCommand extends CliCommand {
     /** Prints the accepted and refused jobs, and the summary. */
     private static final class JobPrinter {
         private final Console console;
-        private final Map<String, Employment> known = new HashMap<>();
+        private final Map<String, VolunteerJob> known = new HashMap<>();
 
         JobPrinter(Console console) {
             this.console = console;
         }
 
-        synchronized void onJob(Employment now) {
+        synchronized void onJob(VolunteerJob now) {
             String key = now.submitter() + " " + now.name() + " " + now.refused();
-            Employment before = known.put(key, now);
+            VolunteerJob before = known.put(key, now);
             if (before != null) {
                 return;
             }
@@ -221,9 +221,9 @@ public final class VolunteerCommand extends CliCommand {
             }
         }
 
-        void summary(List<Employment> all) {
-            long done = all.stream().mapToLong(Employment::done).sum();
-            long credit = all.stream().mapToLong(Employment::credit).sum();
+        void summary(List<VolunteerJob> all) {
+            long done = all.stream().mapToLong(VolunteerJob::done).sum();
+            long credit = all.stream().mapToLong(VolunteerJob::credit).sum();
             console.result(
                     () -> JsonLine.event("summary")
                             .with("jobs", all.size())

@@ -2,15 +2,15 @@ package dev.starling.programs.jobs;
 
 import dev.starling.compute.Limits;
 import dev.starling.compute.Outcome;
+import dev.starling.compute.ProgramRefused;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.core.crypto.Hashes;
 import dev.starling.internal.core.overlay.OverlayInput;
 import dev.starling.internal.core.overlay.OverlayOutput;
 import dev.starling.internal.host.MessageQueue;
-import dev.starling.internal.programs.jobs.JobPicture;
-import dev.starling.internal.programs.jobs.JobPicture.What;
-import dev.starling.internal.programs.wasm.ProgramRefused;
+import dev.starling.internal.programs.jobs.JobSnapshot;
+import dev.starling.internal.programs.jobs.JobSnapshot.IncidentKind;
 import dev.starling.internal.programs.work.Answer;
 import dev.starling.internal.programs.work.JobMachine;
 import dev.starling.internal.programs.work.WorkCommand;
@@ -271,7 +271,7 @@ public final class Job implements AutoCloseable {
             }
             case WorkFrame.Control said -> {
                 if (said.message() instanceof WorkMessage.Here here && here.room() > 0 && welcomed.add(number)) {
-                    steps.put(() -> units.helps(directory.nameOf(number)));
+                    steps.put(() -> units.joined(directory.nameOf(number)));
                 }
                 if (said.message() instanceof WorkMessage.Here || said.message() instanceof WorkMessage.Return) {
                     came(number, said.message(), null);
@@ -348,7 +348,7 @@ public final class Job implements AutoCloseable {
         tally.update(
                 worker,
                 directory.nameOf(worker),
-                before -> new JobStatus.Helper(
+                before -> new JobStatus.WorkerStatus(
                         before.peer(),
                         worker == OWN_NUMBER || streams.containsKey(worker),
                         Math.max(credit, before.credit()),
@@ -364,25 +364,25 @@ public final class Job implements AutoCloseable {
             case WorkEvent.Settled e -> settled(e);
             case WorkEvent.Reopened e -> {
                 tally.count(-1, 0, 0);
-                view.happened(What.REOPENED, e.unit(), "");
+                view.happened(IncidentKind.REOPENED, e.unit(), "");
                 steps.put(() -> units.reopened(e.unit()));
             }
             case WorkEvent.GivenUp e -> {
                 tally.count(0, 1, 0);
-                view.happened(What.GIVEN_UP, e.unit(), "");
+                view.happened(IncidentKind.GIVEN_UP, e.unit(), "");
                 steps.put(() -> units.givenUp(e.unit(), problems.getOrDefault(e.unit(), commonProblem)));
             }
             case WorkEvent.Disputed e -> {
                 tally.count(0, 0, 1);
-                view.happened(What.DISPUTED, e.unit(), "");
+                view.happened(IncidentKind.DISPUTED, e.unit(), "");
             }
             case WorkEvent.Caught e -> {
                 String name = directory.nameOf(e.worker());
-                view.happened(What.CAUGHT, -1, name);
+                view.happened(IncidentKind.CAUGHT, -1, name);
                 tally.update(
                         e.worker(),
                         name,
-                        before -> new JobStatus.Helper(
+                        before -> new JobStatus.WorkerStatus(
                                 name, streams.containsKey(e.worker()), before.credit(), false, true));
                 steps.put(() -> units.caught(name));
             }
@@ -493,10 +493,10 @@ public final class Job implements AutoCloseable {
     /**
      * Returns a detailed snapshot for display, or empty if the peer is closed. It blocks briefly.
      *
-     * @param places the number of cells; several units share a cell if there are more units
+     * @param cells the number of cells; several units share a cell if there are more units
      */
-    public Optional<JobPicture> snapshot(int places) {
-        return onLoop(() -> view.picture(status(), places, host.eventLoop().nowNs()));
+    Optional<JobSnapshot> snapshot(int cells) {
+        return onLoop(() -> view.snapshot(status(), cells, host.eventLoop().nowNs()));
     }
 
     /**
@@ -504,9 +504,9 @@ public final class Job implements AutoCloseable {
      *
      * @throws IndexOutOfBoundsException if there is no such unit
      */
-    public Optional<JobPicture.Closely> unitDetails(int unit) {
+    Optional<JobSnapshot.UnitDetails> unitDetails(int unit) {
         Objects.checkIndex(unit, units.count());
-        return onLoop(() -> view.closely(unit, problems.getOrDefault(unit, "")));
+        return onLoop(() -> view.unitDetails(unit, problems.getOrDefault(unit, "")));
     }
 
     private <T> Optional<T> onLoop(Supplier<T> look) {

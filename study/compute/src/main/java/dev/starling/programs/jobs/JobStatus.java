@@ -12,7 +12,7 @@ import java.util.List;
  * @param disputes the units on which two workers disagreed
  * @param workers the current and former workers
  */
-public record JobStatus(int units, int done, int givenUp, long computations, int disputes, List<Helper> workers) {
+public record JobStatus(int units, int done, int givenUp, long computations, int disputes, List<WorkerStatus> workers) {
     public JobStatus {
         workers = List.copyOf(workers);
     }
@@ -21,10 +21,10 @@ public record JobStatus(int units, int done, int givenUp, long computations, int
      * A worker of the job.
      *
      * @param peer its peer id, or {@link Job#OWN}
-     * @param here whether it is connected
+     * @param connected whether it is connected
      * @param credit the fuel of its accepted results
      * @param trusted whether most of its results are accepted without confirmation
      * @param caught whether it gave a wrong result and gets no more units
      */
-    public record Helper(String peer, boolean here, long credit, boolean trusted, boolean caught) {}
+    public record WorkerStatus(String peer, boolean connected, long credit, boolean trusted, boolean caught) {}
 }

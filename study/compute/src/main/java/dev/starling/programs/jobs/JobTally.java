@@ -7,7 +7,7 @@ import java.util.function.UnaryOperator;
 
 /** The counts of a job's units and the standing of its workers. Thread-safe. */
 final class JobTally {
-    private final Map<Integer, JobStatus.Helper> helpers = new TreeMap<>();
+    private final Map<Integer, JobStatus.WorkerStatus> helpers = new TreeMap<>();
     private int done;
     private int givenUp;
     private int disputes;
@@ -28,9 +28,10 @@ final class JobTally {
     }
 
     /** Replaces a worker's entry with a function of the previous one. */
-    synchronized void update(int worker, String name, UnaryOperator<JobStatus.Helper> change) {
+    synchronized void update(int worker, String name, UnaryOperator<JobStatus.WorkerStatus> change) {
         helpers.put(
-                worker, change.apply(helpers.getOrDefault(worker, new JobStatus.Helper(name, false, 0, false, false))));
+                worker,
+                change.apply(helpers.getOrDefault(worker, new JobStatus.WorkerStatus(name, false, 0, false, false))));
     }
 
     synchronized JobStatus status(int units) {

@@ -37,7 +37,7 @@ public interface JobUnits {
     default void unsettled(int unit, String note) throws IOException {}
 
     /** Reports a worker's first offer to compute. */
-    default void helps(String worker) throws IOException {}
+    default void joined(String worker) throws IOException {}
 
     /** Reports a worker that gave a wrong result. Its results no longer count, even after a restart. */
     default void caught(String worker) throws IOException {}

@@ -1,8 +1,8 @@
 package dev.starling.programs.jobs;
 
-import dev.starling.internal.programs.jobs.JobPicture;
-import dev.starling.internal.programs.jobs.JobPicture.Incident;
-import dev.starling.internal.programs.jobs.JobPicture.What;
+import dev.starling.internal.programs.jobs.JobSnapshot;
+import dev.starling.internal.programs.jobs.JobSnapshot.Incident;
+import dev.starling.internal.programs.jobs.JobSnapshot.IncidentKind;
 import dev.starling.internal.programs.work.JobMachine;
 import dev.starling.internal.programs.work.JobMachine.Stage;
 import java.time.Duration;
@@ -29,17 +29,17 @@ final class JobView {
         this.names = names;
     }
 
-    void happened(What what, int unit, String worker) {
+    void happened(IncidentKind what, int unit, String worker) {
         incidents.add(new Incident(what, unit, worker));
     }
 
     /**
      * Returns a snapshot.
      *
-     * @param places the maximum number of cells
+     * @param cells the maximum number of cells
      */
-    JobPicture picture(JobStatus status, int places, long nowNs) {
-        int each = Math.max(1, Math.ceilDiv(units, places));
+    JobSnapshot snapshot(JobStatus status, int cells, long nowNs) {
+        int each = Math.max(1, Math.ceilDiv(units, cells));
         List<Stage> stages = new ArrayList<>(Math.ceilDiv(units, each));
         for (int first = 0; first < units; first += each) {
             int seen = PRECEDENCE.size() - 1;
@@ -48,25 +48,25 @@ final class JobView {
             }
             stages.add(PRECEDENCE.get(seen));
         }
-        List<JobPicture.Held> held = machine.loans(HELD_MAX).stream()
-                .map(loan -> new JobPicture.Held(
+        List<JobSnapshot.Lease> held = machine.loans(HELD_MAX).stream()
+                .map(loan -> new JobSnapshot.Lease(
                         loan.unit(),
                         names.apply(loan.worker()),
                         Duration.ofNanos(nowNs - loan.sinceNs()).toSeconds()))
                 .toList();
-        return new JobPicture(status, each, stages, held, incidents.toList());
+        return new JobSnapshot(status, each, stages, held, incidents.toList());
     }
 
-    JobPicture.Closely closely(int unit, String problem) {
+    JobSnapshot.UnitDetails unitDetails(int unit, String problem) {
         Stage stage = machine.stage(unit);
         List<String> holders = machine.loans(Integer.MAX_VALUE).stream()
                 .filter(loan -> loan.unit() == unit)
                 .map(loan -> names.apply(loan.worker()))
                 .toList();
-        List<JobPicture.Said> answers = new ArrayList<>();
+        List<JobSnapshot.WorkerResult> answers = new ArrayList<>();
         machine.answers(unit)
-                .forEach((worker, same) -> answers.add(new JobPicture.Said(
+                .forEach((worker, same) -> answers.add(new JobSnapshot.WorkerResult(
                         names.apply(worker), stage == Stage.DONE ? Optional.of(same) : Optional.empty())));
-        return new JobPicture.Closely(unit, stage, holders, answers, stage == Stage.DONE ? "" : problem);
+        return new JobSnapshot.UnitDetails(unit, stage, holders, answers, stage == Stage.DONE ? "" : problem);
     }
 }

@@ -82,7 +82,7 @@ public final class Jobs implements AutoCloseable {
      *
      * @param program a WebAssembly module for {@code wasm32-wasi} that reads one input from stdin and writes its result
      *     to stdout
-     * @throws dev.starling.internal.programs.wasm.ProgramRefused with the reason
+     * @throws dev.starling.compute.ProgramRefused with the reason
      */
     public Job submit(byte[] program, JobUnits units, JobOptions options) {
         Job job = prepare(program, units, options);

@@ -13,7 +13,7 @@ public interface Programs {
     /**
      * Validates a program and returns an executor for it.
      *
-     * @throws dev.starling.internal.programs.wasm.ProgramRefused with the reason
+     * @throws dev.starling.compute.ProgramRefused with the reason
      */
     Running open(byte[] program, Limits limits);
 

@@ -1,7 +1,7 @@
 package dev.starling.programs.jobs;
 
-import dev.starling.internal.programs.jobs.JobPicture.Incident;
-import dev.starling.internal.programs.jobs.JobPicture.What;
+import dev.starling.internal.programs.jobs.JobSnapshot.Incident;
+import dev.starling.internal.programs.jobs.JobSnapshot.IncidentKind;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -20,7 +20,7 @@ final class RecentIncidents {
     void add(Incident incident) {
         incidents.add(incident);
         if (incidents.size() > INCIDENTS_MAX) {
-            What frequent = mostFrequentKind();
+            IncidentKind frequent = mostFrequentKind();
             int oldest = 0;
             while (incidents.get(oldest).what() != frequent) {
                 oldest++;
@@ -29,8 +29,8 @@ final class RecentIncidents {
         }
     }
 
-    private What mostFrequentKind() {
-        Map<What, Integer> counts = new EnumMap<>(What.class);
+    private IncidentKind mostFrequentKind() {
+        Map<IncidentKind, Integer> counts = new EnumMap<>(IncidentKind.class);
         incidents.forEach(incident -> counts.merge(incident.what(), 1, Integer::sum));
         return Collections.max(counts.entrySet(), Map.Entry.comparingByValue()).getKey();
     }

@@ -1,11 +1,11 @@
 package dev.starling.programs.jobs;
 
 import dev.starling.compute.Outcome;
+import dev.starling.compute.ProgramRefused;
 import dev.starling.core.Bytes;
 import dev.starling.internal.core.crypto.Hashes;
 import dev.starling.internal.core.overlay.OverlayInput;
 import dev.starling.internal.core.overlay.OverlayOutput;
-import dev.starling.internal.programs.wasm.ProgramRefused;
 import dev.starling.internal.programs.work.Answer;
 import dev.starling.internal.programs.work.WorkCommand;
 import dev.starling.internal.programs.work.WorkEvent;
@@ -225,11 +225,11 @@ final class UnitExecutor implements AutoCloseable {
     }
 
     private void report(Task task, Execution execution, JobSource job, Outcome outcome) {
-        if (outcome.isOfThisMachine()) {
+        if (outcome.isMachineSpecific()) {
             if (outcome.kind() == Outcome.Kind.REFUSED) {
-                job.refused(outcome.said());
+                job.refused(outcome.message());
             } else {
-                job.failed(task.unit(), outcome.said());
+                job.failed(task.unit(), outcome.message());
             }
             failed(task, execution, outcome.kind() == Outcome.Kind.REFUSED ? Why.REFUSED : Why.NO_RESULT);
         } else if (!hasRoom(task, job, outcome)) {

@@ -2,11 +2,11 @@ package dev.starling.programs.jobs;
 
 import dev.starling.compute.Limits;
 import dev.starling.compute.Outcome;
+import dev.starling.compute.ProgramRefused;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.core.retry.Backoff;
 import dev.starling.internal.core.util.Nanos;
-import dev.starling.internal.programs.wasm.ProgramRefused;
 import dev.starling.internal.programs.work.WorkMessage;
 import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.Peer;
@@ -45,7 +45,7 @@ public final class Volunteer implements AutoCloseable {
     private final JobAccess access;
     private final Programs programs;
     private final VolunteerOptions options;
-    private final Consumer<? super Employment> listener;
+    private final Consumer<? super VolunteerJob> listener;
     private final UnitExecutor executor;
     private final Set<PeerId> serving = ConcurrentHashMap.newKeySet();
     private final Set<WorkStream> streams = ConcurrentHashMap.newKeySet();
@@ -62,7 +62,7 @@ public final class Volunteer implements AutoCloseable {
             JobAccess access,
             Programs programs,
             VolunteerOptions options,
-            Consumer<? super Employment> listener) {
+            Consumer<? super VolunteerJob> listener) {
         this.peer = peer;
         this.access = access;
         this.programs = programs;
@@ -79,7 +79,7 @@ public final class Volunteer implements AutoCloseable {
      * @param listener receives each change of a job, one at a time; it must not block
      */
     public static Volunteer on(
-            Peer peer, JobAccess access, VolunteerOptions options, Consumer<? super Employment> listener) {
+            Peer peer, JobAccess access, VolunteerOptions options, Consumer<? super VolunteerJob> listener) {
         return on(peer, access, Programs.IN_PROCESSES, options, listener);
     }
 
@@ -89,7 +89,7 @@ public final class Volunteer implements AutoCloseable {
             JobAccess access,
             Programs programs,
             VolunteerOptions options,
-            Consumer<? super Employment> listener) {
+            Consumer<? super VolunteerJob> listener) {
         Volunteer made = new Volunteer(peer, access, programs, options, listener);
         made.executor.cores(options.cores());
         Subscription announcements = made.topic.subscribe(made::onAnnouncement);
@@ -111,9 +111,9 @@ public final class Volunteer implements AutoCloseable {
     }
 
     /** Returns the jobs that this volunteer knows. */
-    public List<Employment> jobs() {
+    public List<VolunteerJob> jobs() {
         synchronized (jobs) {
-            return jobs.values().stream().map(RemoteJob::employment).toList();
+            return jobs.values().stream().map(RemoteJob::status).toList();
         }
     }
 
@@ -235,7 +235,7 @@ public final class Volunteer implements AutoCloseable {
             synchronized (jobs) {
                 jobs.put(key, job);
             }
-            listener.accept(job.employment());
+            listener.accept(job.status());
         }
         return job.refused.isEmpty() ? job : null;
     }
@@ -279,8 +279,8 @@ public final class Volunteer implements AutoCloseable {
             limits = new Limits(wanted.fuel(), wanted.memoryBytes(), wanted.outputBytes(), options.time());
         }
 
-        Employment employment() {
-            return new Employment(submitter, begin.name(), here, done.get(), credit, refused);
+        VolunteerJob status() {
+            return new VolunteerJob(submitter, begin.name(), here, done.get(), credit, refused);
         }
 
         boolean takes(Bytes bytes) {
@@ -312,7 +312,7 @@ public final class Volunteer implements AutoCloseable {
                 here = false;
                 program = new byte[0];
                 executor.away(number);
-                listener.accept(employment());
+                listener.accept(status());
             }
         }
 
@@ -356,14 +356,14 @@ public final class Volunteer implements AutoCloseable {
             taken(unit);
             if (isTaken) {
                 done.incrementAndGet();
-                listener.accept(employment());
+                listener.accept(status());
             }
         }
 
         @Override
         public void refused(String why) {
             refused = why;
-            host.eventLoop().execute(() -> listener.accept(employment()));
+            host.eventLoop().execute(() -> listener.accept(status()));
         }
 
         @Override

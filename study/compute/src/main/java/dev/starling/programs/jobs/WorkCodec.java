@@ -58,7 +58,7 @@ final class WorkCodec {
                                 .varint(3, Integer.toUnsignedLong(f.outcome().code()))
                                 .varint(4, f.outcome().fuel())
                                 .bytes(5, f.outcome().output())
-                                .text(6, shortened(f.outcome().said())));
+                                .text(6, shortened(f.outcome().message())));
             case WorkFrame.Control f -> encode(f.message(), out);
         };
     }

@@ -6,7 +6,7 @@ import java.time.Duration;
 /** The validation policy of a job. */
 public final class WorkRules extends ImmutableSettings<WorkRules> {
     /** The policy for accepting a result without replication. */
-    public enum Alone {
+    public enum Unreplicated {
         /** Every result is replicated. */
         NOBODY,
         /** The results of trusted workers are accepted, except for spot checks. */
@@ -22,12 +22,12 @@ public final class WorkRules extends ImmutableSettings<WorkRules> {
     public static final WorkRules DEFAULT = new WorkRules();
 
     private int copies = 2;
-    private Alone alone = Alone.TRUSTED;
+    private Unreplicated unreplicated = Unreplicated.TRUSTED;
     private double spotChecks = 0.1;
     private int trustedAfter = 10;
-    private boolean remembers = true;
+    private boolean reopensUnits = true;
     private int tries = 8;
-    private Duration silence = Duration.ofSeconds(60);
+    private Duration leaseTimeout = Duration.ofSeconds(60);
 
     private WorkRules() {}
 
@@ -38,11 +38,11 @@ public final class WorkRules extends ImmutableSettings<WorkRules> {
                 || !(spotChecks >= 0 && spotChecks <= 1)
                 || trustedAfter < 1
                 || tries < 1
-                || !silence.isPositive()) {
+                || !leaseTimeout.isPositive()) {
             throw new IllegalArgumentException(
                     "copies must be from 1 to 9, spotChecks from 0 to 1, and the other values positive,"
                             + " not copies " + copies + ", spotChecks " + spotChecks + ", trustedAfter " + trustedAfter
-                            + ", tries " + tries + ", silence " + silence);
+                            + ", tries " + tries + ", leaseTimeout " + leaseTimeout);
         }
     }
 
@@ -57,13 +57,13 @@ public final class WorkRules extends ImmutableSettings<WorkRules> {
     }
 
     /** Returns the workers whose results are accepted without replication. */
-    public Alone alone() {
-        return alone;
+    public Unreplicated unreplicated() {
+        return unreplicated;
     }
 
-    /** Returns a copy with another value for {@link #alone()}. */
-    public WorkRules alone(Alone value) {
-        return with(copy -> copy.alone = value);
+    /** Returns a copy with another value for {@link #unreplicated()}. */
+    public WorkRules unreplicated(Unreplicated value) {
+        return with(copy -> copy.unreplicated = value);
     }
 
     /** Returns the fraction of a trusted worker's units that is secretly replicated. */
@@ -90,13 +90,13 @@ public final class WorkRules extends ImmutableSettings<WorkRules> {
      * Returns whether a wrong result reopens all units that depend only on that worker; otherwise each unit is
      * validated independently, as in BOINC.
      */
-    public boolean remembers() {
-        return remembers;
+    public boolean reopensUnits() {
+        return reopensUnits;
     }
 
-    /** Returns a copy with another value for {@link #remembers()}. */
-    public WorkRules remembers(boolean value) {
-        return with(copy -> copy.remembers = value);
+    /** Returns a copy with another value for {@link #reopensUnits()}. */
+    public WorkRules reopensUnits(boolean value) {
+        return with(copy -> copy.reopensUnits = value);
     }
 
     /** Returns the number of leases that may end without a result before a unit is abandoned. */
@@ -110,17 +110,17 @@ public final class WorkRules extends ImmutableSettings<WorkRules> {
     }
 
     /** Returns the time without a heartbeat after which a lease expires. */
-    public Duration silence() {
-        return silence;
+    public Duration leaseTimeout() {
+        return leaseTimeout;
     }
 
-    /** Returns a copy with another value for {@link #silence()}. */
-    public WorkRules silence(Duration value) {
-        return with(copy -> copy.silence = value);
+    /** Returns a copy with another value for {@link #leaseTimeout()}. */
+    public WorkRules leaseTimeout(Duration value) {
+        return with(copy -> copy.leaseTimeout = value);
     }
 
     /** Returns a policy that always requires the given number of agreeing results. With 1, every result is accepted. */
     public static WorkRules always(int copies) {
-        return DEFAULT.copies(copies).alone(Alone.NOBODY).spotChecks(0);
+        return DEFAULT.copies(copies).unreplicated(Unreplicated.NOBODY).spotChecks(0);
     }
 }

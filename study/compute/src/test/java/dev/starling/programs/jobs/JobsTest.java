@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.compute.Limits;
 import dev.starling.compute.Outcome;
 import dev.starling.core.Bytes;
-import dev.starling.internal.programs.jobs.JobPicture;
+import dev.starling.internal.programs.jobs.JobSnapshot;
 import dev.starling.internal.programs.work.JobMachine.Stage;
 import dev.starling.net.RealWorld;
 import dev.starling.peer.Peer;
@@ -128,14 +128,14 @@ class JobsTest {
     }
 
     private static void seen(Job job) {
-        JobPicture picture = job.snapshot(30).orElseThrow();
+        JobSnapshot picture = job.snapshot(30).orElseThrow();
         assertThat(picture.each()).isEqualTo(10);
         assertThat(picture.stages()).hasSize(30).containsOnly(Stage.DONE, Stage.GIVEN_UP);
         assertThat(picture.stages().get(1)).as("thirteen is among these").isEqualTo(Stage.GIVEN_UP);
         assertThat(picture.held()).isEmpty();
         assertThat(picture.incidents())
-                .contains(new JobPicture.Incident(JobPicture.What.GIVEN_UP, 13, ""))
-                .anyMatch(one -> one.what() == JobPicture.What.CAUGHT);
+                .contains(new JobSnapshot.Incident(JobSnapshot.IncidentKind.GIVEN_UP, 13, ""))
+                .anyMatch(one -> one.what() == JobSnapshot.IncidentKind.CAUGHT);
         assertThat(job.unitDetails(13).orElseThrow().problem()).isEqualTo("thirteen is missing");
         assertThat(job.unitDetails(14).orElseThrow().answers())
                 .anyMatch(said -> said.accepted().orElse(false));

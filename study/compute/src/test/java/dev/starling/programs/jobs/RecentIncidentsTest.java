@@ -2,20 +2,20 @@ package dev.starling.programs.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.internal.programs.jobs.JobPicture.Incident;
-import dev.starling.internal.programs.jobs.JobPicture.What;
+import dev.starling.internal.programs.jobs.JobSnapshot.Incident;
+import dev.starling.internal.programs.jobs.JobSnapshot.IncidentKind;
 import org.junit.jupiter.api.Test;
 
 final class RecentIncidentsTest {
     private static Incident dispute(int unit) {
-        return new Incident(What.DISPUTED, unit, "");
+        return new Incident(IncidentKind.DISPUTED, unit, "");
     }
 
     @Test
     void many_disputes_displace_only_older_disputes() {
         RecentIncidents incidents = new RecentIncidents();
-        Incident failure = new Incident(What.GIVEN_UP, 13, "");
-        Incident exclusion = new Incident(What.CAUGHT, 14, "worker");
+        Incident failure = new Incident(IncidentKind.GIVEN_UP, 13, "");
+        Incident exclusion = new Incident(IncidentKind.CAUGHT, 14, "worker");
         incidents.add(failure);
         incidents.add(exclusion);
         for (int unit = 0; unit < 500; unit++) {

@@ -146,7 +146,7 @@ class StrangersAtWorkTest {
             Stream unasked = toJob(boss);
             say(unasked, new WorkFrame.Result(999, outcome("lie")));
             assertThat(read(unasked)).isEqualTo(new WorkFrame.Control(new WorkMessage.Thanks(999, 0)));
-            assertThat(job.status().workers()).noneMatch(JobStatus.Helper::caught);
+            assertThat(job.status().workers()).noneMatch(JobStatus.WorkerStatus::caught);
             assertThat(numbers.results).doesNotContainValue("lie");
         }
     }
@@ -154,7 +154,7 @@ class StrangersAtWorkTest {
     @Test
     void a_job_that_wants_more_than_is_lent_is_refused_and_said_once() {
         Peer boss = peer();
-        List<Employment> news = new CopyOnWriteArrayList<>();
+        List<VolunteerJob> news = new CopyOnWriteArrayList<>();
         boss.handle(Jobs.PROTOCOL, stream -> {
             say(
                     stream,
@@ -217,7 +217,7 @@ class StrangersAtWorkTest {
     @Test
     void after_a_job_no_process_of_it_is_left_and_the_next_one_is_not_taken_for_it() {
         Peer boss = peer();
-        List<Employment> news = new ArrayList<>();
+        List<VolunteerJob> news = new ArrayList<>();
         Volunteer volunteer = Volunteer.on(
                 peer(boss),
                 JobAccess.OPEN,
@@ -234,7 +234,7 @@ class StrangersAtWorkTest {
                     assertThat(numbers.results)
                             .hasSize(20)
                             .allSatisfy((unit, result) -> assertThat(result).isEqualTo(edition + unit));
-                    assertThat(job.status().workers()).hasSize(2).noneMatch(JobStatus.Helper::caught);
+                    assertThat(job.status().workers()).hasSize(2).noneMatch(JobStatus.WorkerStatus::caught);
                 }
                 world.sleep(Duration.ofSeconds(10));
                 assertThat(open).as("places where programs run").hasValue(0);

@@ -83,16 +83,16 @@ public record VolunteersExperiment(WorkRules rules, int workers, int units, doub
 
     /** The validation rules by name; see {@link #rules(String)}. */
     private static final Map<String, WorkRules> RULES = Map.of(
-            "one", plain(1, WorkRules.Alone.NOBODY),
-            "two", plain(2, WorkRules.Alone.NOBODY),
-            "three", plain(3, WorkRules.Alone.NOBODY),
-            "boinc", plain(2, WorkRules.Alone.STREAK),
+            "one", plain(1, WorkRules.Unreplicated.NOBODY),
+            "two", plain(2, WorkRules.Unreplicated.NOBODY),
+            "three", plain(3, WorkRules.Unreplicated.NOBODY),
+            "boinc", plain(2, WorkRules.Unreplicated.STREAK),
             "trust", WorkRules.DEFAULT);
 
     /** Returns rules that accept the first {@code copies} matching results, regardless of reputation. */
-    private static WorkRules plain(int copies, WorkRules.Alone alone) {
+    private static WorkRules plain(int copies, WorkRules.Unreplicated alone) {
         WorkRules usual = WorkRules.DEFAULT;
-        return usual.copies(copies).alone(alone).spotChecks(0).remembers(false);
+        return usual.copies(copies).unreplicated(alone).spotChecks(0).reopensUnits(false);
     }
 
     /**

@@ -1,6 +1,6 @@
 package dev.starling.testbed.web;
 
-import dev.starling.internal.programs.jobs.JobPicture;
+import dev.starling.internal.programs.jobs.JobSnapshot;
 import dev.starling.internal.programs.work.JobMachine.Stage;
 import dev.starling.programs.jobs.JobStatus;
 import java.util.function.IntFunction;
@@ -14,7 +14,7 @@ final class JobJson {
      *
      * @param names returns the name of a work unit
      */
-    static byte[] event(String title, String invitation, JobPicture picture, IntFunction<String> names, boolean over) {
+    static byte[] event(String title, String invitation, JobSnapshot picture, IntFunction<String> names, boolean over) {
         JobStatus status = picture.status();
         return JsonBytes.object(json -> {
             json.writeStringProperty("type", "job");
@@ -43,7 +43,7 @@ final class JobJson {
                             .forEach(worker -> JsonBytes.row(
                                     json,
                                     worker.peer(),
-                                    worker.here(),
+                                    worker.connected(),
                                     worker.credit(),
                                     worker.trusted(),
                                     worker.caught())));
@@ -71,7 +71,7 @@ final class JobJson {
         };
     }
 
-    static byte[] unitDetails(JobPicture.Closely unit, String name) {
+    static byte[] unitDetails(JobSnapshot.UnitDetails unit, String name) {
         return JsonBytes.object(json -> {
             json.writeNumberProperty("unit", unit.unit());
             json.writeStringProperty("name", JsonBytes.text(name));
@@ -79,7 +79,7 @@ final class JobJson {
             json.writeStringProperty("problem", JsonBytes.text(unit.problem()));
             JsonBytes.array(json, "holders", () -> unit.holders().forEach(json::writeString));
             JsonBytes.array(json, "answers", () -> {
-                for (JobPicture.Said answer : unit.answers()) {
+                for (JobSnapshot.WorkerResult answer : unit.answers()) {
                     JsonBytes.row(
                             json,
                             answer.worker(),

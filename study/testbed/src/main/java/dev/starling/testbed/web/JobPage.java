@@ -5,6 +5,7 @@ import dev.starling.internal.http.site.LocalServer;
 import dev.starling.internal.http.site.Token;
 import dev.starling.internal.http.site.WebAnswer;
 import dev.starling.internal.http.site.WebRequest;
+import dev.starling.internal.programs.jobs.JobInspection;
 import dev.starling.programs.jobs.Job;
 import java.io.IOException;
 import java.util.List;
@@ -87,8 +88,7 @@ public final class JobPage implements AutoCloseable {
         if (unit >= shown.count()) {
             return WebAnswer.error(404, "there is no input " + unit + "; there are " + shown.count());
         }
-        return shown.job()
-                .unitDetails(unit)
+        return JobInspection.unitDetails(shown.job(), unit)
                 .map(seen ->
                         WebAnswer.json(JobJson.unitDetails(seen, shown.names().apply(unit))))
                 .orElseGet(() -> WebAnswer.error(503, "the job has ended"));
@@ -100,8 +100,7 @@ public final class JobPage implements AutoCloseable {
     }
 
     private Optional<byte[]> picture(boolean over) {
-        return shown.job()
-                .snapshot(PLACES)
+        return JobInspection.snapshot(shown.job(), PLACES)
                 .map(picture -> JobJson.event(shown.title(), shown.invitation(), picture, shown.names(), over));
     }
 

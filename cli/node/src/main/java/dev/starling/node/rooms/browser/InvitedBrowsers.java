@@ -9,7 +9,7 @@ import dev.starling.internal.core.crypto.AesGcm;
 import dev.starling.internal.core.crypto.Hashes;
 import dev.starling.internal.documents.wire.Json;
 import dev.starling.internal.host.bootstrap.ServiceDirectory;
-import dev.starling.internal.transfer.wormhole.json.JsonValues;
+import dev.starling.internal.transfer.wormhole.JsonValues;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;

@@ -30,7 +30,7 @@ record ClientState(long client, long clock, @Nullable String json) {
     /**
      * Decodes an awareness update, and validates its JSON because invalid JSON would break the browsers.
      *
-     * @throws dev.starling.internal.documents.wire.MalformedUpdate if the update is invalid
+     * @throws dev.starling.document.MalformedUpdate if the update is invalid
      */
     static List<ClientState> read(ByteReader in) {
         List<ClientState> states = new ArrayList<>();

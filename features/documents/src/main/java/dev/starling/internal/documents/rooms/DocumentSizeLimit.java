@@ -1,8 +1,9 @@
 package dev.starling.internal.documents.rooms;
 
+import static dev.starling.internal.documents.sync.DocumentAccess.CRDT;
+
 import dev.starling.core.Bytes;
 import dev.starling.document.Document;
-import dev.starling.document.Updates;
 import dev.starling.internal.documents.wire.ByteReader;
 
 /**
@@ -35,7 +36,7 @@ final class DocumentSizeLimit {
         }
         ByteReader in = new ByteReader(message.backingArray());
         in.varUint();
-        int more = Updates.unappliedBytes(in.block(), document);
+        int more = CRDT.unappliedBytes(in.block(), document);
         if (more == 0 || (measured + more <= bytesMax && bytes - measured < bytesMax / SLACK_PARTS)) {
             return true;
         }

@@ -53,16 +53,16 @@ record PresenceMessage(long silenceMs, List<String> urls, List<ClientState> stat
 
     static void writeEphemeral(ByteWriter out, Map<Long, Bytes> ephemeral) {
         out.varUint(ephemeral.size());
-        ephemeral.forEach((client, glimpse) -> {
+        ephemeral.forEach((client, update) -> {
             out.varUint(client);
-            out.block(glimpse.backingArray());
+            out.block(update.backingArray());
         });
     }
 
     /**
      * Decodes a message.
      *
-     * @throws dev.starling.internal.documents.wire.MalformedUpdate if it is invalid
+     * @throws dev.starling.document.MalformedUpdate if it is invalid
      */
     static PresenceMessage read(Bytes encoded) {
         ByteReader in = new ByteReader(encoded.backingArray());
@@ -85,7 +85,7 @@ record PresenceMessage(long silenceMs, List<String> urls, List<ClientState> stat
     /**
      * Decodes ephemeral updates.
      *
-     * @throws dev.starling.internal.documents.wire.MalformedUpdate if they are invalid
+     * @throws dev.starling.document.MalformedUpdate if they are invalid
      */
     static Map<Long, Bytes> readEphemeral(ByteReader in) {
         Map<Long, Bytes> ephemeral = new LinkedHashMap<>();

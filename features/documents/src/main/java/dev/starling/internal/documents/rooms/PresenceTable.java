@@ -210,14 +210,14 @@ final class PresenceTable {
     }
 
     Map<Long, Bytes> ephemeralOf(Collection<Long> clients) {
-        Map<Long, Bytes> glimpses = new LinkedHashMap<>();
+        Map<Long, Bytes> updates = new LinkedHashMap<>();
         for (Long client : clients) {
             Presence presence = all.get(client);
             if (presence != null && !presence.ephemeral.isEmpty()) {
-                glimpses.put(client, presence.ephemeral);
+                updates.put(client, presence.ephemeral);
             }
         }
-        return glimpses;
+        return updates;
     }
 
     Set<PeerId> ephemeralSources() {

@@ -23,12 +23,12 @@ public sealed interface RoomInput {
     record Shown(Optional<String> state) implements RoomInput {}
 
     /** Sets the URLs at which browsers reach this peer, as {@code http://HOST:PORT}. */
-    record Doors(List<String> own) implements RoomInput {}
+    record OwnUrls(List<String> own) implements RoomInput {}
 
     /**
      * Sets the URLs of peers that would open this room on request. They are sent to browsers, but not to other peers.
      */
-    record SpareDoors(List<String> others) implements RoomInput {}
+    record FallbackUrls(List<String> others) implements RoomInput {}
 
     /** A presence message has arrived from another peer of the room. */
     record Heard(PeerId from, Bytes word) implements RoomInput {}
@@ -40,7 +40,7 @@ public sealed interface RoomInput {
     record Took(PeerId neighbour) implements RoomInput {}
 
     /** Ephemeral updates have arrived on a direct stream. Empty bytes mean that the stream has ended. */
-    record Glimpsed(PeerId from, Bytes glimpses) implements RoomInput {}
+    record EphemeralReceived(PeerId from, Bytes updates) implements RoomInput {}
 
     /** The delay that {@link RoomOutput.Rest} requested has passed. */
     record Rested() implements RoomInput {}

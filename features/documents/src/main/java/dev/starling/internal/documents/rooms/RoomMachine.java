@@ -1,22 +1,21 @@
 package dev.starling.internal.documents.rooms;
 
 import static dev.starling.internal.documents.rooms.BrowserSender.send;
+import static dev.starling.internal.documents.sync.DocumentAccess.CRDT;
 
 import dev.starling.config.RoomConfig;
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
 import dev.starling.document.Document;
-import dev.starling.document.Updates;
+import dev.starling.document.MalformedUpdate;
+import dev.starling.document.MalformedUpdate.DocumentFull;
 import dev.starling.encoding.PeerId;
-import dev.starling.internal.documents.crdt.SyncMessages;
 import dev.starling.internal.documents.rooms.PresenceSource.Member;
 import dev.starling.internal.documents.rooms.PresenceSource.Own;
 import dev.starling.internal.documents.rooms.PresenceSource.Visitor;
 import dev.starling.internal.documents.wire.ByteReader;
 import dev.starling.internal.documents.wire.ByteWriter;
-import dev.starling.internal.documents.wire.MalformedUpdate;
-import dev.starling.internal.documents.wire.MalformedUpdate.DocumentFull;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -123,12 +122,12 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
      * Returns whether an origin belongs to a current or former peer of the room. A page outlives the peer that served
      * it and may then connect here.
      */
-    public boolean wasDoor(String origin) {
+    public boolean wasPeerOrigin(String origin) {
         return urlsSeen.stream().anyMatch(url -> PeerUrl.matchesOrigin(url, origin));
     }
 
     /** Returns the URLs at which browsers can join the room, starting with this peer's. */
-    public List<String> doors() {
+    public List<String> allUrls() {
         Set<String> all = new LinkedHashSet<>(urls);
         members.values().forEach(member -> all.addAll(member.urls));
         all.addAll(fallbackUrls);
@@ -151,12 +150,12 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
                 reports.onActivity(env.nowNs());
                 show(shown.state().orElse(null), env);
             }
-            case RoomInput.Doors(List<String> own) -> {
+            case RoomInput.OwnUrls(List<String> own) -> {
                 urls = own.stream().filter(PeerUrl::isValid).toList();
                 urlsChanged = true;
                 reports.reportAt(env.nowNs());
             }
-            case RoomInput.SpareDoors(List<String> others) -> {
+            case RoomInput.FallbackUrls(List<String> others) -> {
                 urlsChanged |= !others.equals(fallbackUrls);
                 fallbackUrls = others;
             }
@@ -177,7 +176,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
                     sendEphemeral(neighbour, window, env);
                 }
             }
-            case RoomInput.Glimpsed(PeerId from, Bytes glimpses) -> onPeerEphemeral(from, glimpses, env);
+            case RoomInput.EphemeralReceived(PeerId from, Bytes updates) -> onPeerEphemeral(from, updates, env);
             case RoomInput.Rested rested -> batching = false;
             case RoomInput.Published published -> {
                 // Each report resets the count, possibly while a message is still being sent.
@@ -286,7 +285,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
                 ByteReader in = new ByteReader(request.backingArray());
                 in.varUint();
                 in.varUint();
-                byte[] difference = Updates.integratedDifference(document, in.block());
+                byte[] difference = CRDT.integratedDifference(document, in.block());
                 send(to, RoomMessages.message(SYNC, SyncMessages.update(difference)), env);
             } catch (MalformedUpdate wrong) {
                 refuse(RoomRefusal.MALFORMED, env);
@@ -332,8 +331,8 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         }
     }
 
-    private void onEphemeral(Visitor from, Bytes glimpse, Env<? super RoomOutput> env) {
-        if (glimpse.length() > config.ephemeralBytesMax()) {
+    private void onEphemeral(Visitor from, Bytes update, Env<? super RoomOutput> env) {
+        if (update.length() > config.ephemeralBytesMax()) {
             refuse(RoomRefusal.STATE_TOO_LONG, env);
             return;
         }
@@ -344,13 +343,13 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
             from.window = window;
             subscribeToUrls(from, env);
             sendEphemeral(from, env);
-        } else if (glimpse.isEmpty()) {
+        } else if (update.isEmpty()) {
             window.onAcknowledged();
             sendEphemeral(from, env);
         }
-        if (!glimpse.isEmpty() && !from.clients.isEmpty()) {
+        if (!update.isEmpty() && !from.clients.isEmpty()) {
             long client = from.clients.iterator().next();
-            if (presences.setEphemeral(client, from, glimpse)) {
+            if (presences.setEphemeral(client, from, update)) {
                 // This is sent at once, because the neighbours batch updates for their own browsers.
                 sendToNeighbours(List.of(client), env);
             }
@@ -359,7 +358,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
 
     private void subscribeToUrls(Visitor from, Env<? super RoomOutput> env) {
         from.wantsUrls = true;
-        send(from, RoomMessages.urls(doors()), env);
+        send(from, RoomMessages.urls(allUrls()), env);
     }
 
     // ---- the local application
@@ -444,10 +443,10 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         }
     }
 
-    private void onPeerEphemeral(Member by, Map<Long, Bytes> glimpses) {
-        glimpses.forEach((client, glimpse) -> {
-            if (glimpse.length() <= config.ephemeralBytesMax()) {
-                presences.setEphemeral(client, by, glimpse);
+    private void onPeerEphemeral(Member by, Map<Long, Bytes> updates) {
+        updates.forEach((client, update) -> {
+            if (update.length() <= config.ephemeralBytesMax()) {
+                presences.setEphemeral(client, by, update);
             }
         });
     }
@@ -532,7 +531,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         publishChanges(changedClients.stream().filter(presences::isLocal).toList(), env);
         if (urlsChanged) {
             urlsChanged = false;
-            send(visitors.values(), visitor -> visitor.wantsUrls, RoomMessages.urls(doors()), env);
+            send(visitors.values(), visitor -> visitor.wantsUrls, RoomMessages.urls(allUrls()), env);
         }
     }
 
@@ -567,7 +566,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         if (!latest.isEmpty()) {
             ByteWriter out = new ByteWriter();
             PresenceMessage.writeEphemeral(out, latest);
-            env.out(new RoomOutput.Glimpse(to, Bytes.wrap(out.toBytes())));
+            env.out(new RoomOutput.SendEphemeral(to, Bytes.wrap(out.toBytes())));
         }
     }
 
@@ -592,10 +591,10 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     }
 
     /** Publishes states in as many messages as the topic's size limit requires. */
-    private void publish(List<ClientState> states, Map<Long, Bytes> glimpses, Env<? super RoomOutput> env) {
+    private void publish(List<ClientState> states, Map<Long, Bytes> updates, Env<? super RoomOutput> env) {
         boolean active = !urls.isEmpty() || !presences.localClients().isEmpty() || !states.isEmpty();
         long silenceMs = active ? reports.intervalNs(env.nowNs()) * 5 / 2 / 1_000_000 : 0;
-        for (PresenceMessage part : new PresenceMessage(silenceMs, urls, states, glimpses).split()) {
+        for (PresenceMessage part : new PresenceMessage(silenceMs, urls, states, updates).split()) {
             publishing++;
             env.out(new RoomOutput.Publish(part.encoded()));
         }

@@ -26,10 +26,10 @@ final class RoomMessages {
         return Bytes.wrap(out.toBytes());
     }
 
-    static Bytes ephemeral(Map<Long, Bytes> glimpses) {
+    static Bytes ephemeral(Map<Long, Bytes> updates) {
         ByteWriter out = new ByteWriter();
         out.varUint(RoomMachine.EPHEMERAL);
-        PresenceMessage.writeEphemeral(out, glimpses);
+        PresenceMessage.writeEphemeral(out, updates);
         return Bytes.wrap(out.toBytes());
     }
 

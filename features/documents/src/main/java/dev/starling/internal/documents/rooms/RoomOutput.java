@@ -22,7 +22,7 @@ public sealed interface RoomOutput {
     record Publish(Bytes word) implements RoomOutput {}
 
     /** Sends ephemeral updates to a neighbour. The driver passes its acknowledgement as {@link RoomInput.Took}. */
-    record Glimpse(PeerId neighbour, Bytes glimpses) implements RoomOutput {}
+    record SendEphemeral(PeerId neighbour, Bytes updates) implements RoomOutput {}
 
     /**
      * Requests a {@link RoomInput.Rested} after a short delay. Ephemeral updates that arrive meanwhile are sent

@@ -2,8 +2,8 @@ package dev.starling.internal.documents.rooms;
 
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
+import dev.starling.document.MalformedUpdate;
 import dev.starling.internal.documents.wire.Json;
-import dev.starling.internal.documents.wire.MalformedUpdate;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -5,9 +5,8 @@
  * exchanges their awareness states with the same room on other peers. The caller replicates the document itself.
  * {@link dev.starling.internal.documents.rooms.SignalMachine} forwards the JSON messages with which browsers set up WebRTC connections.
  *
- * <p>In this package, a <i>visitor</i> is a connected browser, a <i>door</i> is the URL of a peer's web server, a
- * <i>word</i> is a presence message between peers, and a <i>glimpse</i> is an ephemeral update such as a cursor
- * position. See docs/protocol/rooms.md.
+ * <p>A <i>visitor</i> is a connected browser, and an <i>ephemeral update</i> is a short-lived value such as a cursor position. See
+ * docs/protocol/rooms.md.
  */
 @NullMarked
 package dev.starling.internal.documents.rooms;

@@ -1,8 +1,8 @@
 package dev.starling.internal.documents.sync;
 
+import dev.starling.document.MalformedUpdate;
 import dev.starling.internal.documents.wire.ByteReader;
 import dev.starling.internal.documents.wire.ByteWriter;
-import dev.starling.internal.documents.wire.MalformedUpdate;
 import java.util.Arrays;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 /**
- * The values with which two replicas find and transfer their difference. {@link dev.starling.document.Updates} computes them for a
- * document. See docs/protocol/documents.md, section 4.
+ * The values with which two replicas find and transfer their difference. {@link
+ * dev.starling.internal.documents.sync.DocumentAccess} computes them for a document. See docs/protocol/documents.md, section 4.
  */
 @NullMarked
 package dev.starling.internal.documents.sync;

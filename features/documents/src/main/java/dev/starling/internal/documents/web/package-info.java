@@ -1,4 +1,4 @@
-/** Exports a room's page as one file. */
+/** Exports a room's page as static files. */
 @NullMarked
 package dev.starling.internal.documents.web;
 

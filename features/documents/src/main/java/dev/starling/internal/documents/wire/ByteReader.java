@@ -1,6 +1,7 @@
 package dev.starling.internal.documents.wire;
 
-import dev.starling.internal.documents.wire.MalformedUpdate.DocumentFull;
+import dev.starling.document.MalformedUpdate;
+import dev.starling.document.MalformedUpdate.DocumentFull;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;

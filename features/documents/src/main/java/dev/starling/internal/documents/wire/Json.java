@@ -1,6 +1,7 @@
 package dev.starling.internal.documents.wire;
 
 import dev.starling.core.Bytes;
+import dev.starling.document.MalformedUpdate;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package dev.starling.internal.documents.wire;
 
+import dev.starling.document.MalformedUpdate;
+
 /** The run-length encoders and decoders of lib0, which update format 2 uses for its columns. */
 public final class Runs {
     private Runs() {}

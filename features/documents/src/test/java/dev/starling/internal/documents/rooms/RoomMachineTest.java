@@ -9,7 +9,6 @@ import dev.starling.core.Span;
 import dev.starling.document.Document;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
-import dev.starling.internal.documents.crdt.SyncMessages;
 import dev.starling.internal.documents.wire.ByteReader;
 import dev.starling.internal.documents.wire.ByteWriter;
 import java.util.ArrayList;
@@ -250,7 +249,7 @@ class RoomMachineTest {
         give(new RoomInput.Entered(1));
         give(new RoomInput.Entered(2));
         say(1, "41");
-        give(new RoomInput.Doors(List.of("http://a")));
+        give(new RoomInput.OwnUrls(List.of("http://a")));
         assertThat(sentTo(1)).containsExactly("410108" + Bytes.utf8("http://a").hex());
         assertThat(sentTo(2)).isEmpty();
     }
@@ -326,9 +325,9 @@ class RoomMachineTest {
     /** What a neighbour was sent beside the topic. */
     private List<Map<Long, Bytes>> glimpsed() {
         return out.stream()
-                .filter(RoomOutput.Glimpse.class::isInstance)
-                .map(output -> PresenceMessage.readEphemeral(
-                        new ByteReader(((RoomOutput.Glimpse) output).glimpses().toArray())))
+                .filter(RoomOutput.SendEphemeral.class::isInstance)
+                .map(output -> PresenceMessage.readEphemeral(new ByteReader(
+                        ((RoomOutput.SendEphemeral) output).updates().toArray())))
                 .toList();
     }
 
@@ -376,18 +375,18 @@ class RoomMachineTest {
     void what_comes_by_the_topic_is_older_than_what_a_neighbour_says_himself() {
         give(new RoomInput.Entered(1));
         say(1, "40");
-        give(new RoomInput.Glimpsed(OTHER, Bytes.fromHex("01 1e 01 01".replace(" ", ""))));
+        give(new RoomInput.EphemeralReceived(OTHER, Bytes.fromHex("01 1e 01 01".replace(" ", ""))));
         assertThat(sentTo(1)).as("nobody knows him yet").isEmpty();
         heard(5_000, new ClientState(30, 1, "{}"));
-        give(new RoomInput.Glimpsed(OTHER, Bytes.fromHex("011e0102")));
+        give(new RoomInput.EphemeralReceived(OTHER, Bytes.fromHex("011e0102")));
         assertThat(sentTo(1)).containsExactly("40" + "01" + "1e" + "01" + "02");
         Bytes late = new PresenceMessage(5_000, List.of(), List.of(), Map.of(30L, Bytes.fromHex("01"))).encoded();
         give(new RoomInput.Heard(OTHER, late));
         assertThat(sentTo(1)).isEmpty();
-        give(new RoomInput.Glimpsed(OTHER, Bytes.EMPTY));
+        give(new RoomInput.EphemeralReceived(OTHER, Bytes.EMPTY));
         give(new RoomInput.Heard(OTHER, late));
         assertThat(sentTo(1)).containsExactly("40" + "01" + "1e" + "01" + "01");
-        give(new RoomInput.Glimpsed(OTHER, Bytes.fromHex("ff")));
+        give(new RoomInput.EphemeralReceived(OTHER, Bytes.fromHex("ff")));
         assertThat(refused()).containsExactly(RoomRefusal.MALFORMED);
     }
 
@@ -395,12 +394,12 @@ class RoomMachineTest {
     void browsers_are_told_where_else_the_room_can_be_entered() {
         give(new RoomInput.Entered(1));
         say(1, "40");
-        give(new RoomInput.Doors(List.of("http://127.0.0.1:8800")));
+        give(new RoomInput.OwnUrls(List.of("http://127.0.0.1:8800")));
         give(new RoomInput.Heard(
                 OTHER,
                 new PresenceMessage(5_000, List.of("http://127.0.0.1:8801", "javascript:alert(1)"), List.of(), Map.of())
                         .encoded()));
-        assertThat(room.doors()).containsExactly("http://127.0.0.1:8800", "http://127.0.0.1:8801");
+        assertThat(room.allUrls()).containsExactly("http://127.0.0.1:8800", "http://127.0.0.1:8801");
         ByteReader told = new ByteReader(Bytes.fromHex(sentTo(1).getLast()).toArray());
         assertThat(told.varUint()).isEqualTo(RoomMachine.URLS);
         assertThat(told.count()).isEqualTo(2);

@@ -3,6 +3,7 @@ package dev.starling.internal.documents.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import dev.starling.document.MalformedUpdate;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 

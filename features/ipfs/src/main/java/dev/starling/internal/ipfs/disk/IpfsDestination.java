@@ -67,7 +67,7 @@ final class IpfsDestination implements Destination {
             throw new IllegalStateException(
                     "this destination is being written by another download; use a separate destination for each");
         }
-        download.refuseIfThere();
+        WorkingFiles.checkTarget(Objects.requireNonNull(download.target().getParent()), download.target());
         Path target = download.target();
         // The CID stands for the whole listing, and the content of the files is verified against it when the download
         // resumes.
@@ -87,7 +87,7 @@ final class IpfsDestination implements Destination {
                 files.add(0);
             }
         } catch (IOException e) {
-            throw DownloadFolder.cannotWrite(target, e);
+            throw WorkingFiles.cannotWrite(target, e);
         } catch (RuntimeException e) {
             abort(/* resumable= */ true);
             throw e;
@@ -153,7 +153,7 @@ final class IpfsDestination implements Destination {
             current.channels().close();
             current.files().publish(current.files().data(), download.target());
         } catch (IOException e) {
-            throw DownloadFolder.cannotWrite(download.target(), e);
+            throw WorkingFiles.cannotWrite(download.target(), e);
         }
         attempt = null;
         return new Changes(List.copyOf(renamed), leftOut);
@@ -264,7 +264,7 @@ final class IpfsDestination implements Destination {
                     Files.createDirectory(path);
                 }
             } catch (IOException e) {
-                throw DownloadFolder.cannotWrite(path, e);
+                throw WorkingFiles.cannotWrite(path, e);
             }
         }
 
@@ -336,7 +336,7 @@ final class IpfsDestination implements Destination {
             try {
                 attempt().channels().use(path, operation);
             } catch (IOException e) {
-                throw DownloadFolder.cannotWrite(path, e);
+                throw WorkingFiles.cannotWrite(path, e);
             }
         }
 

@@ -5,10 +5,10 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import dev.starling.core.Bytes;
 import dev.starling.internal.store.disk.FileProblems;
 import dev.starling.internal.transfer.disk.FileStamp;
+import dev.starling.internal.transfer.disk.FolderTree;
 import dev.starling.internal.transfer.disk.VirtualFiles;
 import dev.starling.ipfs.Source;
 import dev.starling.peer.PeerException;
-import dev.starling.transfer.FolderWalk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -67,7 +67,7 @@ final class IpfsSources {
         try (DirectoryStream<Path> all = Files.newDirectoryStream(folder)) {
             for (Path entry : all) {
                 Bytes name = RawNames.bytesOf(Objects.requireNonNull(entry.getFileName()));
-                if (!FolderWalk.isHidden(entry) || includesHidden.test(entry)) {
+                if (!FolderTree.isHidden(entry) || includesHidden.test(entry)) {
                     entries.put(name, of(entry, includesHidden));
                 }
             }

@@ -9,7 +9,6 @@ import dev.starling.encoding.Multihash;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.host.http.HttpStatusException;
 import dev.starling.internal.host.spi.InternalHost;
-import dev.starling.internal.ipfs.delegated.ProviderRecord;
 import dev.starling.internal.libp2p.kad.KadNews;
 import dev.starling.libp2p.KadPeer;
 import dev.starling.libp2p.PeerBook;

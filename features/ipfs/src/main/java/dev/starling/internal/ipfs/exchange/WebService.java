@@ -6,7 +6,6 @@ import dev.starling.internal.host.http.HttpStatusException;
 import dev.starling.internal.host.http.UrlText;
 import dev.starling.internal.host.link.LinkDriver;
 import dev.starling.internal.host.link.WebQuestion;
-import dev.starling.internal.ipfs.delegated.ProviderRecord;
 import dev.starling.peer.PeerException;
 import java.net.URI;
 import java.time.Duration;

@@ -6,7 +6,6 @@ import dev.starling.core.Bytes;
 import dev.starling.encoding.Cid;
 import dev.starling.internal.host.flow.ByteBudget;
 import dev.starling.internal.host.flow.HeapBudgets;
-import dev.starling.internal.host.spi.InternalWorld;
 import dev.starling.internal.http.site.MonitoringServer;
 import dev.starling.ipfs.ImportProfile;
 import dev.starling.ipfs.Ipfs;
@@ -193,7 +192,7 @@ class IpfsGatewayTest {
     private byte[] fetchFilm(List<URI> routers, List<URI> gateways) throws IOException {
         Peer client = world.peer(options -> options.srp(false).listenByDefault(false));
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        Ipfs.on(client, DIRECT.http(InternalWorld.of(world).newLinkDriver(), routers, gateways))
+        Ipfs.on(client, DIRECT.http(world, routers, gateways))
                 .copyRange(IpfsPath.of(root).resolve("film.mp4"), 0, Long.MAX_VALUE, out);
         return out.toByteArray();
     }

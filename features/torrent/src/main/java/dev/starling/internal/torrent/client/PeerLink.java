@@ -3,7 +3,7 @@ package dev.starling.internal.torrent.client;
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.internal.host.flow.ByteBudget;
-import dev.starling.internal.torrent.wire.Disguise;
+import dev.starling.internal.torrent.wire.StreamEncryption;
 import dev.starling.internal.torrent.wire.WireHandshake;
 import dev.starling.internal.torrent.wire.WireMessage;
 import dev.starling.internal.torrent.wire.WireReader;
@@ -82,7 +82,7 @@ final class PeerLink implements LinkHandler {
     private final ByteBuffer first = ByteBuffer.allocate(WireHandshake.BYTES);
     private final WireReader reader = new WireReader(this::array);
 
-    private @Nullable Disguise mse;
+    private @Nullable StreamEncryption mse;
     private @Nullable Swarm swarm;
     private boolean receivedAny;
     private boolean closed;
@@ -95,23 +95,24 @@ final class PeerLink implements LinkHandler {
 
     /** Wraps an inbound link. */
     static PeerLink accepted(Link link, ByteBudget memory, Owner owner) {
-        return new PeerLink(link, memory, owner, null, /* disguised= */ false);
+        return new PeerLink(link, memory, owner, null, /* encrypted= */ false);
     }
 
     /** Wraps an outbound link and sends the handshake. */
-    static PeerLink dialed(Link link, ByteBudget memory, Owner owner, WireHandshake ours, boolean disguised) {
-        return new PeerLink(link, memory, owner, ours, disguised);
+    static PeerLink dialed(Link link, ByteBudget memory, Owner owner, WireHandshake ours, boolean encrypted) {
+        return new PeerLink(link, memory, owner, ours, encrypted);
     }
 
-    private PeerLink(Link link, ByteBudget memory, Owner owner, @Nullable WireHandshake ours, boolean disguised) {
+    private PeerLink(Link link, ByteBudget memory, Owner owner, @Nullable WireHandshake ours, boolean encrypted) {
         this.link = link;
         this.owner = owner;
         this.ours = ours;
         backlog = memory.backlog(this::abort);
         handshakeTimer = link.loop().timer(link::abort);
         handshakeTimer.at(link.loop().nowNs() + HANDSHAKE_NS);
-        if (ours != null && disguised) {
-            mse = Disguise.dialing(ours.infoHash(), ours.encode(), link.loop().random());
+        if (ours != null && encrypted) {
+            mse = StreamEncryption.dialing(
+                    ours.infoHash(), ours.encode(), link.loop().random());
             send(mse.key());
         } else if (ours != null) {
             send(ours.encode());
@@ -215,11 +216,11 @@ final class PeerLink implements LinkHandler {
 
     private void decrypt(ByteBuffer data) {
         if (!receivedAny && ours == null && !WireHandshake.isBeginning(data)) {
-            mse = Disguise.accepting(owner::infoHashes, link.loop().random());
+            mse = StreamEncryption.accepting(owner::infoHashes, link.loop().random());
             send(mse.key());
         }
         receivedAny = true;
-        Disguise known = mse;
+        StreamEncryption known = mse;
         if (known == null) {
             plain(data);
         } else if (known.isDone()) {

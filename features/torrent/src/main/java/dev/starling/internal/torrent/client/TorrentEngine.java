@@ -328,7 +328,7 @@ public final class TorrentEngine implements AutoCloseable {
         new DialRace(
                         port,
                         at,
-                        link -> dialed(link, torrent, at, infoHash, DialMethod.BY_DATAGRAMS),
+                        link -> dialed(link, torrent, at, infoHash, DialMethod.UTP),
                         () -> torrent.notReached(at))
                 .start(links, from, link -> dialed(link, torrent, at, infoHash, DialMethod.PLAIN));
     }
@@ -337,13 +337,13 @@ public final class TorrentEngine implements AutoCloseable {
     private enum DialMethod {
         PLAIN,
         /** TCP with MSE, which some clients require. */
-        DISGUISED,
+        ENCRYPTED,
         /** uTP, which passes some NATs that block TCP. */
-        BY_DATAGRAMS
+        UTP
     }
 
     private void dial(Torrent torrent, Endpoint at, Bytes infoHash, DialMethod method) {
-        if (method == DialMethod.BY_DATAGRAMS) {
+        if (method == DialMethod.UTP) {
             port.dial(
                     at, link -> dialed(link, torrent, at, infoHash, method), (code, reason) -> torrent.notReached(at));
         } else {
@@ -352,7 +352,7 @@ public final class TorrentEngine implements AutoCloseable {
                     from,
                     at,
                     link -> dialed(link, torrent, at, infoHash, method),
-                    (code, reason) -> dial(torrent, at, infoHash, DialMethod.BY_DATAGRAMS));
+                    (code, reason) -> dial(torrent, at, infoHash, DialMethod.UTP));
         }
     }
 
@@ -375,7 +375,7 @@ public final class TorrentEngine implements AutoCloseable {
 
             @Override
             public void failed(PeerLink gone) {
-                if (method == DialMethod.BY_DATAGRAMS || gone.hasReceived()) {
+                if (method == DialMethod.UTP || gone.hasReceived()) {
                     torrent.notReached(at);
                 } else {
                     dial(torrent, at, infoHash, DialMethod.values()[method.ordinal() + 1]);

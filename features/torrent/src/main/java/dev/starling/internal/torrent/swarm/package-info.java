@@ -5,7 +5,7 @@
  *        driver                       TorrentMachine
  *  Linked, Received, Unlinked ──►  SwarmPeer: its pieces, and the requests in both directions
  *  Opened (existing pieces)   ──►  PiecePicker: partial pieces first, then rarest first, then endgame
- *  Checked (a piece's hash)   ──►  Choker: every 10 s, unchokes the best uploaders and one optimistically
+ *  Checked (a piece's hash)   ──►  ChokeState: every 10 s, unchokes the best uploaders and one optimistically
  *                             ◄──  Send, Serve, Write, Check, Dial, Drop, Notify
  * </pre>
  *

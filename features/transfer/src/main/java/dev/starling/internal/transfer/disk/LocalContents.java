@@ -69,7 +69,7 @@ public final class LocalContents implements Contents {
             String name,
             boolean folder,
             int folderMode,
-            FolderWalk.Tree tree,
+            FolderTree tree,
             FileChannelCache files,
             @Nullable Supplier<LocalContents> visiblePart)
             throws IOException {
@@ -80,7 +80,7 @@ public final class LocalContents implements Contents {
         this.visiblePart = visiblePart;
         sources = new HashMap<>();
         List<Listing.Entry> entries = new ArrayList<>();
-        for (FolderWalk.Item item : tree.items()) {
+        for (FolderTree.Item item : tree.items()) {
             Source source = Source.of(item.named(), item.real(), item.attributes());
             Listing.Entry entry = entry(item, source);
             entries.add(entry);
@@ -90,7 +90,7 @@ public final class LocalContents implements Contents {
         index = new FileIndex(listing);
     }
 
-    private static Listing.Entry entry(FolderWalk.Item item, Source source) throws IOException {
+    private static Listing.Entry entry(FolderTree.Item item, Source source) throws IOException {
         if (!item.link().isEmpty()) {
             return new Listing.Entry(item.path(), false, 0, 0, 0, item.link());
         }
@@ -145,12 +145,13 @@ public final class LocalContents implements Contents {
             if (paths.size() > 1) {
                 Set<Path> all = new LinkedHashSet<>(
                         paths.stream().map(UserPaths::absolute).toList());
-                return new LocalContents(commonParent(all), true, 0, rules.beside(all), files, visiblePart);
+                return new LocalContents(commonParent(all), true, 0, FolderTree.of(all, rules), files, visiblePart);
             }
-            String name = FolderWalk.name(root);
+            String name = FolderTree.name(root);
             BasicFileAttributes attributes = Files.readAttributes(root, BasicFileAttributes.class);
             if (attributes.isDirectory()) {
-                return new LocalContents(name, true, FilePermissions.of(root), rules.inside(root), files, visiblePart);
+                return new LocalContents(
+                        name, true, FilePermissions.of(root), FolderTree.inside(root, rules, null), files, visiblePart);
             }
             if (!attributes.isRegularFile()) {
                 throw new PeerException(
@@ -161,8 +162,8 @@ public final class LocalContents implements Contents {
             if (!Files.isReadable(root)) {
                 throw unreadable(root);
             }
-            List<FolderWalk.Item> one = List.of(new FolderWalk.Item(name, root, root, attributes, ""));
-            return new LocalContents(name, false, 0, new FolderWalk.Tree(one, List.of(), List.of()), files, null);
+            List<FolderTree.Item> one = List.of(new FolderTree.Item(name, root, root, attributes, ""));
+            return new LocalContents(name, false, 0, new FolderTree(one, List.of(), List.of()), files, null);
         } catch (IOException e) {
             throw cannotRead(culprit(paths, e), e);
         }
@@ -181,14 +182,14 @@ public final class LocalContents implements Contents {
                 common = common.getParent();
             }
         }
-        return common == null ? "files" : FolderWalk.name(common);
+        return common == null ? "files" : FolderTree.name(common);
     }
 
     private static PeerException cannotRead(Path path, IOException e) {
         return new PeerException(FileProblems.code(e), "cannot read " + path + ": " + FileProblems.text(e), e);
     }
 
-    public static PeerException unreadable(Path file) {
+    static PeerException unreadable(Path file) {
         return new PeerException(
                 PeerException.Code.STORAGE, "cannot read " + file + ": permission denied; check its permissions");
     }
@@ -213,7 +214,7 @@ public final class LocalContents implements Contents {
         return listing.entries().stream()
                 .filter(entry -> listing.folder()
                         && !("/" + entry.path())
-                                .endsWith("/" + FolderWalk.name(source(entry).named())))
+                                .endsWith("/" + FolderTree.name(source(entry).named())))
                 .map(entry -> source(entry).named() + " is sent as \"" + entry.path() + "\", because its name is taken")
                 .toList();
     }

@@ -1,7 +1,6 @@
 package dev.starling.internal.transfer.disk;
 
 import dev.starling.internal.store.disk.FileProblems;
-import dev.starling.transfer.DownloadFolder;
 import dev.starling.transfer.Listing;
 import dev.starling.transfer.Store;
 import java.io.IOException;
@@ -144,7 +143,7 @@ public final class PartialDownload implements Store.Part {
                     }
                 });
             } catch (IOException e) {
-                throw DownloadFolder.cannotWrite(path, e);
+                throw WorkingFiles.cannotWrite(path, e);
             }
         });
     }
@@ -173,7 +172,7 @@ public final class PartialDownload implements Store.Part {
             try {
                 files.use(path, channel -> SparseWrites.read(channel, at, into.slice(into.position() + first, count)));
             } catch (IOException e) {
-                throw DownloadFolder.cannotWrite(path, e);
+                throw WorkingFiles.cannotWrite(path, e);
             }
         });
     }
@@ -223,7 +222,7 @@ public final class PartialDownload implements Store.Part {
             unchanged = new ChangeDetector(regular.stream().map(this::file).toList(), System::nanoTime);
             return target.toString();
         } catch (IOException e) {
-            throw DownloadFolder.cannotWrite(target, e);
+            throw WorkingFiles.cannotWrite(target, e);
         } finally {
             moveLock.writeLock().unlock();
         }
@@ -293,7 +292,7 @@ public final class PartialDownload implements Store.Part {
         try (working) {
             files.close();
         } catch (IOException e) {
-            throw DownloadFolder.cannotWrite(top, e);
+            throw WorkingFiles.cannotWrite(top, e);
         }
     }
 }

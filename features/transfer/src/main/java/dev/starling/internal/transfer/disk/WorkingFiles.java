@@ -4,10 +4,10 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import dev.starling.internal.core.crypto.Hashes;
 import dev.starling.internal.host.platform.Renames;
+import dev.starling.internal.store.disk.FileProblems;
 import dev.starling.internal.store.disk.FileSync;
 import dev.starling.internal.store.disk.FileTrees;
 import dev.starling.peer.PeerException;
-import dev.starling.transfer.DownloadFolder;
 import dev.starling.transfer.Listing;
 import java.io.Closeable;
 import java.io.IOException;
@@ -86,6 +86,24 @@ public final class WorkingFiles implements Closeable {
     private static Path sibling(Path target, String suffix) {
         String name = String.valueOf(target.getFileName());
         return target.resolveSibling(SafeNames.workingName(name, SafeNames.LENGTH_MAX - RECORD.length()) + suffix);
+    }
+
+    /** Throws {@code STORAGE} if the target of a download exists, or if its folder does not. */
+    public static void checkTarget(Path folder, Path target) {
+        if (Files.exists(target, NOFOLLOW_LINKS)) {
+            throw new PeerException(
+                    PeerException.Code.STORAGE,
+                    target + " exists, and is not replaced; move it, or save under another name");
+        }
+        if (!Files.exists(folder.toAbsolutePath())) {
+            throw new PeerException(
+                    PeerException.Code.STORAGE, "there is no folder " + folder + "; create it, or save somewhere else");
+        }
+    }
+
+    /** Returns the exception for a file of a download that cannot be written. */
+    public static PeerException cannotWrite(Path path, IOException e) {
+        return new PeerException(FileProblems.code(e), "cannot write " + path + ": " + FileProblems.text(e), e);
     }
 
     private static PeerException foreign(Path path) {
@@ -235,7 +253,7 @@ public final class WorkingFiles implements Closeable {
             append(ByteBuffer.allocate(Integer.BYTES).putInt(piece).flip());
             added.set(piece);
         } catch (IOException e) {
-            throw DownloadFolder.cannotWrite(record, e);
+            throw cannotWrite(record, e);
         }
     }
 

@@ -2,7 +2,6 @@ package dev.starling.internal.transfer.disk;
 
 import dev.starling.internal.store.disk.FileTrees;
 import dev.starling.peer.PeerException;
-import dev.starling.transfer.DownloadFolder;
 import dev.starling.transfer.Listing;
 import dev.starling.transfer.Store;
 import java.io.IOException;
@@ -87,7 +86,7 @@ public final class ZippedPart implements Store.Part {
                 zip.write(buffer, position + buffer.position());
             }
         } catch (IOException e) {
-            throw DownloadFolder.cannotWrite(packed, e);
+            throw WorkingFiles.cannotWrite(packed, e);
         }
     }
 
@@ -97,7 +96,7 @@ public final class ZippedPart implements Store.Part {
             SparseWrites.read(
                     zip, position, ByteBuffer.wrap(into, offset, length).slice());
         } catch (IOException e) {
-            throw DownloadFolder.cannotWrite(packed, e);
+            throw WorkingFiles.cannotWrite(packed, e);
         }
     }
 
@@ -204,7 +203,7 @@ public final class ZippedPart implements Store.Part {
                 FileTrees.delete(working.data());
             }
         } catch (IOException e) {
-            throw DownloadFolder.cannotWrite(packed, e);
+            throw WorkingFiles.cannotWrite(packed, e);
         }
     }
 }

@@ -64,7 +64,7 @@ class CodeTest {
         "7-qqqqq-clockwork,"
     })
     void one_mistyped_word_is_noticed(String typed, String meant) {
-        assertThat(new Code(typed).meant().map(Code::text).orElse(null)).isEqualTo(meant);
+        assertThat(new Code(typed).suggestion().map(Code::text).orElse(null)).isEqualTo(meant);
     }
 
     @Test

@@ -120,7 +120,7 @@ public final class DistributedUnits implements JobUnits {
     }
 
     @Override
-    public void helps(String worker) {
+    public void joined(String worker) {
         report.note(worker + " joined as a volunteer");
     }
 

@@ -5,6 +5,7 @@ import dev.starling.internal.host.problems.Subcode;
 import dev.starling.internal.store.disk.FileSync;
 import dev.starling.internal.store.disk.FileTrees;
 import dev.starling.internal.store.disk.TemporaryPath;
+import dev.starling.internal.transfer.disk.FolderTree;
 import dev.starling.peer.PeerException;
 import dev.starling.transfer.FolderWalk;
 import java.io.IOException;
@@ -59,14 +60,14 @@ public record FolderUnits(
                     "results would be written over the inputs, because --out is the folder of --inputs:"
                             + " name another folder with --out");
         }
-        FolderWalk.Tree tree = rules.excluding(results).inside(inputs);
+        FolderTree tree = FolderTree.inside(inputs, rules, results);
         if (!tree.omissions().isEmpty()) {
             throw Subcode.INCOMPLETE.exception(
                     PeerException.Code.STORAGE,
                     "the job would lack the input " + tree.omissions().getFirst() + "; move it out of " + named
                             + ", or add --follow-links if it is a link whose target volunteers may read");
         }
-        for (FolderWalk.Item item : tree.items()) {
+        for (FolderTree.Item item : tree.items()) {
             if (item.attributes().isRegularFile()) {
                 Path relative = inputs.relativize(item.named());
                 String name = relative.toString();

@@ -74,7 +74,7 @@ public final class EngineMain {
         out.writeLong(outcome.fuel());
         out.writeInt(outcome.output().length);
         out.write(outcome.output());
-        byte[] message = outcome.said().getBytes(StandardCharsets.UTF_8);
+        byte[] message = outcome.message().getBytes(StandardCharsets.UTF_8);
         out.writeInt(message.length);
         out.write(message);
         out.flush();

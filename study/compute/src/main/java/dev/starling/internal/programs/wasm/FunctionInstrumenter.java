@@ -31,6 +31,7 @@ import static dev.starling.internal.programs.wasm.Instructions.RETURN;
 import static dev.starling.internal.programs.wasm.Instructions.SELECT;
 import static dev.starling.internal.programs.wasm.Instructions.UNREACHABLE;
 
+import dev.starling.compute.ProgramRefused;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

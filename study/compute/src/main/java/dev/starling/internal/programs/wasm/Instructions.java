@@ -1,5 +1,7 @@
 package dev.starling.internal.programs.wasm;
 
+import dev.starling.compute.ProgramRefused;
+
 /** The opcodes that programs may use, and the decoding of their immediate operands. */
 final class Instructions {
     static final int UNREACHABLE = 0x00;

@@ -1,5 +1,6 @@
 package dev.starling.internal.programs.wasm;
 
+import dev.starling.compute.ProgramRefused;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

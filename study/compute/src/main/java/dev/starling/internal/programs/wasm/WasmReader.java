@@ -1,5 +1,6 @@
 package dev.starling.internal.programs.wasm;
 
+import dev.starling.compute.ProgramRefused;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 

@@ -338,7 +338,7 @@ public final class JobMachine
         Set<Integer> held = new HashSet<>(here.held());
         for (UnitLease lease : List.copyOf(state.leases)) {
             if (held.remove(lease.unit.number)) {
-                expiry.move(lease, env.nowNs() + rules.silence().toNanos());
+                expiry.move(lease, env.nowNs() + rules.leaseTimeout().toNanos());
             } else if (env.nowNs() - lease.sinceNs > LEASE_TRANSIT_NS) {
                 endLease(lease);
             }
@@ -402,7 +402,7 @@ public final class JobMachine
                 state.capacity = Math.min(state.capacity, state.leases.size());
             } else {
                 state.failures++;
-                state.backoffUntilNs = env.nowNs() + rules.silence().toNanos();
+                state.backoffUntilNs = env.nowNs() + rules.leaseTimeout().toNanos();
                 onFailedAttempt(unit, state, env);
             }
         }
@@ -474,7 +474,7 @@ public final class JobMachine
 
     private void startLease(WorkerState state, WorkUnit unit, long nowNs) {
         UnitLease lease =
-                new UnitLease(unit, state, nowNs, nowNs + rules.silence().toNanos(), leases++);
+                new UnitLease(unit, state, nowNs, nowNs + rules.leaseTimeout().toNanos(), leases++);
         unit.late.remove(state);
         unit.leases.add(lease);
         state.leases.add(lease);
@@ -546,8 +546,8 @@ public final class JobMachine
     private void leaseToIdleWorkers(Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
         if (selector.hasAvailableUnits() || env.nowNs() >= rescanNs) {
             // Live workers announce themselves more than twice a minute.
-            idle.removeIf(
-                    state -> env.nowNs() - state.lastSeenNs > rules.silence().toNanos() * 3 / 4);
+            idle.removeIf(state ->
+                    env.nowNs() - state.lastSeenNs > rules.leaseTimeout().toNanos() * 3 / 4);
             List.copyOf(idle).forEach(state -> leaseUnits(state, env));
             rescanNs = Env.NEVER;
         }

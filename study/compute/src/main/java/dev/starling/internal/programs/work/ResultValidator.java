@@ -56,7 +56,8 @@ final class ResultValidator {
     }
 
     boolean trusts(WorkerState worker) {
-        return worker.local || (rules.alone() != WorkRules.Alone.NOBODY && worker.confirmed >= rules.trustedAfter());
+        return worker.local
+                || (rules.unreplicated() != WorkRules.Unreplicated.NOBODY && worker.confirmed >= rules.trustedAfter());
     }
 
     /** Returns the number of agreeing results required for a unit whose first lease goes to this worker. */
@@ -67,7 +68,8 @@ final class ResultValidator {
         if (!trusts(worker)) {
             return rules.copies();
         }
-        double checked = rules.alone() == WorkRules.Alone.STREAK ? 1.0 / worker.confirmed : rules.spotChecks();
+        double checked =
+                rules.unreplicated() == WorkRules.Unreplicated.STREAK ? 1.0 / worker.confirmed : rules.spotChecks();
         return random.nextDouble() < checked ? rules.copies() : 1;
     }
 
@@ -95,7 +97,7 @@ final class ResultValidator {
         }
         int same = unit.agreeOn(answer);
         int others = unit.against(answer);
-        if (others == 0 || !rules.remembers()) {
+        if (others == 0 || !rules.reopensUnits()) {
             if (same >= (others == 0 ? unit.needed : rules.copies())) {
                 settle(unit, answer, events);
             }
@@ -157,7 +159,7 @@ final class ResultValidator {
 
     /** Reopens all units that depend only on a worker that was wrong, and excludes the worker after too many faults. */
     private void penalize(WorkerState worker, Consumer<WorkEvent> events) {
-        if (!rules.remembers()) {
+        if (!rules.reopensUnits()) {
             return;
         }
         boolean excluded = worker.faults >= FAULTS_MAX;

@@ -203,7 +203,7 @@ class WasmEngineTest {
         Outcome said = run(program(
                 bytes(1, 1, 0x7f), then(then(new int[] {LOOP, NONE}, then(eight, counted)), then(last, eight))));
         assertThat(said.kind()).isEqualTo(Kind.ENDED);
-        assertThat(said.said()).hasSize(64 << 10).endsWith("a\0\0\0\0\0\0\0");
+        assertThat(said.message()).hasSize(64 << 10).endsWith("a\0\0\0\0\0\0\0");
     }
 
     @Test

@@ -1,0 +1,20 @@
+package dev.starling.internal.documents.sync;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The one component that stores and replicates a document, such as an {@code OpenDocument}. */
+public interface DocumentProvider {
+    /**
+     * Called after a transaction has changed the document, before any update listener.
+     *
+     * @param parts the change as updates in format 1; only a large one has several, so that it needs no single large array
+     */
+    void updated(List<byte[]> parts, @Nullable Object origin);
+
+    /** Called after a transaction has held back an update, in format 1, whose dependencies are missing. */
+    default void held(byte[] update, @Nullable Object origin) {}
+
+    /** Returns the memory use in bytes beyond which a transaction with this origin is refused if it makes the document grow. */
+    long memoryBytesMax(@Nullable Object origin);
+}
