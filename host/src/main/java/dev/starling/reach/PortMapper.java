@@ -228,7 +228,7 @@ final class PortMapper implements HostProtocol {
                 refresh();
             }
             case PortMappingEvent.Failed refusal -> {
-                external.remove(refusal.door());
+                external.remove(refusal.mapping());
                 refresh();
                 failed(refusal.reason(), refusal.lacksPublicAddress() ? SECOND_NAT_ADVICE : ROUTER_ADVICE);
             }

@@ -2,7 +2,6 @@ package dev.starling.testbed;
 
 import dev.starling.peer.World;
 import dev.starling.testbed.MainJob.Settings;
-import dev.starling.testbed.clock.JobClock;
 import dev.starling.testbed.observe.Watch;
 import dev.starling.testbed.trace.TraceStore;
 import java.time.Duration;

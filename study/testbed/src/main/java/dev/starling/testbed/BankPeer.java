@@ -19,7 +19,6 @@ import dev.starling.overlay.snapshot.SnapshotReport;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;
-import dev.starling.testbed.clock.JobClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

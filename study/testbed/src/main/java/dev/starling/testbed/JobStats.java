@@ -4,7 +4,6 @@ import dev.starling.core.Bytes;
 import dev.starling.internal.core.util.BoundedMap;
 import dev.starling.internal.core.util.Statistics;
 import dev.starling.peer.World;
-import dev.starling.testbed.clock.JobClock;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

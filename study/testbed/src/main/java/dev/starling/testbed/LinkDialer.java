@@ -3,7 +3,6 @@ package dev.starling.testbed;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;
 import dev.starling.sim.SimulatedWorld;
-import dev.starling.testbed.clock.JobClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

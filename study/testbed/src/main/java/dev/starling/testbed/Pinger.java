@@ -8,7 +8,6 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.StreamMessage;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.World;
-import dev.starling.testbed.clock.JobClock;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

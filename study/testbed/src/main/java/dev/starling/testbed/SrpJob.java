@@ -12,7 +12,6 @@ import dev.starling.peer.PeerStatus;
 import dev.starling.peer.Publication;
 import dev.starling.peer.World;
 import dev.starling.sim.SimulatedWorld;
-import dev.starling.testbed.clock.JobClock;
 import dev.starling.testbed.observe.Watch;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -8,7 +8,6 @@ import dev.starling.internal.host.spi.InternalWorld;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;
 import dev.starling.sim.SimulatedWorld;
-import dev.starling.testbed.clock.JobClock;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;

@@ -2,7 +2,7 @@
  * The real world: UDP and TCP sockets, the system's clocks, threads, and the folder that persists a peer's state.
  *
  * <p>Start with {@link dev.starling.net.RealWorld}, which creates peers, and {@link dev.starling.net.StateFolder},
- * which stores a peer's key and state. {@code KeyFile} reads and writes keys.
+ * which stores a peer's key and state.
  *
  * <pre>{@code
  * try (StateFolder folder = StateFolder.open(Path.of("state"));

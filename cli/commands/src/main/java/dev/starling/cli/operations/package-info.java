@@ -1,5 +1,5 @@
 /**
- * What a long-running server needs to be operated: a log, metrics, health checks and notifications for systemd.
+ * The log of a long-running command, with its levels and formats.
  */
 @NullMarked
 package dev.starling.cli.operations;

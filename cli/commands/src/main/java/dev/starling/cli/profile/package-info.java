@@ -1,4 +1,4 @@
-/** What {@code starling init} stores for a user: the identity, the configuration and the contacts. */
+/** Applies a user's profile to a command: its configuration, its identity, and the traits that decide how each option uses them. */
 @NullMarked
 package dev.starling.cli.profile;
 

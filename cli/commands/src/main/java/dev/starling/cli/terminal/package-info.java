@@ -1,4 +1,4 @@
-/** Detects whether the standard streams are terminals, and converts between a terminal's encoding and UTF-8. */
+/** The standard streams of the process: whether they are terminals, their encoding, and output that only a terminal can show. */
 @NullMarked
 package dev.starling.cli.terminal;
 

@@ -8,7 +8,7 @@ final class FuzzTargets {
     static final List<FuzzTarget> ALL = Stream.of(
                     DiscoveryTargets.ALL,
                     DocumentTargets.ALL,
-                    DoorTargets.ALL,
+                    PortMappingTargets.ALL,
                     EncodingTargets.ALL,
                     IdentityTargets.ALL,
                     KeyTargets.ALL,

@@ -39,8 +39,7 @@
  *                                                        ReplicationTracker    counts the peers that hold a message
  * </pre>
  *
- * <p>{@code SrpContext} holds the shared state: the peer table, the cache, the joined groups and the send path. The
- * subpackages do not depend on it:
+ * <p>{@code SrpContext} holds the shared state: the peer table, the cache, the joined groups and the send path. The subpackages do not depend on it:
  *
  * <pre>
  *   srp ─┬─► srp.body      the JSON bodies of control packets

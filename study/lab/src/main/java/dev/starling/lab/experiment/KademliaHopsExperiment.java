@@ -2,7 +2,7 @@ package dev.starling.lab.experiment;
 
 import dev.starling.config.KadConfig;
 import dev.starling.internal.core.util.Statistics;
-import dev.starling.internal.libp2p.kad.lookup.Lookup;
+import dev.starling.internal.libp2p.kad.Lookup;
 import dev.starling.internal.libp2p.kad.wire.KadKey;
 import dev.starling.lab.OptionRange;
 import dev.starling.lab.crowd.Crowd;

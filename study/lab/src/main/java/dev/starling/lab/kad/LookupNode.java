@@ -5,7 +5,7 @@ import dev.starling.core.Env;
 import dev.starling.core.Machine;
 import dev.starling.internal.core.overlay.OverlayInput;
 import dev.starling.internal.core.overlay.OverlayOutput;
-import dev.starling.internal.libp2p.kad.lookup.Lookup;
+import dev.starling.internal.libp2p.kad.Lookup;
 import dev.starling.internal.libp2p.kad.wire.KadKey;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -5,11 +5,11 @@
  * <pre>
  *   OverlayJob ── rounds, kills, joins, and the coverage of each round
  *     │
- *     ├─ SpreadOverlay     programs.spread: gossip or Plumtree over HyParView
- *     ├─ GossipsubOverlay  topics: hosts in a gossipsub topic
- *     ├─ KademliaOverlay   dht: hosts in a Kademlia network
- *     ├─ GnutellaOverlay   programs.gnutella, with files from SyntheticFiles
- *     └─ NapsterOverlay    programs.napster, with the same files
+ *     ├─ SpreadOverlay     gossip or Plumtree over HyParView
+ *     ├─ GossipsubOverlay  hosts in a gossipsub topic
+ *     ├─ KademliaOverlay   hosts in a Kademlia network
+ *     ├─ GnutellaOverlay   Gnutella servents, with files from SyntheticFiles
+ *     └─ NapsterOverlay    Napster clients, with the same files
  * </pre>
  *
  * <p>A round takes one second, or two with Kademlia, in the simulator, or with more than 100 peers. Rounds start once a first message or

@@ -5,8 +5,6 @@
  *
  * <p>The IDs, the data model and the OTLP exporter are OpenTelemetry's. Its tracer is not used, because IDs here are
  * derived from packets and time may be virtual (ADR 21).
- *
- * <p>It is for authors of protocols, transports and tools.
  */
 @NullMarked
 package dev.starling.testbed.trace;

@@ -2,7 +2,6 @@ package dev.starling.internal.libp2p.kad;
 
 import dev.starling.config.KadConfig;
 import dev.starling.core.Bytes;
-import dev.starling.internal.libp2p.kad.lookup.Lookup;
 import dev.starling.internal.libp2p.kad.wire.KadKey;
 import dev.starling.internal.libp2p.kad.wire.KadMessage;
 import dev.starling.libp2p.KadPeer;

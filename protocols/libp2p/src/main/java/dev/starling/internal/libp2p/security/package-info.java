@@ -1,6 +1,6 @@
 /**
- * The secure channels of libp2p: Noise (docs/protocol/noise.md) and TLS 1.3 (docs/protocol/tls.md), each with handshake
- * and record layer. Both take all their randomness from the environment, so the same seed produces the same bytes.
+ * The secure channels of libp2p: Noise (docs/protocol/noise.md) and TLS 1.3 (docs/protocol/tls.md). The TLS handshake, which QUIC
+ * also uses, is in the subpackage {@code handshake}. Both channels take all their randomness from the environment, so the same seed produces the same bytes.
  *
  * <p>The Noise states:
  *

@@ -5,9 +5,9 @@
  * <pre>
  *          application: Opened, Accepted, Data, Writable …
  *               ▲                        one MultistreamMachine per stream
- *   streams     │   mux.YamuxMachine
+ *   streams     │   YamuxMachine
  *               ▲   MultistreamMachine   skipped if the handshake has selected the muxer
- *   bytes       │   secure.NoiseMachine, secure.TlsMachine
+ *   bytes       │   NoiseMachine, TlsMachine
  *               ▲   MultistreamMachine   lazy if only one security protocol is offered
  *          a socket, or a simulated link
  *

@@ -2,19 +2,19 @@ package dev.starling.internal.nat.portmapping;
 
 import dev.starling.core.Bytes;
 
-/** A command for the port mapper, {@link DoorMachine}. */
+/** A command for the port mapper, {@link PortMappingMachine}. */
 public sealed interface PortMappingCommand {
     /** Maps a port. The machine sends nothing before the first of these commands. */
-    record Open(PortMapping door) implements PortMappingCommand {}
+    record Open(PortMapping mapping) implements PortMappingCommand {}
 
     /** Deletes the mapping of a port. */
-    record Shut(PortMapping door) implements PortMappingCommand {}
+    record Shut(PortMapping mapping) implements PortMappingCommand {}
 
-    /** Deletes all mappings. {@link DoorEvent.Left} follows within two seconds. */
+    /** Deletes all mappings. {@link PortMappingEvent.Left} follows within two seconds. */
     record Leave() implements PortMappingCommand {}
 
     /**
-     * The response to a {@link DoorEvent.Call}: everything received until the router closed the connection, or until
+     * The response to a {@link PortMappingEvent.Call}: everything received until the router closed the connection, or until
      * {@link HttpAnswer#isWhole} was true.
      *
      * @param data the response, of at most {@link HttpAnswer#BYTES_MAX} bytes

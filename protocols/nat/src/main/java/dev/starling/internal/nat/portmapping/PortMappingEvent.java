@@ -3,7 +3,7 @@ package dev.starling.internal.nat.portmapping;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 
-/** An event from the port mapper, {@link DoorMachine}. */
+/** An event from the port mapper, {@link PortMappingMachine}. */
 public sealed interface PortMappingEvent {
     /**
      * The router forwards {@code outer} to the local port. The event is repeated at each renewal.
@@ -11,14 +11,14 @@ public sealed interface PortMappingEvent {
      * @param outer the external address and port; the address is private if there is another NAT upstream
      * @param way the protocol used: {@code pcp}, {@code nat-pmp} or {@code upnp}
      */
-    record Opened(PortMapping door, Endpoint outer, String way, int leaseSeconds) implements PortMappingEvent {}
+    record Opened(PortMapping mapping, Endpoint outer, String way, int leaseSeconds) implements PortMappingEvent {}
 
     /**
      * The port could not be mapped, or its mapping was lost. The machine retries after some minutes.
      *
      * @param reason a human-readable description of the outcome of each protocol
      */
-    record Failed(PortMapping door, String reason) implements PortMappingEvent {
+    record Failed(PortMapping mapping, String reason) implements PortMappingEvent {
         /** Returns whether the router is behind another NAT or offline, so that none of its settings can help. */
         public boolean lacksPublicAddress() {
             return reason.contains(MappingProtocol.NO_PUBLIC_ADDRESS);
@@ -27,7 +27,7 @@ public sealed interface PortMappingEvent {
 
     /**
      * Asks the driver to send an HTTP request to the router over TCP, and to report the response with
-     * {@link DoorCommand.Answered}.
+     * {@link PortMappingCommand.Answered}.
      */
     record Call(long number, int port, Bytes request) implements PortMappingEvent {}
 

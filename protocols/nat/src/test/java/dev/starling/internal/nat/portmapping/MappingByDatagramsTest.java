@@ -51,13 +51,13 @@ final class MappingByDatagramsTest {
                     : List.of();
         }
 
-        private int map(PortMapping door, int lease) {
+        private int map(PortMapping mapping, int lease) {
             asked++;
             if (lease == 0) {
-                mapped.remove(door);
+                mapped.remove(mapping);
                 return 0;
             }
-            mapped.merge(door, 1, Integer::sum);
+            mapped.merge(mapping, 1, Integer::sum);
             return Math.min(lease, leaseSeconds);
         }
 
@@ -76,10 +76,10 @@ final class MappingByDatagramsTest {
 
         private NatPmpMessage answer(NatPmpMessage question, long epoch) {
             return switch (question) {
-                case NatPmpMessage.MapRequest(PortMapping door, int outerPort, int lease) ->
+                case NatPmpMessage.MapRequest(PortMapping mapping, int outerPort, int lease) ->
                     refuses
                             ? new NatPmpMessage.ErrorResponse(2, 2, epoch)
-                            : new NatPmpMessage.MapResponse(epoch, door, 4001, map(door, lease));
+                            : new NatPmpMessage.MapResponse(epoch, mapping, 4001, map(mapping, lease));
                 default -> new NatPmpMessage.AddressResponse(epoch, OUTER);
             };
         }

@@ -76,13 +76,13 @@ public final class PortMappingScript implements Home.Router {
             case 1 -> home.received(new Endpoint(Home.ROUTER, UpnpMessages.SEARCH_PORT), bytes());
             case 2 -> calls.add(bytes());
             case 3 -> home.run(Duration.ofMillis(1L << next() % 20));
-            case 4 -> home.tell(new PortMappingCommand.Open(door()));
-            case 5 -> home.tell(new PortMappingCommand.Shut(door()));
+            case 4 -> home.tell(new PortMappingCommand.Open(mapping()));
+            case 5 -> home.tell(new PortMappingCommand.Shut(mapping()));
             default -> home.tell(new PortMappingCommand.Leave());
         }
     }
 
-    private PortMapping door() {
+    private PortMapping mapping() {
         int port = next();
         return new PortMapping(port % 2 == 0 ? PortMapping.Kind.TCP : PortMapping.Kind.UDP, 1 + port);
     }

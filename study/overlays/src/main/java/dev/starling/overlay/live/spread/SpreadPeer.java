@@ -15,8 +15,6 @@ import dev.starling.overlay.epidemic.gossip.GossipConfig;
 import dev.starling.overlay.epidemic.gossip.GossipMachine;
 import dev.starling.overlay.epidemic.gossip.GossipMessage;
 import dev.starling.overlay.live.TrafficCounter;
-import dev.starling.overlay.live.frames.PeerNumbers;
-import dev.starling.overlay.live.frames.StreamLinks;
 import dev.starling.overlay.membership.MembershipCommand;
 import dev.starling.overlay.membership.MembershipEvent;
 import dev.starling.overlay.membership.hyparview.HyParViewConfig;

@@ -1,5 +1,6 @@
 /**
- * Broadcast peers: HyParView for membership, with gossip or Plumtree over its links.
+ * Broadcast peers: HyParView for membership, with gossip or Plumtree over its links. These protocols have no specified wire
+ * format, so the peers exchange protobuf frames on libp2p streams.
  *
  * <p>The protocol ids are {@code /starling/gossip/1} and {@code /starling/plumtree/1}, and both also carry HyParView's frames. Each
  * direction between two peers has its own stream. The sender opens it for its first frame and closes it after two and a half idle periods.

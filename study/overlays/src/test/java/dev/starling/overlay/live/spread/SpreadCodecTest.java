@@ -9,7 +9,6 @@ import dev.starling.identity.Identity;
 import dev.starling.internal.core.encoding.ProtoWriter;
 import dev.starling.overlay.epidemic.Item;
 import dev.starling.overlay.epidemic.gossip.GossipMessage;
-import dev.starling.overlay.live.frames.PeerNumbers;
 import dev.starling.overlay.membership.hyparview.HyParViewMessage;
 import dev.starling.overlay.tree.plumtree.PlumtreeMessage;
 import java.util.List;

@@ -1,4 +1,4 @@
-/** The Netty event loops and pooled buffers that TCP and QUIC share. */
+/** The Netty event loops that TCP and QUIC share. */
 @NullMarked
 package dev.starling.internal.sockets.loop;
 

@@ -1,4 +1,4 @@
-/** Code that TCP, UDP and QUIC sockets share. */
+/** What TCP, UDP and QUIC sockets share: free ports, the errors of a bind, the threads of event loops, and the check for native access. */
 @NullMarked
 package dev.starling.internal.sockets.socket;
 

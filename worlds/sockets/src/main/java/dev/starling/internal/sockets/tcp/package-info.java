@@ -3,7 +3,7 @@
  * ({@code docs/adr/0017-netty-for-byte-streams.md}).
  *
  * <pre>
- *   IoLoops ── one per world: the event loops of net.loop, DNS and TLS
+ *   IoLoops ── one per world: the event loops, DNS and TLS
  *      │ driver()
  *   SocketLinkDriver ── one per peer ─── DriverLoop ×n: its view of the loops
  *      ├─ TcpDialAttempt ─┐                                            ┌─► TcpLink  plain bytes

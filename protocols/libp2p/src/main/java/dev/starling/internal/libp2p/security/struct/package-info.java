@@ -1,4 +1,4 @@
-/** The presentation language that TLS and DTLS share. */
+/** Reads and writes the presentation language (RFC 8446 §3) that TLS and DTLS share. */
 @NullMarked
 package dev.starling.internal.libp2p.security.struct;
 

@@ -1,4 +1,4 @@
-package dev.starling.internal.libp2p.kad.lookup;
+package dev.starling.internal.libp2p.kad;
 
 import dev.starling.internal.libp2p.kad.wire.KadKey;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package dev.starling.overlay.live.frames;
+package dev.starling.overlay.live.spread;
 
 import dev.starling.core.Bytes;
 import dev.starling.encoding.Multiaddr;

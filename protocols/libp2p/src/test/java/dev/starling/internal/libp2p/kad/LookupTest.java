@@ -1,4 +1,4 @@
-package dev.starling.internal.libp2p.kad.lookup;
+package dev.starling.internal.libp2p.kad;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

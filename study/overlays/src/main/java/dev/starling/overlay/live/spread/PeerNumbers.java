@@ -1,4 +1,4 @@
-package dev.starling.overlay.live.frames;
+package dev.starling.overlay.live.spread;
 
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;

@@ -1,4 +1,4 @@
-package dev.starling.testbed.clock;
+package dev.starling.testbed;
 
 import dev.starling.internal.host.spi.InternalWorld;
 import dev.starling.peer.PeerException;

@@ -1,4 +1,4 @@
-package dev.starling.cli.stdio;
+package dev.starling.cli.terminal;
 
 import dev.starling.internal.host.platform.Platform;
 import java.io.FileDescriptor;

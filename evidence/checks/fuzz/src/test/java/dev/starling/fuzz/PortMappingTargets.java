@@ -4,7 +4,7 @@ import dev.starling.internal.nat.portmapping.PortMappingScript;
 import java.util.List;
 
 /** What home routers say to those who ask for port mappings. */
-final class DoorTargets {
+final class PortMappingTargets {
     static final List<FuzzTarget> ALL = List.of(
             new FuzzTarget("port-mapping-messages", PortMappingScript::messages),
             new FuzzTarget(
@@ -20,5 +20,5 @@ final class DoorTargets {
                     PortMappingScript::texts),
             new FuzzTarget("port-mapping-machine", PortMappingScript::run));
 
-    private DoorTargets() {}
+    private PortMappingTargets() {}
 }

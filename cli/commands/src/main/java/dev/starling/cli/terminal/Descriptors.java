@@ -1,4 +1,4 @@
-package dev.starling.cli.stdio;
+package dev.starling.cli.terminal;
 
 import java.io.IOException;
 import java.lang.foreign.Arena;

@@ -1,4 +1,4 @@
-package dev.starling.cli.stdio;
+package dev.starling.cli.terminal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
