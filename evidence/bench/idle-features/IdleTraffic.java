@@ -1,5 +1,6 @@
 import dev.starling.dht.Dht;
 import dev.starling.documents.Documents;
+import dev.starling.internal.simulator.SimulatorAccess;
 import dev.starling.peer.Peer;
 import dev.starling.seed.Seed;
 import dev.starling.sim.NatKind;
@@ -52,7 +53,7 @@ public final class IdleTraffic {
             }
             world.run(WARM_UP);
             long[] bytes = {0};
-            world.simulator().add(packet -> {
+            SimulatorAccess.simulator(world).add(packet -> {
                 bytes[0] += packet.data().length + (packet.stream() ? TCP_HEADER_BYTES : UDP_HEADER_BYTES);
                 return Rule.Verdict.PASS;
             });

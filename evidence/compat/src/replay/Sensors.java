@@ -4,6 +4,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.internal.host.link.LinkDriver;
+import dev.starling.internal.host.spi.InternalWorld;
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
 import dev.starling.peer.protocol.DatagramJob;
@@ -55,7 +56,7 @@ final class Sensors {
         if (node.starts() > 1) {
             note(node.name() + " restarts", (int) (nowMs() / 1000));
         }
-        LinkDriver links = world.newLinkDriver();
+        LinkDriver links = InternalWorld.of(world).newLinkDriver();
         DatagramRun<Integer> socket = world.newDatagramDriver()
                 .open(new DatagramJob<Integer, Void>(
                         "sensor",

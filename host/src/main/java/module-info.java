@@ -51,10 +51,7 @@ module dev.starling.host {
     exports dev.starling.internal.host.http to
             dev.starling.http,
             dev.starling.ipfs,
-            dev.starling.seed,
             dev.starling.services,
-            dev.starling.simulator,
-            dev.starling.sockets,
             dev.starling.torrent;
     exports dev.starling.internal.host.link to
             dev.starling.http,
@@ -84,14 +81,14 @@ module dev.starling.host {
             dev.starling.simulator,
             dev.starling.sockets;
     exports dev.starling.internal.host.names to
-            dev.starling.ipfs,
-            dev.starling.simulator,
-            dev.starling.sockets,
             dev.starling.webrtc;
     exports dev.starling.internal.host.netcheck to
             dev.starling.seed;
     exports dev.starling.internal.host.observe to
             dev.starling.inspector;
+    exports dev.starling.internal.host.peer to
+            dev.starling.simulator,
+            dev.starling.sockets;
     exports dev.starling.internal.host.platform to
             dev.starling.http,
             dev.starling.ipfs,

@@ -3,13 +3,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
+import dev.starling.peer.GroupKeys; // Upgrade: ClusterKeys is now GroupKeys, here and in three lines below.
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Pending;
 import dev.starling.peer.PublishOptions;
 import dev.starling.seed.Seed;
 import dev.starling.sim.SimulatedWorld;
-import dev.starling.srp.ClusterKeys;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.*;
@@ -22,11 +22,11 @@ public class Example28 {
             Seed seed = Seed.start(world);
             Peer ann = world.peer(options -> options.bootstrap(seed.address()));
             Peer bob = world.peer(options -> options.bootstrap(seed.address()));
-            ClusterKeys keys = ClusterKeys.derive("club", "secret").strict();
+            GroupKeys keys = GroupKeys.derive("club", "secret").strict();
             Duration timeout = Duration.ofSeconds(10);
             List<String> read = new CopyOnWriteArrayList<>();
             bob.joinGroup(keys).subscribeInOrder(timeout, message -> read.add(message.text()));
-            Pending<ClusterKeys> rotated = world.pending();
+            Pending<GroupKeys> rotated = world.pending();
             bob.joinGroup(keys).onRotation(ann.identity().publicKey(), rotated::complete);
 
             PeerGroup club = ann.joinGroup(keys);
@@ -36,7 +36,7 @@ public class Example28 {
             assertThat(read).containsExactly("Tea?", "At five.");
             assertThat(bob.joinGroup(keys).fetch(question).await(timeout)).isPresent();
 
-            ClusterKeys next = ClusterKeys.derive("club", "another secret").strict();
+            GroupKeys next = GroupKeys.derive("club", "another secret").strict();
             club.rotate(next, List.of(bob.identity().publicKey())); // Only Bob receives the new keys.
             assertThat(rotated.await(timeout)).contains(next);
         }

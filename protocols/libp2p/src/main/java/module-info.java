@@ -27,8 +27,7 @@ module dev.starling.libp2p {
     exports dev.starling.internal.libp2p.identify to
             dev.starling.host;
     exports dev.starling.internal.libp2p.kad to
-            dev.starling.host,
-            dev.starling.ipfs;
+            dev.starling.host;
     exports dev.starling.internal.libp2p.kad.value to
             dev.starling.host,
             dev.starling.ipfs,

@@ -2,6 +2,7 @@ package dev.starling.config;
 
 /** The settings for taking part in a swarm. */
 public final class TorrentConfig extends ImmutableSettings<TorrentConfig> {
+    /** The default settings. */
     public static final TorrentConfig DEFAULT = new TorrentConfig();
 
     private int slots = 8;

@@ -73,10 +73,12 @@ public final class Bytes implements Comparable<Bytes> {
         return wrap(all);
     }
 
+    /** Returns the number of bytes. */
     public int length() {
         return array.length;
     }
 
+    /** Returns whether the length is zero. */
     public boolean isEmpty() {
         return array.length == 0;
     }

@@ -3,9 +3,8 @@
  * world drive.
  *
  * <p>A protocol implements {@link dev.starling.core.Machine} and gets time, randomness and an output queue from its
- * {@link dev.starling.core.Env}. The package also contains the input and output types for datagram, stream and overlay
- * protocols, timers, byte strings, IP addresses and tracing types. It depends only on the JDK, and nothing in it opens
- * a socket, reads a clock or generates randomness.
+ * {@link dev.starling.core.Env}. The package also contains the input and output types for datagram and stream
+ * protocols, byte strings, IP addresses and tracing types. Nothing in it opens a socket, reads a clock or generates randomness.
  *
  * <p>A driver calls a machine on its event loop, one input at a time, so a machine needs no locks and must never block.
  *

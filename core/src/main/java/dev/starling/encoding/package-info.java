@@ -1,11 +1,10 @@
 /**
  * Provides peer ids, addresses and the other <a href="https://multiformats.io">multiformats</a> on which libp2p is
- * built, and a small protobuf codec.
+ * built.
  *
  * <p>Most applications need only {@link dev.starling.encoding.PeerId}, which identifies a peer,
  * {@link dev.starling.encoding.Multiaddr}, which is a network address, and {@link dev.starling.encoding.Cid}, which
- * identifies content. To define your own messages, use {@code ProtoWriter},
- * {@code ProtoReader} and {@code LengthPrefixed}.
+ * identifies content.
  *
  * <p>No method in this package blocks or resolves a host name. Every length has a limit, and malformed input is
  * rejected with an {@link java.lang.IllegalArgumentException} that describes the problem.

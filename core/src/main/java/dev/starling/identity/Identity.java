@@ -8,7 +8,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * A peer's Ed25519 key pair, from which its ids are derived. The secret key is a 32-byte seed, which only
- * {@link #seed()} exposes and {@link #toString()} never prints. Use {@code KeyFormat} to store an identity in a file.
+ * {@link #seed()} exposes and {@link #toString()} never prints. {@link #ofSeed} restores an identity from it.
  *
  * <p>Two identities are equal if their public keys are equal. Instances are immutable and thread-safe.
  */

@@ -20,7 +20,7 @@ record AddressPolicy(boolean allowsPrivate) {
      * Returns the source that {@link PeerBook#acceptable} should assume. A loopback source permits private addresses.
      */
     Optional<IpAddress> assumedSource() {
-        return allowsPrivate ? Optional.of(IpAddress.LOOPBACK) : PeerBook.ANYBODY;
+        return allowsPrivate ? Optional.of(IpAddress.LOOPBACK) : PeerBook.UNKNOWN_SOURCE;
     }
 
     /** Returns the value of {@link #assumedSource}, which is never empty. */

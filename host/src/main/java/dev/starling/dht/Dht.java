@@ -4,10 +4,10 @@ import dev.starling.core.Bytes;
 import dev.starling.encoding.Multihash;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
-import dev.starling.internal.libp2p.kad.KadNews;
 import dev.starling.internal.libp2p.kad.KadWish;
 import dev.starling.internal.libp2p.kad.value.IpnsName;
 import dev.starling.internal.libp2p.kad.value.IpnsRecord;
+import dev.starling.libp2p.DhtEvent;
 import dev.starling.libp2p.KadPeer;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
@@ -50,7 +50,7 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 public final class Dht {
     /** The validity period of an IPNS record that {@link #publishName(String)} creates (ipns-record.md). */
-    public static final Duration NAME_HOLDS = Duration.ofDays(2);
+    public static final Duration NAME_LIFETIME = Duration.ofDays(2);
 
     /**
      * A value lookup ends when this many nodes agree, as in IPFS. A smaller set might all have missed the latest
@@ -126,7 +126,7 @@ public final class Dht {
 
     /** Starts a lookup of the DHT nodes closest to a key. The result lists the nearest node first. */
     public DhtQuery<List<KadPeer>> findClosestPeers(Bytes key) {
-        return service.begin(new KadWish.Closest(key), KadNews.Done::peers);
+        return service.begin(new KadWish.Closest(key), DhtEvent.Done::peers);
     }
 
     // ---- content
@@ -143,7 +143,7 @@ public final class Dht {
 
     /** Announces this peer as a provider like {@link #startProviding(Multihash)}, for DHTs whose keys are not multihashes. */
     public DhtQuery<List<KadPeer>> startProviding(Bytes key) {
-        return RecordBacklog.track(service.host(), service.begin(new KadWish.Provide(key), KadNews.Done::peers));
+        return RecordBacklog.track(service.host(), service.begin(new KadWish.Provide(key), DhtEvent.Done::peers));
     }
 
     /**
@@ -156,12 +156,12 @@ public final class Dht {
 
     /**
      * Starts a lookup of all providers of some content. It queries all nodes near the key, so false provider records
-     * cannot hide a real one. {@link DhtQuery#onEvent} reports each provider immediately as a {@code KadNews.Provider}, and
+     * cannot hide a real one. {@link DhtQuery#onEvent} reports each provider immediately as a {@link DhtEvent.Provider}, and
      * again if other addresses are found for it. Cancel the query once a provider has served you. The query fails with
      * {@code NOT_FOUND} if it finds no provider.
      */
     public DhtQuery<List<KadPeer>> findProviders(Multihash content) {
-        return service.begin(new KadWish.FindProviders(content.bytes()), KadNews.Done::peers);
+        return service.begin(new KadWish.FindProviders(content.bytes()), DhtEvent.Done::peers);
     }
 
     /**
@@ -180,7 +180,7 @@ public final class Dht {
      * @param limit the maximum number of providers to return
      */
     public DhtQuery<List<KadPeer>> findProviders(Bytes key, int limit) {
-        return service.begin(new KadWish.FindProviders(key, limit), KadNews.Done::peers);
+        return service.begin(new KadWish.FindProviders(key, limit), DhtEvent.Done::peers);
     }
 
     /**
@@ -202,7 +202,7 @@ public final class Dht {
      * @return a query whose result lists the nodes that store the value
      */
     public DhtQuery<List<KadPeer>> putValue(Bytes key, Bytes value) {
-        return RecordBacklog.track(service.host(), service.begin(new KadWish.Put(key, value), KadNews.Done::peers));
+        return RecordBacklog.track(service.host(), service.begin(new KadWish.Put(key, value), DhtEvent.Done::peers));
     }
 
     /**
@@ -214,7 +214,7 @@ public final class Dht {
         return service.begin(
                 new KadWish.Get(key, QUORUM),
                 event -> {
-                    if (event instanceof KadNews.Value(Bytes value)) {
+                    if (event instanceof DhtEvent.Value(Bytes value)) {
                         found.clear();
                         found.add(value);
                     }
@@ -226,7 +226,7 @@ public final class Dht {
 
     /**
      * Publishes an IPNS record that maps this peer's id to a path, such as {@code /ipfs/CID}. The record is valid for
-     * {@link #NAME_HOLDS}, and is renewed every 22 hours by default while the peer is open.
+     * {@link #NAME_LIFETIME}, and is renewed every 22 hours by default while the peer is open.
      *
      * @return a query whose result lists the nodes that store the record
      */
@@ -241,7 +241,7 @@ public final class Dht {
     public DhtQuery<List<KadPeer>> publishName(Identity name, String path) {
         return RecordBacklog.track(
                 service.host(),
-                service.begin(new NamePublication(service, name, path), event -> {}, KadNews.Done::peers));
+                service.begin(new NamePublication(service, name, path), event -> {}, DhtEvent.Done::peers));
     }
 
     /**
@@ -253,7 +253,7 @@ public final class Dht {
         return service.begin(
                 new KadWish.Get(IpnsName.key(name), QUORUM),
                 event -> {
-                    if (event instanceof KadNews.Value(Bytes value)) {
+                    if (event instanceof DhtEvent.Value(Bytes value)) {
                         found.clear();
                         found.add(IpnsRecord.open(name, value).value());
                     }

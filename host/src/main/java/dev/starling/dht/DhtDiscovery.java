@@ -8,8 +8,8 @@ import dev.starling.encoding.Multihash;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.core.crypto.Hashes;
 import dev.starling.internal.core.retry.Backoff;
-import dev.starling.internal.libp2p.kad.KadNews;
 import dev.starling.internal.libp2p.kad.KadWish;
+import dev.starling.libp2p.DhtEvent;
 import dev.starling.libp2p.KadPeer;
 import dev.starling.topics.Discovery;
 import java.util.ArrayList;
@@ -93,18 +93,18 @@ final class DhtDiscovery implements Discovery {
         service.begin(
                 new KadWish.FindProviders(key),
                 event -> {
-                    if (event instanceof KadNews.Provider(KadPeer peer)) {
+                    if (event instanceof DhtEvent.Provider(KadPeer peer)) {
                         providers.add(peer);
                         if (providers.size() <= FIRST) {
                             take.accept(peer);
                         }
-                    } else if (event instanceof KadNews.Done) {
+                    } else if (event instanceof DhtEvent.Done) {
                         providers.stream()
                                 .skip(Math.max(FIRST, providers.size() - LAST))
                                 .forEach(take);
                     }
                 },
-                KadNews.Done::peers);
+                DhtEvent.Done::peers);
     }
 
     /** Announces this peer if its addresses have changed or the last announcement is about to expire. */
@@ -119,13 +119,13 @@ final class DhtDiscovery implements Discovery {
         service.begin(
                 new KadWish.Provide(state.key),
                 event -> {
-                    if (event instanceof KadNews.Done) {
+                    if (event instanceof DhtEvent.Done) {
                         state.announced = addresses;
                         state.announcedUntilNs = nowNs + Math.min(REANNOUNCE_NS, service.addressTtlNs());
                     }
-                    state.announcing &= !(event instanceof KadNews.Done || event instanceof KadNews.Failed);
+                    state.announcing &= !(event instanceof DhtEvent.Done || event instanceof DhtEvent.Failed);
                 },
-                KadNews.Done::peers);
+                DhtEvent.Done::peers);
     }
 
     /** Stops announcing. Records on other nodes remain until they expire. */

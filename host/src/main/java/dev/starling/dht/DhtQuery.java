@@ -2,7 +2,7 @@ package dev.starling.dht;
 
 import dev.starling.internal.core.retry.Timeouts;
 import dev.starling.internal.core.util.Callbacks;
-import dev.starling.internal.libp2p.kad.KadNews;
+import dev.starling.libp2p.DhtEvent;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import java.time.Duration;
@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 public final class DhtQuery<T> {
     private final Pending<T> result;
     private final Runnable onCancel;
-    private final List<KadNews> past = new ArrayList<>();
-    private final List<Consumer<? super KadNews>> listeners = new ArrayList<>();
+    private final List<DhtEvent> past = new ArrayList<>();
+    private final List<Consumer<? super DhtEvent>> listeners = new ArrayList<>();
 
     private final AtomicInteger waiters = new AtomicInteger();
     /** The failure to report if the timeout elapses before any node responds. */
@@ -51,7 +51,7 @@ public final class DhtQuery<T> {
      *
      * @return this query
      */
-    public DhtQuery<T> onEvent(Consumer<? super KadNews> listener) {
+    public DhtQuery<T> onEvent(Consumer<? super DhtEvent> listener) {
         Objects.requireNonNull(listener, "listener");
         synchronized (past) {
             past.forEach(listener);
@@ -66,7 +66,7 @@ public final class DhtQuery<T> {
         return waiters.get() > 0;
     }
 
-    void emit(KadNews event) {
+    void emit(DhtEvent event) {
         unanswered = null;
         synchronized (past) {
             past.add(event);

@@ -15,11 +15,11 @@ import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.host.spi.InternalProtocolStore;
 import dev.starling.internal.libp2p.kad.KadInput;
 import dev.starling.internal.libp2p.kad.KadMachine;
-import dev.starling.internal.libp2p.kad.KadNews;
 import dev.starling.internal.libp2p.kad.KadOutput;
 import dev.starling.internal.libp2p.kad.KadWish;
 import dev.starling.internal.libp2p.kad.Left;
 import dev.starling.internal.libp2p.kad.wire.KadMessage;
+import dev.starling.libp2p.DhtEvent;
 import dev.starling.libp2p.KadPeer;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Connection.Identified;
@@ -54,8 +54,8 @@ final class DhtService implements HostProtocol, UnreachableNodes.Listener {
     /** The interval at which the routing table is persisted and IPNS renewals are checked. */
     private static final long MAINTENANCE_INTERVAL_NS = 10 * SECOND;
 
-    private static final KadNews PEER_CLOSED =
-            new KadNews.Failed(KadNews.Reason.LEFT, "the local peer was closed, so its DHT can no longer be used");
+    private static final DhtEvent PEER_CLOSED =
+            new DhtEvent.Failed(DhtEvent.Reason.LEFT, "the local peer was closed, so its DHT can no longer be used");
 
     /** An IPNS record that is republished periodically. */
     private static final class Renewal {
@@ -200,7 +200,7 @@ final class DhtService implements HostProtocol, UnreachableNodes.Listener {
                         machine.members() < options.config().closest());
             case KadOutput.Answer(long token, KadMessage answer) -> server.respond(token, answer);
             case KadOutput.NoAnswer(long token, boolean refused) -> server.completeWithoutResponse(token, refused);
-            case KadOutput.Tell(long query, KadNews event) -> queries.onEvent(query, event);
+            case KadOutput.Tell(long query, DhtEvent event) -> queries.onEvent(query, event);
             case KadOutput.Keep(Left left) -> StoredRecordCodec.write(left).forEach(store::add);
             case KadOutput.Count(String name) -> {
                 host.incrementCounter(name);
@@ -383,17 +383,17 @@ final class DhtService implements HostProtocol, UnreachableNodes.Listener {
                 now -> new KadWish.FindPeer(wanted),
                 event -> {
                     switch (event) {
-                        case KadNews.Found(KadPeer peer) ->
+                        case DhtEvent.Found(KadPeer peer) ->
                             search.foundUntrusted(
                                     peer.addresses().stream()
                                             .map(address -> address.withPeerId(wanted))
                                             .toList(),
                                     addressPolicy.source());
-                        case KadNews.Done unused -> done.run();
-                        case KadNews.Failed unused -> done.run();
-                        case KadNews.Heard unused -> {}
-                        case KadNews.Provider unused -> {}
-                        case KadNews.Value unused -> {}
+                        case DhtEvent.Done unused -> done.run();
+                        case DhtEvent.Failed unused -> done.run();
+                        case DhtEvent.Responded unused -> {}
+                        case DhtEvent.Provider unused -> {}
+                        case DhtEvent.Value unused -> {}
                     }
                 },
                 () -> !search.isOver() && mayRecover());
@@ -491,7 +491,7 @@ final class DhtService implements HostProtocol, UnreachableNodes.Listener {
                 queries.begin(
                         one.publication::signed,
                         event -> {
-                            if (event instanceof KadNews.Failed) {
+                            if (event instanceof DhtEvent.Failed) {
                                 host.incrementCounter("kad-not-republished");
                                 one.atNs = Math.min(
                                         one.atNs, nowNs + options.config().refreshNs());
@@ -506,11 +506,11 @@ final class DhtService implements HostProtocol, UnreachableNodes.Listener {
         host.eventLoop().execute(() -> feed(new KadInput.Withdraw(command)));
     }
 
-    <T> DhtQuery<T> begin(KadWish command, Function<KadNews.Done, T> result) {
+    <T> DhtQuery<T> begin(KadWish command, Function<DhtEvent.Done, T> result) {
         return begin(command, event -> {}, result);
     }
 
-    <T> DhtQuery<T> begin(KadWish command, Consumer<KadNews> listener, Function<KadNews.Done, T> result) {
+    <T> DhtQuery<T> begin(KadWish command, Consumer<DhtEvent> listener, Function<DhtEvent.Done, T> result) {
         return begin(now -> command, listener, result);
     }
 
@@ -520,7 +520,8 @@ final class DhtService implements HostProtocol, UnreachableNodes.Listener {
      * @param command creates the command from the wall-clock time at which the query starts
      * @param listener receives each event before the application does
      */
-    <T> DhtQuery<T> begin(LongFunction<KadWish> command, Consumer<KadNews> listener, Function<KadNews.Done, T> result) {
+    <T> DhtQuery<T> begin(
+            LongFunction<KadWish> command, Consumer<DhtEvent> listener, Function<DhtEvent.Done, T> result) {
         Pending<T> pending = host.pending();
         long[] number = {-1};
         DhtQuery<T> query = new DhtQuery<>(pending, () -> host.eventLoop().execute(() -> queries.cancel(number[0])));
@@ -537,16 +538,16 @@ final class DhtService implements HostProtocol, UnreachableNodes.Listener {
                             listener.accept(event);
                             query.emit(event);
                             switch (event) {
-                                case KadNews.Done done -> pending.complete(result.apply(done));
-                                case KadNews.Failed(KadNews.Reason reason, String text) ->
+                                case DhtEvent.Done done -> pending.complete(result.apply(done));
+                                case DhtEvent.Failed(DhtEvent.Reason reason, String text) ->
                                     pending.fail(
-                                            reason == KadNews.Reason.ALONE && mayRecover()
+                                            reason == DhtEvent.Reason.ALONE && mayRecover()
                                                     ? unanswered()
                                                     : new PeerException(code(reason), text));
-                                case KadNews.Heard unused -> {}
-                                case KadNews.Found unused -> {}
-                                case KadNews.Provider unused -> {}
-                                case KadNews.Value unused -> {}
+                                case DhtEvent.Responded unused -> {}
+                                case DhtEvent.Found unused -> {}
+                                case DhtEvent.Provider unused -> {}
+                                case DhtEvent.Value unused -> {}
                             }
                         },
                         () -> mayRecover() && query.postponeFailure(unanswered())));
@@ -563,7 +564,7 @@ final class DhtService implements HostProtocol, UnreachableNodes.Listener {
                                 .orElse(" in time; check this machine's network connection"));
     }
 
-    private static PeerException.Code code(KadNews.Reason reason) {
+    private static PeerException.Code code(DhtEvent.Reason reason) {
         return switch (reason) {
             case ALONE -> PeerException.Code.UNREACHABLE;
             case NOT_FOUND -> PeerException.Code.NOT_FOUND;

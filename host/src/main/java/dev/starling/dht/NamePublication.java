@@ -44,7 +44,7 @@ final class NamePublication implements RunningQueries.Correctable {
     }
 
     KadWish signed(long epochMs) {
-        Instant until = Instant.ofEpochMilli(epochMs).plus(Dht.NAME_HOLDS);
+        Instant until = Instant.ofEpochMilli(epochMs).plus(Dht.NAME_LIFETIME);
         return new KadWish.Put(IpnsName.key(name.peerId()), new IpnsRecord(path, sequence, until, TTL_NS).seal(name));
     }
 

@@ -3,8 +3,8 @@ package dev.starling.dht;
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.internal.libp2p.kad.KadInput;
-import dev.starling.internal.libp2p.kad.KadNews;
 import dev.starling.internal.libp2p.kad.KadWish;
+import dev.starling.libp2p.DhtEvent;
 import dev.starling.peer.protocol.LinkLoop;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,7 +45,7 @@ final class RunningQueries {
      * @param command creates the command from the wall-clock time at which the query starts
      * @param repeats decides whether to repeat a query to which no node has responded, instead of reporting the failure
      */
-    long begin(LongFunction<KadWish> command, Consumer<KadNews> events, BooleanSupplier repeats) {
+    long begin(LongFunction<KadWish> command, Consumer<DhtEvent> events, BooleanSupplier repeats) {
         Query query = new Query(command, events, repeats);
         queries.put(query.number, query);
         if (hasNodes.getAsBoolean()) {
@@ -73,7 +73,7 @@ final class RunningQueries {
         }
     }
 
-    void onEvent(long number, KadNews event) {
+    void onEvent(long number, DhtEvent event) {
         Query query = queries.get(number);
         if (query != null) {
             query.onEvent(event);
@@ -88,7 +88,7 @@ final class RunningQueries {
         }
     }
 
-    void failAll(KadNews failure) {
+    void failAll(DhtEvent failure) {
         for (Query query : List.copyOf(queries.values())) {
             query.remove();
             query.events.accept(failure);
@@ -99,7 +99,7 @@ final class RunningQueries {
         private final long number = nextNumber++;
         private final LinkLoop.Timer timer = home.timer(this::submit);
         private final LongFunction<KadWish> command;
-        private final Consumer<KadNews> events;
+        private final Consumer<DhtEvent> events;
         private final BooleanSupplier repeats;
         private boolean deferred;
         private int responses;
@@ -107,7 +107,7 @@ final class RunningQueries {
         private boolean lookedUp;
         private boolean corrected;
 
-        Query(LongFunction<KadWish> command, Consumer<KadNews> events, BooleanSupplier repeats) {
+        Query(LongFunction<KadWish> command, Consumer<DhtEvent> events, BooleanSupplier repeats) {
             this.command = command;
             this.events = events;
             this.repeats = repeats;
@@ -129,26 +129,26 @@ final class RunningQueries {
             try {
                 made = command.apply(home.epochMs());
             } catch (IllegalArgumentException invalid) {
-                onEvent(new KadNews.Failed(KadNews.Reason.INVALID, String.valueOf(invalid.getMessage())));
+                onEvent(new DhtEvent.Failed(DhtEvent.Reason.INVALID, String.valueOf(invalid.getMessage())));
                 return;
             }
             seeksClosest = made instanceof KadWish.Closest;
             machine.accept(new KadInput.Begin(number, made));
         }
 
-        void onEvent(KadNews event) {
-            responses += event instanceof KadNews.Heard ? 1 : 0;
+        void onEvent(DhtEvent event) {
+            responses += event instanceof DhtEvent.Responded ? 1 : 0;
             boolean answered = responses > 0;
             if (seeksClosest
                     && !answered
-                    && event instanceof KadNews.Done done
+                    && event instanceof DhtEvent.Done done
                     && done.peers().isEmpty()) {
-                onEvent(new KadNews.Failed(KadNews.Reason.ALONE, "no other DHT node is known or has responded"));
+                onEvent(new DhtEvent.Failed(DhtEvent.Reason.ALONE, "no other DHT node is known or has responded"));
                 return;
             }
-            if (event instanceof KadNews.Failed failure
+            if (event instanceof DhtEvent.Failed failure
                     && !answered
-                    && failure.reason() != KadNews.Reason.INVALID
+                    && failure.reason() != DhtEvent.Reason.INVALID
                     && repeats.getAsBoolean()) {
                 defer(RETRY_DELAY_NS);
                 return;
@@ -158,22 +158,22 @@ final class RunningQueries {
                 begin(epochMs -> correctable.lookup(), news -> onLookup(correctable, news, event), () -> false);
                 return;
             }
-            if (event instanceof KadNews.Done || event instanceof KadNews.Failed) {
+            if (event instanceof DhtEvent.Done || event instanceof DhtEvent.Failed) {
                 remove();
             }
             events.accept(event);
         }
 
         /** A node refuses a record by resetting the stream, which looks like any other failure. */
-        private boolean mayHaveBeenRefused(KadNews event) {
-            return (event instanceof KadNews.Failed failure && failure.reason() == KadNews.Reason.REFUSED)
-                    || (event instanceof KadNews.Done done && done.peers().size() < Math.min(responses, replicas));
+        private boolean mayHaveBeenRefused(DhtEvent event) {
+            return (event instanceof DhtEvent.Failed failure && failure.reason() == DhtEvent.Reason.REFUSED)
+                    || (event instanceof DhtEvent.Done done && done.peers().size() < Math.min(responses, replicas));
         }
 
-        private void onLookup(Correctable correctable, KadNews event, KadNews result) {
-            if (event instanceof KadNews.Value(Bytes value)) {
+        private void onLookup(Correctable correctable, DhtEvent event, DhtEvent result) {
+            if (event instanceof DhtEvent.Value(Bytes value)) {
                 corrected |= correctable.correct(value);
-            } else if ((event instanceof KadNews.Done || event instanceof KadNews.Failed)
+            } else if ((event instanceof DhtEvent.Done || event instanceof DhtEvent.Failed)
                     && queries.containsKey(number)) {
                 if (corrected) {
                     defer(0);

@@ -10,7 +10,8 @@
  * <pre>{@code
  * Peer node = world.peer(options -> options.bootstrap(address.toString()));
  * Dht dht = Dht.on(node);
- * Multihash content = Multihash.sha2_256(Bytes.wrap(Hashes.sha256(Bytes.utf8("hello").toArray())));
+ * byte[] digest = java.security.MessageDigest.getInstance("SHA-256").digest(Bytes.utf8("hello").toArray());
+ * Multihash content = Multihash.sha2_256(Bytes.wrap(digest));
  * dht.startProviding(content).await(Duration.ofMinutes(1));
  * for (var provider : dht.findProviders(content).await(Duration.ofMinutes(1))) {
  *     System.out.println(provider.id() + " at " + provider.addresses());

@@ -16,7 +16,8 @@ public sealed interface ConnectionEvent {
      * @param identified the complete current information
      * @param pushed true for a pushed update, and false for the response to the initial request
      */
-    record Told(Connection connection, Connection.Identified identified, boolean pushed) implements ConnectionEvent {}
+    record Identified(Connection connection, Connection.Identified identified, boolean pushed)
+            implements ConnectionEvent {}
 
     /**
      * A connection has closed.

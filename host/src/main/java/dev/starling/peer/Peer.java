@@ -5,8 +5,6 @@ import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
-import dev.starling.internal.srp.ClusterKeys;
-import dev.starling.internal.srp.NatType;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -57,10 +55,11 @@ public interface Peer extends AutoCloseable {
     /**
      * The result of SRP's NAT detection. Instances are immutable and thread-safe.
      *
-     * @param natType the type of the NAT in front of this peer
+     * @param natType the type of the NAT in front of this peer: {@code unrestricted}, {@code addr-restricted},
+     *     {@code port-restricted} or {@code endpoint-restricted}
      * @param endpoint the address at which other peers see this peer
      */
-    record Reachability(NatType natType, Endpoint endpoint) {}
+    record Reachability(String natType, Endpoint endpoint) {}
 
     /**
      * Returns a result that completes when SRP has detected the NAT type, after which the peer can join groups and
@@ -76,20 +75,20 @@ public interface Peer extends AutoCloseable {
     /**
      * Joins a group that has no secret, so anyone who knows or guesses its name can read and write its messages. It has
      * the reference implementation's format, with the name as its
-     * secret. See {@link #joinGroup(ClusterKeys)}.
+     * secret. See {@link #joinGroup(GroupKeys)}.
      */
     default PeerGroup joinOpenGroup(String name) {
-        return joinGroup(ClusterKeys.reference(name, name));
+        return joinGroup(GroupKeys.reference(name, name));
     }
 
     /**
-     * Joins the group with the given name and shared secret. See {@code ClusterKeys.derive} and
-     * {@link #joinGroup(ClusterKeys)}.
+     * Joins the group with the given name and shared secret. See {@link GroupKeys#derive} and
+     * {@link #joinGroup(GroupKeys)}.
      *
      * @throws IllegalArgumentException if the secret is empty
      */
     default PeerGroup joinGroup(String name, String secret) {
-        return joinGroup(ClusterKeys.derive(name, secret));
+        return joinGroup(GroupKeys.derive(name, secret));
     }
 
     /**
@@ -98,7 +97,7 @@ public interface Peer extends AutoCloseable {
      * @throws PeerException with {@code UNSUPPORTED} if the peer was opened without SRP, {@code CLOSED} if it is
      *     closed, or {@code BUSY} if its command queue is full
      */
-    PeerGroup joinGroup(ClusterKeys keys);
+    PeerGroup joinGroup(GroupKeys keys);
 
     /**
      * Subscribes to the messages of all joined groups. The handler runs on its own thread, one message at a time, and

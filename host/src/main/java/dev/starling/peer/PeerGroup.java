@@ -1,7 +1,6 @@
 package dev.starling.peer;
 
 import dev.starling.core.Bytes;
-import dev.starling.internal.srp.ClusterKeys;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -26,7 +25,7 @@ import java.util.function.Function;
  */
 public interface PeerGroup extends AutoCloseable {
     /** Returns the ids and keys of this group. */
-    ClusterKeys keys();
+    GroupKeys keys();
 
     /** Publishes a signed message with the event name "message". See {@link #publish(PublishOptions, byte[])}. */
     default Publication publish(byte[] message) {
@@ -91,14 +90,14 @@ public interface PeerGroup extends AutoCloseable {
      * selected members, which excludes all others. The members receive them through {@link #onRotation}. This
      * peer renews the message for members that are away, also after a restart if it has a {@link PeerStore}, and from now
      * on sends nothing else in this group. The caller must join the successor group itself, and persist its
-     * {@code ClusterKeys.clusterId()} and {@code ClusterKeys.sharedKey()}.
+     * {@link GroupKeys#clusterId()} and {@link GroupKeys#sharedKey()}.
      *
      * @param next the keys of the successor group, derived from an unguessable secret
      * @param members the Ed25519 public keys of at most 10,000 members, as returned by {@link Message#signer()}
      * @throws IllegalArgumentException if either group has the reference's format, both have the same key, or the member list is too
      *     long or contains an invalid key
      */
-    Publication rotate(ClusterKeys next, Collection<Bytes> members);
+    Publication rotate(GroupKeys next, Collection<Bytes> members);
 
     /**
      * Subscribes to the key rotations that {@code owner} addresses to this peer. Rotations by other members are
@@ -112,7 +111,7 @@ public interface PeerGroup extends AutoCloseable {
      * @param owner the Ed25519 public key of the member that may rotate the keys
      * @throws IllegalArgumentException if this group has the reference's format, or {@code owner} is not a valid key
      */
-    Subscription onRotation(Bytes owner, Consumer<ClusterKeys> handler);
+    Subscription onRotation(Bytes owner, Consumer<GroupKeys> handler);
 
     /**
      * Sends an unreliable unicast message to one known peer, directly or through its proxy.

@@ -198,7 +198,7 @@ final class AutoNatServer implements HostProtocol {
     }
 
     private static boolean mayBeDialed(Multiaddr address, HostConnection client) {
-        Optional<IpAddress> source = ip(client.remoteAddress()).or(() -> PeerBook.ANYBODY);
+        Optional<IpAddress> source = ip(client.remoteAddress()).or(() -> PeerBook.UNKNOWN_SOURCE);
         return ObservedAddresses.isPublic(address) && PeerBook.acceptable(address, source);
     }
 

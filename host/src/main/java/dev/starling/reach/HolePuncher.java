@@ -153,7 +153,7 @@ final class HolePuncher implements HostProtocol, Liveness.Punching {
      */
     static List<Multiaddr> safeToDial(List<Multiaddr> claimed, HostConnection by) {
         Optional<IpAddress> source =
-                by.remoteAddress().endpoint().map(Endpoint::ip).or(() -> PeerBook.ANYBODY);
+                by.remoteAddress().endpoint().map(Endpoint::ip).or(() -> PeerBook.UNKNOWN_SOURCE);
         Map<Boolean, IpAddress> ipByFamily = new HashMap<>();
         return claimed.stream()
                 .filter(ObservedAddresses::isPublic)

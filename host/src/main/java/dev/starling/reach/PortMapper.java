@@ -6,7 +6,7 @@ import dev.starling.core.Subnet;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.internal.host.liveness.Liveness;
-import dev.starling.internal.host.protocol.DatagramDoor;
+import dev.starling.internal.host.protocol.MappableSocket;
 import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.nat.portmapping.PortMapping;
 import dev.starling.internal.nat.portmapping.PortMappingCommand;
@@ -72,7 +72,7 @@ final class PortMapper implements HostProtocol {
 
     private final Map<PortMapping, Endpoint> external = new LinkedHashMap<>();
     private List<Multiaddr> advertised = List.of();
-    private final Map<DatagramDoor, Endpoint> reportedToSockets = new HashMap<>();
+    private final Map<MappableSocket, Endpoint> reportedToSockets = new HashMap<>();
     /** The reason of the last failure, so that it is reported only once. */
     private String failure = "";
 
@@ -178,7 +178,7 @@ final class PortMapper implements HostProtocol {
                 all.computeIfAbsent(mapping, none -> new ArrayList<>()).add(address);
             }
         }
-        for (DatagramDoor socket : InternalHost.of(host()).mappableUdpSockets()) {
+        for (MappableSocket socket : InternalHost.of(host()).mappableUdpSockets()) {
             Endpoint at = socket.local();
             if (at.ip().isWildcard() || at.ip().equals(self)) {
                 all.computeIfAbsent(new PortMapping(PortMapping.Kind.UDP, at.port()), none -> new ArrayList<>());
@@ -282,8 +282,8 @@ final class PortMapper implements HostProtocol {
             host().setExternalAddresses(ADDRESS_SOURCE, now);
         }
         ProtocolHost present = host;
-        for (DatagramDoor socket : present == null
-                ? List.<DatagramDoor>of()
+        for (MappableSocket socket : present == null
+                ? List.<MappableSocket>of()
                 : InternalHost.of(present).mappableUdpSockets()) {
             Optional<Endpoint> at = Optional.ofNullable(external.get(
                             new PortMapping(PortMapping.Kind.UDP, socket.local().port())))

@@ -4,6 +4,7 @@ import dev.starling.config.CircuitLimit;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
+import dev.starling.internal.host.listen.RelayControl;
 import dev.starling.internal.host.liveness.Liveness;
 import dev.starling.internal.host.protocol.CircuitLink;
 import dev.starling.internal.host.protocol.CircuitQuota;
@@ -18,7 +19,6 @@ import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.Dialing;
 import dev.starling.peer.protocol.HostConnection;
-import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.LinkAcceptor;
 import dev.starling.peer.protocol.LinkLoop;
 import dev.starling.peer.protocol.Listening;
@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * {@code …/p2p/RELAY/p2p-circuit/p2p/PEER}. The {@link Transport} methods are thread-safe and do not block, and the
  * host calls the other methods on its event loops.
  */
-public final class RelayClient implements HostProtocol, Transport {
+final class RelayClient implements RelayControl, Transport {
     /** The number of reservations, as in go-libp2p. The second is a standby. */
     private static final int RELAYS = 2;
 
@@ -225,10 +225,7 @@ public final class RelayClient implements HostProtocol, Transport {
                 .ifPresent(RelayReservation::abandon);
     }
 
-    /**
-     * Stops using a relay until it identifies itself again, unless it is a bootstrap peer or in a listen address. Call this on the host's
-     * event loop.
-     */
+    @Override
     public void release(PeerId relay) {
         candidates.remove(relay);
         releaseIfOptional(relay);
@@ -393,7 +390,7 @@ public final class RelayClient implements HostProtocol, Transport {
             host().connectUntrusted(
                             circuitAddress.relayId(),
                             circuitAddress.known(),
-                            PeerBook.ANYBODY.orElseThrow(),
+                            PeerBook.UNKNOWN_SOURCE.orElseThrow(),
                             RELAY_DIAL_TIMEOUT,
                             dialing);
         } else {

@@ -59,8 +59,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Relayed connections are encrypted end to end. The relay also answers STUN on two UDP ports and reports observed
  * addresses, which helps its clients to connect directly.
  *
- * <p>An instance belongs to one peer and is thread-safe. The host calls the methods of {@link HostProtocol}. Events are
- * logged to the {@link System.Logger} {@code dev.starling.internal.libp2p.relay} at the level DEBUG.
+ * <p>An instance belongs to one peer and is thread-safe. The host calls the methods of {@link HostProtocol}.
  */
 public final class RelayService implements HostProtocol {
     private static final long CLOSE_TIMEOUT_NS = 5 * SECOND;

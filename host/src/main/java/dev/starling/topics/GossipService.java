@@ -399,7 +399,7 @@ final class GossipService implements HostProtocol, NeighbourStreams.Listener, Re
      */
     @Override
     public Optional<IpAddress> addressSource(HostConnection connection) {
-        return nearby ? Optional.of(IpAddress.LOOPBACK) : ip(connection).or(() -> PeerBook.ANYBODY);
+        return nearby ? Optional.of(IpAddress.LOOPBACK) : ip(connection).or(() -> PeerBook.UNKNOWN_SOURCE);
     }
 
     @Override

@@ -3,9 +3,8 @@
  * that other peers publish to it. Messages are signed by default, and are not stored for peers that join later.
  *
  * <p>Start with {@link dev.starling.topics.Gossip#on(dev.starling.peer.Peer)} and join a
- * {@link dev.starling.topics.Topic}. The peer finds other members among its connections, at rendezvous points
- * ({@code RendezvousPoint}), and through any {@link dev.starling.topics.Discovery} that the
- * application adds, such as the DHT.
+ * {@link dev.starling.topics.Topic}. The peer finds other members among its connections, at the rendezvous points of
+ * its seeds, and through any {@link dev.starling.topics.Discovery} that the application adds, such as the DHT.
  *
  * <pre>{@code
  * Topic news = Gossip.on(peer).topic("news");
@@ -14,9 +13,6 @@
  *     news.publish("hello").await(Duration.ofSeconds(10));
  * }
  * }</pre>
- *
- * <p>Internally, the gossipsub machine runs on the host's event loop. Each neighbour has one outbound and one inbound
- * stream, which run on the connection's event loop.
  */
 @NullMarked
 package dev.starling.topics;

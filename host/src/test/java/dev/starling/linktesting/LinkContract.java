@@ -88,7 +88,7 @@ public abstract class LinkContract extends LinkGround {
                 .run(
                         link -> {
                             link.write(ByteBuffer.wrap(all, 0, 10));
-                            link.lend(lent);
+                            link.writeWithoutCopy(lent);
                             link.write(ByteBuffer.wrap(all, all.length - 10, 10));
                             link.flush();
                         },

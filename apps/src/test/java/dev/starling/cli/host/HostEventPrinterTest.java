@@ -70,8 +70,8 @@ class HostEventPrinterTest {
                 Optional.empty());
         return List.of(
                 new ConnectionEvent.Opened(SOMEBODY),
-                new ConnectionEvent.Told(SOMEBODY, new Connection.Identified(message, false), false),
-                new ConnectionEvent.Told(SOMEBODY, new Connection.Identified(message, true), true),
+                new ConnectionEvent.Identified(SOMEBODY, new Connection.Identified(message, false), false),
+                new ConnectionEvent.Identified(SOMEBODY, new Connection.Identified(message, true), true),
                 new ConnectionEvent.StreamOpened(SOMEBODY, words, true),
                 new ConnectionEvent.StreamClosed(SOMEBODY, words, true, "reset"),
                 new ConnectionEvent.Closed(SOMEBODY, "normal", words),
@@ -98,8 +98,10 @@ class HostEventPrinterTest {
 
     @Test
     void a_person_who_asks_who_it_is_sees_no_commands_either() {
-        IdentifyMessage message =
-                ((ConnectionEvent.Told) everyKind(ATTACK).get(1)).identified().message();
+        IdentifyMessage message = ((ConnectionEvent.Identified)
+                        everyKind(ATTACK).get(1))
+                .identified()
+                .message();
         String text = IdentifyCommand.text(TextStyle.PLAIN, SOMEBODY, new Connection.Identified(message, false));
         GroupOfProcessesTest.harmless(new Cli.Result(0, text, ""));
         assertThat(text.lines()).hasSize(9);

@@ -7,8 +7,8 @@ import dev.starling.cli.Cli.Result;
 import dev.starling.cli.Cli.Running;
 import dev.starling.cli.Json;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.sim.NatConfig;
 import dev.starling.sim.NatKind;
+import dev.starling.sim.PortMappingSupport;
 import dev.starling.sim.SimulatedWorld;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -47,8 +47,9 @@ class NetcheckCommandTest {
 
     @Test
     void the_router_is_asked_without_any_reflector() {
-        SimulatedWorld willing =
-                SimulatedWorld.seeded(1).natPortMapping(NatConfig.Doors.GRANTED).nextNat(NatKind.PRC);
+        SimulatedWorld willing = SimulatedWorld.seeded(1)
+                .natPortMapping(PortMappingSupport.GRANTED)
+                .nextNat(NatKind.PRC);
         Result result = new Cli().in(willing).call("netcheck", "--router", "--json");
         assertThat(result.exitCode()).as(result.err()).isZero();
         assertThat(Json.object(result.out()))

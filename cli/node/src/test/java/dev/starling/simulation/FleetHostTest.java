@@ -16,6 +16,7 @@ import dev.starling.internal.host.bootstrap.NoticeBoard;
 import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.host.spi.InternalPeer;
 import dev.starling.internal.simulator.MemoryStore;
+import dev.starling.internal.simulator.SimulatorAccess;
 import dev.starling.net.tunnel.Exposure;
 import dev.starling.net.tunnel.Forwarding;
 import dev.starling.net.tunnel.MemoryUdpSockets;
@@ -47,11 +48,11 @@ import dev.starling.peer.Stream;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.reach.Ticket;
 import dev.starling.seed.Seed;
-import dev.starling.sim.Absent;
-import dev.starling.sim.NatConfig;
 import dev.starling.sim.NatKind;
+import dev.starling.sim.PortMappingSupport;
 import dev.starling.sim.Rule;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.sim.StoppedPeer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -252,7 +253,7 @@ final class FleetHostTest {
                 seed.peer().addresses().getFirst().endpoint().orElseThrow().ip();
         IpAddress to = nas.peer.addresses().getFirst().endpoint().orElseThrow().ip();
         Instant back = world.clock().instant().plus(outage);
-        world.simulator()
+        SimulatorAccess.simulator(world)
                 .add(packet -> packet.from().ip().equals(slow)
                                 && packet.to().ip().equals(to)
                                 && world.clock().instant().isBefore(back.minusMillis(500))
@@ -491,7 +492,8 @@ final class FleetHostTest {
         Duration usual = first.timeToLogIn(nas);
         IpAddress silent =
                 desktop.peer.addresses().getFirst().endpoint().orElseThrow().ip();
-        world.simulator().add(packet -> packet.to().ip().equals(silent) ? Rule.Verdict.DROP : Rule.Verdict.PASS);
+        SimulatorAccess.simulator(world)
+                .add(packet -> packet.to().ip().equals(silent) ? Rule.Verdict.DROP : Rule.Verdict.PASS);
 
         Command second = new Command();
         assertThat(second.timeToLogIn(nas)).isLessThan(usual.plusMillis(1500));
@@ -640,7 +642,7 @@ final class FleetHostTest {
     void a_seed_that_cannot_be_reached_is_named_while_members_are_connected() {
         InternalHost status = InternalPeer.of(nas.peer).protocolHost();
         assertThat(status.unreachableBootstrapPeers()).isEmpty();
-        Absent absent = world.leave(seed.peer());
+        StoppedPeer absent = world.leave(seed.peer());
         world.run(ofMinutes(1));
         assertThat(status.unreachableBootstrapPeers())
                 .singleElement()
@@ -751,7 +753,7 @@ final class FleetHostTest {
 
     @Test
     void a_running_host_maps_and_releases_its_port() {
-        Peer home = world.natPortMapping(NatConfig.Doors.GRANTED)
+        Peer home = world.natPortMapping(PortMappingSupport.GRANTED)
                 .nextNat(NatKind.PRC)
                 .peer(options -> options.listen("/ip4/0.0.0.0/tcp/4001"));
         Function<Duration, NetworkSettings> withLease = lease -> new NetworkSettings(

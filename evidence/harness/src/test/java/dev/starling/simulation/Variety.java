@@ -1,6 +1,7 @@
 package dev.starling.simulation;
 
 import dev.starling.config.YamuxConfig;
+import dev.starling.internal.simulator.SimulatorAccess;
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
 import dev.starling.peer.Peer;
@@ -39,7 +40,7 @@ final class Variety {
         if (!varies) {
             return options.getFirst();
         }
-        RandomGenerator random = simulation.world().simulator().random("variety of " + name, 0);
+        RandomGenerator random = SimulatorAccess.simulator(simulation.world()).random("variety of " + name, 0);
         T chosen = options.get(random.nextInt(options.size()));
         simulation.log(name + ": " + chosen);
         return chosen;

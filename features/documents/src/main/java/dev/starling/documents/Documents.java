@@ -42,12 +42,12 @@ public final class Documents {
         final Map<Bytes, OpenDocument> documents = new ConcurrentHashMap<>();
         final List<Consumer<? super String>> listeners = new CopyOnWriteArrayList<>();
         final SharedResources shared;
-        final Optional<DocumentJournals> shelves;
+        final Optional<DocumentJournals> journals;
 
         PeerState(SharedResources shared, Optional<PeerStore> peerStore) {
             this.shared = shared;
             ProtocolHost host = shared.host();
-            shelves = peerStore.map(store ->
+            journals = peerStore.map(store ->
                     new DocumentJournals(store, host.eventLoop()::epochMs, host.eventLoop()::execute, () -> {
                         host.incrementCounter("documents-forsaken");
                         ProblemReporter.reached(host, RoomLimits.EXPIRED_FROM_STORE);
@@ -171,7 +171,7 @@ public final class Documents {
             if (present != null) {
                 throw new IllegalStateException("the document \"" + keys.name() + "\" is open; close it first");
             }
-            open.shelves.ifPresent(shelves -> stored.set(shelves.delete(DocumentJournals.nameOf(keys))));
+            open.journals.ifPresent(journals -> stored.set(journals.delete(DocumentJournals.nameOf(keys))));
             return null;
         });
         if (stored.get()) {
@@ -236,9 +236,9 @@ public final class Documents {
                 () -> gossip.topic(keys.topic(), logging),
                 keys,
                 problems,
-                document -> open.shelves
-                        .map(shelves -> new DocumentStore(
-                                shelves, keys, guest, document, problems, open.shared.queueBytesMax()))
+                document -> open.journals
+                        .map(journals -> new DocumentStore(
+                                journals, keys, guest, document, problems, open.shared.queueBytesMax()))
                         .orElse(null),
                 one -> release(keys.id(), one));
     }

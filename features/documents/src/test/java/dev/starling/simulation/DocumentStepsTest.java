@@ -9,10 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
-import dev.starling.internal.srp.ClusterKeys;
 import dev.starling.junit.FaultKind;
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
+import dev.starling.peer.GroupKeys;
 import dev.starling.peer.Peer;
 import java.io.IOException;
 import java.util.List;
@@ -23,7 +23,7 @@ import java.util.TreeSet;
 
 /** Two replicas converge without a later edit or a third replica, and a stored edit is never lost. */
 final class DocumentStepsTest {
-    private static final ClusterKeys KEYS = ClusterKeys.derive("club", "secret");
+    private static final GroupKeys KEYS = GroupKeys.derive("club", "secret");
 
     private final Map<String, OpenDocument> replicas = new TreeMap<>();
     private final Set<String> stored = new TreeSet<>();

@@ -15,8 +15,8 @@ import dev.starling.internal.simulator.MemoryStore;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerGroup;
 import dev.starling.seed.Seed;
-import dev.starling.sim.Absent;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.sim.StoppedPeer;
 import dev.starling.topics.Gossip;
 import dev.starling.topics.Topic;
 import java.util.ArrayList;
@@ -66,7 +66,7 @@ class WholeEditsTest {
         openInGroup(ben);
         anns.edit(document -> document.map("trip").set("hotel", "Seaview"));
         world.sleep(ofSeconds(20));
-        Absent away = world.leave(ben);
+        StoppedPeer away = world.leave(ben);
         anns.edit(document -> document.map("packing").set("towel", true));
         world.sleep(ofHours(13));
         anns.edit(document -> document.map("trip").set("hotel", "Hillside"));
@@ -95,7 +95,7 @@ class WholeEditsTest {
         world.host(author).disconnect(restarts ? ofMinutes(1) : ofHours(14));
         written.edit(document -> document.map("trip").set("bread", 1));
         world.sleep(ofSeconds(10));
-        Absent away = restarts ? world.crash(author) : null;
+        StoppedPeer away = restarts ? world.crash(author) : null;
         world.sleep(ofHours(14));
         if (away != null) {
             author = world.restart(away);
@@ -231,7 +231,7 @@ class WholeEditsTest {
         world.host(author).disconnect(ofMinutes(1));
         written.edit(document -> document.map("trip").set("bread", 1));
         assertThat(written.awaitStored(ofSeconds(5))).isTrue();
-        Absent away = world.crash(author);
+        StoppedPeer away = world.crash(author);
         world.sleep(ofMinutes(2));
         author = world.restart(away);
         written = openInGroup(author);
@@ -272,7 +272,7 @@ class WholeEditsTest {
         assertThat(written.awaitStored(ofSeconds(5))).isTrue();
         Digest expected = written.withLock(CRDT::digest);
         if (restarts) {
-            Absent away = world.crash(author);
+            StoppedPeer away = world.crash(author);
             world.sleep(ofHours(14));
             author = world.restart(away);
             openInGroup(author);

@@ -7,7 +7,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.internal.core.util.BoundedMap;
 import dev.starling.internal.core.util.Nanos;
 import dev.starling.internal.host.link.Resolving;
-import dev.starling.internal.host.names.TxtRecords;
+import dev.starling.internal.host.link.TxtRecords;
 import dev.starling.internal.host.problems.Subcode;
 import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.libp2p.kad.value.IpnsName;

@@ -11,6 +11,7 @@ import dev.starling.internal.ipfs.bitswap.BitswapVersion;
 import dev.starling.internal.ipfs.exchange.Exchange;
 import dev.starling.internal.ipfs.exchange.Routing;
 import dev.starling.internal.ipfs.ipld.Blocks;
+import dev.starling.internal.simulator.SimulatorAccess;
 import dev.starling.peer.Peer;
 import dev.starling.peer.Stream;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -104,8 +105,9 @@ class BitswapFairnessTest extends SimulatedPeers {
     @Test
     void many_readers_behind_a_slow_uplink_all_get_their_block() {
         serveWithSmallHeap();
-        LinkModel link = world.simulator().links();
-        world.simulator().link(world.node(provider), link.bandwidth(1_000_000, 64 << 10));
+        LinkModel link = SimulatorAccess.simulator(world).links();
+        SimulatorAccess.simulator(world)
+                .link(SimulatorAccess.node(world, provider), link.bandwidth(1_000_000, 64 << 10));
         IpfsPath block = IpfsPath.of(blocks.getFirst());
         List<Duration> ends = new ArrayList<>();
         List<Ipfs> readers = new ArrayList<>();

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.encoding.Cid;
 import dev.starling.internal.host.http.HttpStatusException;
-import dev.starling.internal.host.http.TimedFetcher;
 import dev.starling.internal.host.link.LinkDriver;
+import dev.starling.internal.host.link.TimedFetcher;
 import dev.starling.internal.host.link.WebQuestion;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;

@@ -19,9 +19,9 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;
-import dev.starling.sim.Absent;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.sim.StoppedPeer;
 import dev.starling.topics.Gossip;
 import dev.starling.topics.Topic;
 import dev.starling.transfer.DownloadFolder;
@@ -144,7 +144,7 @@ final class SeedTest {
     void a_crash_ends_all_services_and_a_restart_brings_them_back_at_the_same_addresses() {
         Seed seed = Seed.start(world);
         List<Object> before = addresses(seed);
-        Absent crashed = world.crash(seed.peer());
+        StoppedPeer crashed = world.crash(seed.peer());
         Peer ann = client(seed);
         assertThat(ann.awaitReachable(TIMEOUT)).isFalse();
         assertThat(WebRtc.open(ann, seed::configureWebRtc).offer().localDescription())

@@ -277,7 +277,7 @@ public final class Mailboxes implements TextServer {
         }
 
         @Override
-        public void said(String text) {
+        public void received(String text) {
             host.eventLoop().execute(() -> {
                 long before = server.refusals();
                 handle(new MailboxInput.Said(number, text));

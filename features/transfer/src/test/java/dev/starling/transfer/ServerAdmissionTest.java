@@ -163,8 +163,8 @@ class ServerAdmissionTest {
 
         MailboxClient(Mailboxes mailboxes, IpAddress address) {
             visit = mailboxes.enter(this, address);
-            visit.said("{\"type\":\"bind\",\"appid\":\"test\",\"side\":\"a\"}");
-            visit.said("{\"type\":\"allocate\"}");
+            visit.received("{\"type\":\"bind\",\"appid\":\"test\",\"side\":\"a\"}");
+            visit.received("{\"type\":\"allocate\"}");
             settle();
         }
 

@@ -12,9 +12,9 @@ import dev.starling.net.tunnel.Tunnels;
 import dev.starling.peer.Peer;
 import dev.starling.peer.Stream;
 import dev.starling.reach.RelayService;
-import dev.starling.sim.Absent;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.sim.StoppedPeer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,7 +64,7 @@ class TunnelRestartTest {
         }
         world.run(ofSeconds(2));
 
-        Absent killed = world.crash(desktop);
+        StoppedPeer killed = world.crash(desktop);
         world.run(ofMillis(downtimeMs));
         serve(world.restart(killed));
         world.run(ofMillis(200));

@@ -143,7 +143,7 @@ public final class WebRtcOptions {
         if (relayOnly && turnServers.isEmpty()) {
             throw new IllegalArgumentException("relayOnly needs a TURN server; add one with turn(…)");
         }
-        Optional<IpAddress> reporter = trustCandidates ? Optional.empty() : PeerBook.ANYBODY;
+        Optional<IpAddress> reporter = trustCandidates ? Optional.empty() : PeerBook.UNKNOWN_SOURCE;
         return new IceServers(
                 stunServers,
                 turnServers,

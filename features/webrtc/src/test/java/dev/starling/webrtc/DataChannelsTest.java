@@ -12,6 +12,7 @@ import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.nat.turn.TurnServerMachine;
 import dev.starling.internal.nat.turn.TurnUsers;
 import dev.starling.internal.simulator.SimNode;
+import dev.starling.internal.simulator.SimulatorAccess;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -41,7 +42,7 @@ final class DataChannelsTest {
 
     private String turnServer() {
         TurnUsers users = new TurnUsers("test", Map.of("ann", "secret"), Optional.empty());
-        SimNode<Void, Void> node = world.simulator()
+        SimNode<Void, Void> node = SimulatorAccess.simulator(world)
                 .add(new TurnServerMachine(users, TurnLimits.DEFAULT, IpAddress.ANY), NatKind.OPEN, none -> {});
         node.open(0, 3478);
         return node.local(0).toString();

@@ -15,6 +15,7 @@ import dev.starling.internal.libp2p.discovery.wire.DnsMessage;
 import dev.starling.internal.libp2p.discovery.wire.DnsName;
 import dev.starling.internal.libp2p.discovery.wire.DnsRecord;
 import dev.starling.internal.simulator.SimNode;
+import dev.starling.internal.simulator.SimulatorAccess;
 import dev.starling.internal.webrtc.ice.Candidate;
 import dev.starling.internal.webrtc.sdp.SessionDescription;
 import dev.starling.peer.Peer;
@@ -101,7 +102,7 @@ final class RemoteCandidatesTest {
     @CsvSource({"8, 1", "8, 32", "256, 1", "256, 32"})
     void a_host_that_an_offer_names_receives_at_most_three_times_the_bytes_of_that_offer(int ufragChars, int ports) {
         Bystander victim = new Bystander();
-        SimNode<Void, Void> node = world.simulator().add(victim, NatKind.OPEN, none -> {});
+        SimNode<Void, Void> node = SimulatorAccess.simulator(world).add(victim, NatKind.OPEN, none -> {});
         StringBuilder offer = new StringBuilder(
                 withoutCandidates(WebRtc.open(peer(), options -> {}).offer().localDescription())
                         .replaceFirst("ice-ufrag:.*", "ice-ufrag:" + "u".repeat(ufragChars)));

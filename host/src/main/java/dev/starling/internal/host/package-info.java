@@ -1,11 +1,8 @@
 /**
- * Defines the interface between a world implementation and its peers. Applications do not use this package.
+ * Defines the driver that a world implements for each peer, and the queues and waiting primitives that the rest of the host builds on it.
  *
- * <p>For each peer, a world implements a {@link dev.starling.internal.host.WorldDriver} and opens a
- * {@link dev.starling.internal.host.PeerHost} on it. The host then requests the datagram sockets and byte streams that the
- * peer needs. The peer calls its driver from application threads and from event loops, so a driver must be thread-safe.
- *
- * <p>It is for authors of protocols, transports and tools.
+ * <p>A peer requests its datagram sockets and byte streams from its {@link dev.starling.internal.host.WorldDriver}. It calls the driver from
+ * application threads and from event loops, so a driver must be thread-safe.
  */
 @NullMarked
 package dev.starling.internal.host;

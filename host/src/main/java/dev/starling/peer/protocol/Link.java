@@ -31,7 +31,7 @@ public interface Link {
      * {@link LinkHandler#sent} has reported all of them or the link is {@link LinkHandler#closed}. Use this for large
      * direct buffers.
      */
-    default void lend(ByteBuffer data) {
+    default void writeWithoutCopy(ByteBuffer data) {
         write(data);
     }
 

@@ -124,7 +124,7 @@ public interface ProtocolHost {
      * and then dials only the addresses that {@link PeerBook#acceptable} permits, so that a remote peer cannot direct
      * it to local services.
      *
-     * @param source the address of the peer that supplied them, or the value of {@link PeerBook#ANYBODY} if that is
+     * @param source the address of the peer that supplied them, or the value of {@link PeerBook#UNKNOWN_SOURCE} if that is
      *     unknown
      * @param answer called once, on the host's event loop
      */

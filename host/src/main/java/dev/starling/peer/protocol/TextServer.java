@@ -39,7 +39,7 @@ public interface TextServer {
      */
     interface Visit {
         /** Called with a message from the client. */
-        void said(String text);
+        void received(String text);
 
         /** Called when the connection has ended. */
         void left();

@@ -2,8 +2,6 @@ package dev.starling.libp2p;
 
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
-import dev.starling.internal.core.encoding.ProtoReader;
-import dev.starling.internal.core.encoding.ProtoWriter;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -25,75 +23,9 @@ public record GossipMessage(
         @Nullable Bytes number,
         @Nullable Bytes signature,
         @Nullable Bytes key) {
-    private static final int FROM = 1;
-    private static final int DATA = 2;
-    private static final int NUMBER = 3;
-    private static final int TOPIC = 4;
-    private static final int SIGNATURE = 5;
-    private static final int KEY = 6;
-
-    /**
-     * Decodes a message.
-     *
-     * @throws IllegalArgumentException if the bytes are not a valid message
-     */
-    public static GossipMessage decode(Bytes encoded) {
-        Bytes[] fields = new Bytes[KEY + 1];
-        ProtoReader in = ProtoReader.of(encoded);
-        while (in.next()) {
-            if (in.field() <= KEY) {
-                fields[in.field()] = in.bytes(encoded.length());
-            }
-        }
-        Bytes topic = fields[TOPIC];
-        return new GossipMessage(
-                encoded,
-                topic == null ? "" : topic.text(),
-                fields[DATA],
-                fields[FROM],
-                fields[NUMBER],
-                fields[SIGNATURE],
-                fields[KEY]);
-    }
-
-    /** Creates a message without an author. */
-    public static GossipMessage unsigned(String topic, Bytes data) {
-        return new GossipMessage(write(topic, data, null, null).toBytes(), topic, data, null, null, null, null);
-    }
-
-    /**
-     * Encodes the fields that a signature covers (pubsub/README.md, "Message Signing"). They exclude the signature and
-     * also the key, although the specification does not mention the latter.
-     */
-    public static ProtoWriter write(String topic, @Nullable Bytes data, @Nullable Bytes from, @Nullable Bytes number) {
-        ProtoWriter out = new ProtoWriter();
-        if (from != null) {
-            out.bytes(FROM, from);
-        }
-        if (data != null) {
-            out.bytes(DATA, data);
-        }
-        if (number != null) {
-            out.bytes(NUMBER, number);
-        }
-        return out.text(TOPIC, topic);
-    }
-
-    public static GossipMessage signed(String topic, Bytes data, Bytes from, Bytes number, Bytes signature, Bytes key) {
-        Bytes encoded = write(topic, data, from, number)
-                .bytes(SIGNATURE, signature)
-                .bytes(KEY, key)
-                .toBytes();
-        return new GossipMessage(encoded, topic, data, from, number, signature, key);
-    }
-
     /** Returns the payload, which is empty if the field is absent. */
     public Bytes content() {
         return data == null ? Bytes.EMPTY : data;
-    }
-
-    public boolean isFrom(Bytes peer) {
-        return from != null && from.equals(peer);
     }
 
     /** Returns the author, or empty if the message is unsigned. */

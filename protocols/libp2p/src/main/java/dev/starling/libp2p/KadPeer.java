@@ -7,8 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A peer in a Kademlia message: its id and its addresses, which do not include the id. Equality depends only on the
- * peer id.
+ * A peer that the DHT knows: its id and its addresses, which do not include the id. Equality depends only on the
+ * peer id. Instances are immutable and thread-safe.
  */
 public final class KadPeer {
     private final PeerId id;
@@ -21,22 +21,25 @@ public final class KadPeer {
 
     private @Nullable KadKey key;
 
+    /** Creates a peer from its id and its addresses. */
     public KadPeer(PeerId id, List<Multiaddr> addresses) {
         this.id = id;
         this.addresses = List.copyOf(addresses);
         hash = id.hashCode();
     }
 
+    /** Returns the peer's id. */
     public PeerId id() {
         return id;
     }
 
+    /** Returns the peer's addresses, which may be empty. */
     public List<Multiaddr> addresses() {
         return addresses;
     }
 
-    /** Returns the peer's point in the key space. */
-    public KadKey key() {
+    /** Implements {@link KadKey#ofPeer}. */
+    KadKey key() {
         KadKey known = key;
         if (known == null) {
             known = KadKey.of(id.bytes());

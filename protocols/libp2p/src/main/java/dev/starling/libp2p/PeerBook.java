@@ -26,7 +26,7 @@ import java.util.OptionalLong;
  */
 public interface PeerBook {
     /** A placeholder for an unknown source on the internet. Only public addresses are accepted from it. */
-    Optional<IpAddress> ANYBODY = Optional.of(IpAddress.parse("198.51.100.1"));
+    Optional<IpAddress> UNKNOWN_SOURCE = Optional.of(IpAddress.parse("198.51.100.1"));
 
     /**
      * Returns whether an address may be accepted from the given source. The rule prevents a remote peer from making us

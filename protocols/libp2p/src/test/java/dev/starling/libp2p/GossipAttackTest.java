@@ -11,6 +11,7 @@ import dev.starling.internal.core.crypto.ProofVerifier;
 import dev.starling.internal.libp2p.gossipsub.Frames;
 import dev.starling.internal.libp2p.gossipsub.GossipCount;
 import dev.starling.internal.libp2p.gossipsub.GossipInput;
+import dev.starling.internal.libp2p.gossipsub.GossipMessages;
 import dev.starling.internal.libp2p.gossipsub.GossipNet;
 import dev.starling.internal.libp2p.gossipsub.GossipNet.Node;
 import dev.starling.internal.libp2p.gossipsub.GossipOutput;
@@ -106,7 +107,7 @@ class GossipAttackTest {
     @Test
     void a_forged_message_does_not_keep_the_true_one_from_coming() {
         GossipMessage good = message("true", 1);
-        GossipMessage forged = GossipMessage.signed(
+        GossipMessage forged = GossipMessages.signed(
                 good.topic(),
                 Bytes.utf8("x".repeat(5000)),
                 author.peerId().bytes(),
@@ -136,27 +137,28 @@ class GossipAttackTest {
         Bytes content = Bytes.utf8("stolen");
         Bytes from = author.peerId().bytes();
         Bytes covered =
-                GossipMessage.write(GossipNet.TOPIC, content, from, number).toBytes();
+                GossipMessages.write(GossipNet.TOPIC, content, from, number).toBytes();
         Bytes ownKey = PublicKey.ed25519(author.publicKey()).encoded();
         Bytes thiefsKey = PublicKey.ed25519(thief.publicKey()).encoded();
         Bytes domain = Bytes.utf8("libp2p-pubsub:");
 
         List<GossipMessage> all = List.of(
-                GossipMessage.signed(
+                GossipMessages.signed(
                         GossipNet.TOPIC, content, from, number, signature(thief, domain, covered), thiefsKey),
-                GossipMessage.signed(GossipNet.TOPIC, content, from, number, signature(thief, domain, covered), ownKey),
-                GossipMessage.signed(
+                GossipMessages.signed(
+                        GossipNet.TOPIC, content, from, number, signature(thief, domain, covered), ownKey),
+                GossipMessages.signed(
                         GossipNet.TOPIC, content, from, number, signature(author, Bytes.EMPTY, covered), ownKey),
-                GossipMessage.signed(
+                GossipMessages.signed(
                         GossipNet.TOPIC,
                         content,
                         from,
                         number,
                         signature(author, Bytes.utf8("libp2p-peer-record"), covered),
                         ownKey),
-                GossipMessage.signed(GossipNet.TOPIC, content, from, number, Bytes.EMPTY, ownKey));
+                GossipMessages.signed(GossipNet.TOPIC, content, from, number, Bytes.EMPTY, ownKey));
         assertThat(all).noneMatch(new MessageSigner(Signing.STRICT_SIGN, thief, ProofVerifier.EACH_TIME)::verify);
-        assertThat(GossipMessage.signed(
+        assertThat(GossipMessages.signed(
                         GossipNet.TOPIC, content, from, number, signature(author, domain, covered), ownKey))
                 .matches(new MessageSigner(Signing.STRICT_SIGN, thief, ProofVerifier.EACH_TIME)::verify);
     }
@@ -168,7 +170,7 @@ class GossipAttackTest {
     @Test
     void after_three_bad_messages_nothing_of_a_peer_is_read_and_that_outlives_its_connection() {
         for (int i = 0; i < 4; i++) {
-            say(Frames.of(GossipMessage.unsigned(GossipNet.TOPIC, Bytes.utf8("unsigned " + i))));
+            say(Frames.of(GossipMessages.unsigned(GossipNet.TOPIC, Bytes.utf8("unsigned " + i))));
         }
         assertThat(host.counted(GossipCount.UNSIGNED)).isEqualTo(3);
         assertThat(host.counted(GossipCount.GRAYLISTED)).isEqualTo(1);
@@ -190,7 +192,7 @@ class GossipAttackTest {
     void bad_messages_after_a_departure_still_lower_the_score() {
         host.give(new GossipInput.PeerDown(stranger.id));
         for (int i = 0; i < 4; i++) {
-            say(Frames.of(GossipMessage.unsigned(GossipNet.TOPIC, Bytes.utf8("unsigned " + i))));
+            say(Frames.of(GossipMessages.unsigned(GossipNet.TOPIC, Bytes.utf8("unsigned " + i))));
         }
         assertThat(host.counted(GossipCount.UNSIGNED)).isEqualTo(3);
         assertThat(host.counted(GossipCount.GRAYLISTED)).isEqualTo(1);
@@ -265,8 +267,8 @@ class GossipAttackTest {
         Bytes number = Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(value).array());
         Bytes from = author.peerId().bytes();
         Bytes covered =
-                GossipMessage.write(GossipNet.TOPIC, Bytes.EMPTY, from, number).toBytes();
-        return GossipMessage.signed(
+                GossipMessages.write(GossipNet.TOPIC, Bytes.EMPTY, from, number).toBytes();
+        return GossipMessages.signed(
                 GossipNet.TOPIC,
                 Bytes.EMPTY,
                 from,

@@ -6,6 +6,7 @@ import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.KeyType;
 import dev.starling.identity.PublicKey;
+import dev.starling.internal.libp2p.gossipsub.GossipMessages;
 import dev.starling.internal.libp2p.gossipsub.IdForm;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -21,7 +22,7 @@ class IdFormTest {
             PublicKey.ed25519(Bytes.fromHex("1ed1e8fae2c4a144b8be8fd4b47bf3d3b34b871c3cacf6010f0e42d474fce27e"));
 
     private static GossipMessage by(PublicKey key) {
-        return GossipMessage.signed(
+        return GossipMessages.signed(
                 "news", Bytes.EMPTY, key.peerId().bytes(), NUMBER, Bytes.of(new byte[64]), key.encoded());
     }
 

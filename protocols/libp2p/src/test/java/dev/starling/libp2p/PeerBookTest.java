@@ -364,6 +364,6 @@ final class PeerBookTest {
         Multiaddr home = Multiaddr.parse("/ip4/198.19.0.7/tcp/4001");
         assertThat(PeerBook.acceptable(home, Optional.of(IpAddress.parse("198.18.0.1"))))
                 .isTrue();
-        assertThat(PeerBook.acceptable(home, PeerBook.ANYBODY)).isFalse();
+        assertThat(PeerBook.acceptable(home, PeerBook.UNKNOWN_SOURCE)).isFalse();
     }
 }

@@ -8,8 +8,8 @@ import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
 import dev.starling.internal.simulator.MemoryStore;
 import dev.starling.peer.Peer;
-import dev.starling.sim.Absent;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.sim.StoppedPeer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -104,7 +104,7 @@ public final class DocumentsExperiment {
     private final SplittableRandom random;
     private final List<Peer> peers = new ArrayList<>();
     private final List<OpenDocument> documents = new ArrayList<>();
-    private final Map<Integer, Absent> absent = new HashMap<>();
+    private final Map<Integer, StoppedPeer> absent = new HashMap<>();
     private final List<Integer> turns = new ArrayList<>();
     private final Set<Integer> editors = new HashSet<>();
     private int written;

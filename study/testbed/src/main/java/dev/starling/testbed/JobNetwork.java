@@ -6,6 +6,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.host.DatagramTap;
 import dev.starling.internal.simulator.Drop;
+import dev.starling.internal.simulator.SimulatorAccess;
 import dev.starling.internal.srp.SrpCodec;
 import dev.starling.internal.srp.SrpType;
 import dev.starling.peer.ConnectionGate;
@@ -51,9 +52,9 @@ final class JobNetwork {
         this.watch = watch;
         flights = new Flights(watch);
         if (world instanceof SimulatedWorld simulated) {
-            simulated.simulator().add(this::judge);
+            SimulatorAccess.simulator(simulated).add(this::judge);
             if (watch.on()) {
-                simulated.simulator().onLoss(this::lost);
+                SimulatorAccess.simulator(simulated).onLoss(this::lost);
             }
         }
     }
@@ -77,7 +78,7 @@ final class JobNetwork {
         };
     }
 
-    private Rule.Verdict judge(Rule.Passing passing) {
+    private Rule.Verdict judge(Rule.Packet passing) {
         if (cuts.none()) {
             return Rule.Verdict.PASS;
         }
@@ -99,7 +100,7 @@ final class JobNetwork {
         byPeerId.put(peer.peerId(), number);
         byId.put(peer.srpId(), number);
         if (world instanceof SimulatedWorld simulated) {
-            bySite.put(simulated.node(peer).site(), number);
+            bySite.put(SimulatorAccess.node(simulated, peer).site(), number);
         }
         String id = peer.srpId().hex().substring(0, 16);
         watch.saw(new Observation.PeerUp(nowNs(), number, id, address, number < 0 ? "seed" : "peer"));

@@ -2,7 +2,8 @@ package dev.starling.testbed;
 
 import dev.starling.config.SrpConfig;
 import dev.starling.core.Bytes;
-import dev.starling.internal.srp.ClusterKeys;
+import dev.starling.internal.simulator.SimulatorAccess;
+import dev.starling.peer.GroupKeys;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerGroup;
 import dev.starling.peer.PeerOptions;
@@ -215,8 +216,8 @@ public final class SrpExperiment {
     private SrpExperiment(Settings settings, SimulatedWorld world) {
         this.settings = settings;
         this.world = world;
-        roles = world.simulator().random("roles", 0);
-        churn = world.simulator().random("churn", 0);
+        roles = SimulatorAccess.simulator(world).random("roles", 0);
+        churn = SimulatorAccess.simulator(world).random("churn", 0);
     }
 
     /** Executes one run, which takes about one CPU second for 128 peers. */
@@ -245,9 +246,10 @@ public final class SrpExperiment {
             start(i < subscribers);
         }
         world.run(settings.warmUp());
-        long idleBefore = world.simulator().sent();
+        long idleBefore = SimulatorAccess.simulator(world).sent();
         world.run(IDLE);
-        double idle = (world.simulator().sent() - idleBefore) / (double) settings.peers() / IDLE.toSeconds();
+        double idle =
+                (SimulatorAccess.simulator(world).sent() - idleBefore) / (double) settings.peers() / IDLE.toSeconds();
         long publishesBefore = publishes();
         publishAll();
         double perMessage = (publishes() - publishesBefore) / (double) settings.peers() / settings.messages();
@@ -258,7 +260,7 @@ public final class SrpExperiment {
                 lastDeliveryMs(),
                 perMessage,
                 idle,
-                world.simulator().trace().events(),
+                SimulatorAccess.simulator(world).trace().events(),
                 world.traceHash(),
                 cpu().minus(before).toMillis() / 1000.0);
     }
@@ -281,8 +283,8 @@ public final class SrpExperiment {
         Peer peer = world.peer(options -> seeded(options.listen("0.0.0.0:0")));
         // Non-subscribers relay in the same cluster, but cannot read the group.
         PeerGroup cluster = subscriber
-                ? peer.joinGroup(ClusterKeys.reference(APP, "subscribers"))
-                : peer.joinGroup(ClusterKeys.reference(APP, "others"));
+                ? peer.joinGroup(GroupKeys.reference(APP, "subscribers"))
+                : peer.joinGroup(GroupKeys.reference(APP, "others"));
         Member member = new Member(peer, cluster, subscriber, world.elapsed().toNanos());
         if (subscriber) {
             cluster.subscribe(message -> member.received.putIfAbsent(

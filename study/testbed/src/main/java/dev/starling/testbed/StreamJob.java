@@ -4,7 +4,7 @@ import dev.starling.core.Bytes;
 import dev.starling.core.SpanRecord;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
-import dev.starling.internal.host.Traced;
+import dev.starling.internal.host.peer.Traced;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;

@@ -4,7 +4,6 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.internal.host.spi.InternalWorld;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;
 import dev.starling.sim.SimulatedWorld;
@@ -25,7 +24,7 @@ class OverloadedJobTest {
     private final SimulatedWorld simulated = SimulatedWorld.seeded(1);
     /** The proxy hides the simulator, in which the clock would not adapt. */
     private final World world = (World) Proxy.newProxyInstance(
-            World.class.getClassLoader(), new Class<?>[] {InternalWorld.class}, (_, method, arguments) -> {
+            World.class.getClassLoader(), new Class<?>[] {World.class}, (_, method, arguments) -> {
                 try {
                     return method.invoke(simulated, arguments);
                 } catch (InvocationTargetException e) {

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.starling.core.SpanRecord;
 import dev.starling.core.SpanRecord.Kind;
 import dev.starling.core.Tracing;
-import dev.starling.internal.host.Traced;
+import dev.starling.internal.host.peer.Traced;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.starling.core.SpanRecord;
-import dev.starling.internal.host.Traced;
+import dev.starling.internal.host.peer.Traced;
 import dev.starling.peer.World;
 import dev.starling.testbed.MainJob.Settings;
 import dev.starling.testbed.MainJob.Transport;

@@ -3,6 +3,7 @@ package dev.starling.inspector;
 import dev.starling.internal.inspector.page.LivePage;
 import dev.starling.internal.inspector.page.SingleFilePage;
 import dev.starling.internal.inspector.recording.Recorder;
+import dev.starling.internal.simulator.SimulatorAccess;
 import dev.starling.peer.Peer;
 import dev.starling.peer.World;
 import dev.starling.sim.SimulatedWorld;
@@ -61,7 +62,7 @@ public final class Inspector implements AutoCloseable {
     public static Inspector of(World world) {
         Objects.requireNonNull(world, "world");
         if (world instanceof SimulatedWorld simulated) {
-            Recorder recorder = new Recorder(simulated.simulator()::nowNs, true);
+            Recorder recorder = new Recorder(SimulatorAccess.simulator(simulated)::nowNs, true);
             simulated.onPeer(peer -> recorder.add(null, peer));
             return new Inspector(recorder);
         }

@@ -1,5 +1,6 @@
 package dev.starling.junit;
 
+import dev.starling.internal.simulator.SimulatorAccess;
 import dev.starling.internal.simulator.step.Step;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +47,7 @@ final class FaultSearch implements FaultSource {
     FaultSearch(Simulation simulation, Set<FaultKind> kinds, long periodMs) {
         // Each part has a stream of its own, so that it does not shift the choices of the others.
         Function<String, Dice> stream =
-                name -> new Dice(simulation.world().simulator().random(name, 0));
+                name -> new Dice(SimulatorAccess.simulator(simulation.world()).random(name, 0));
         List<Node> nodes = simulation.nodes();
         boolean threaded = simulation.threads.isPresent();
         lasting = new LastingFaults(stream.apply("lasting faults"), kinds, simulation.tolerances, periodMs);

@@ -2,6 +2,7 @@ package dev.starling.junit;
 
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
+import dev.starling.internal.simulator.SimulatorAccess;
 import dev.starling.internal.simulator.handler.SimHandler;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
@@ -69,7 +70,7 @@ public final class Node {
         this.program = program;
         kind = program.getClass();
         host = simulation.world().nextNat(nat).newHost(name);
-        random = simulation.world().simulator().random("node " + name, 0);
+        random = SimulatorAccess.simulator(simulation.world()).random("node " + name, 0);
         long number = (long) simulation.nodes().size() * IDENTITIES + simulation.seed() % IDENTITIES;
         identity = Identity.generate(new SplittableRandom(number));
         activity = new Activity(this, simulation.injector);

@@ -5,10 +5,11 @@ import dev.starling.encoding.Cid;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.internal.junit.network.Behaviour;
 import dev.starling.internal.junit.network.Population;
+import dev.starling.internal.simulator.SimulatorAccess;
 import dev.starling.ipfs.Source;
 import dev.starling.libp2p.KadPeer;
 import dev.starling.sim.Latency;
-import dev.starling.sim.SimNames;
+import dev.starling.sim.SimulatedDns;
 import dev.starling.sim.SimulatedWorld;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -156,14 +157,14 @@ public final class PublicIpfsNetwork {
      */
     public static PublicIpfsNetwork on(SimulatedWorld world, Options options) {
         List<Behaviour> behaviours = options.behaviours();
-        world.links(world.simulator().links().latency(LATENCY));
+        world.links(SimulatorAccess.simulator(world).links().latency(LATENCY));
         Population population = new Population(world, behaviours, options.fullRelays);
         register(population.bootstrapNodes(), world.dns());
         return new PublicIpfsNetwork(population, options.outdatedRecords);
     }
 
     /** As in the real list, a client needs two rounds of TXT queries and then address queries. */
-    private static void register(List<KadPeer> nodes, SimNames dns) {
+    private static void register(List<KadPeer> nodes, SimulatedDns dns) {
         List<String> list = new ArrayList<>();
         for (KadPeer node : nodes) {
             String name = "node" + list.size() + "." + DOMAIN;

@@ -2,6 +2,7 @@ package dev.starling.junit;
 
 import dev.starling.inspector.Inspector;
 import dev.starling.internal.junit.scope.RunScope;
+import dev.starling.internal.simulator.SimulatorAccess;
 import dev.starling.internal.simulator.handler.SimHandler;
 import dev.starling.internal.simulator.time.ExecutionContext;
 import dev.starling.peer.Peer;
@@ -36,7 +37,7 @@ final class RunLog implements RunScope.Log {
     }
 
     Duration now() {
-        return Duration.ofNanos(world.simulator().nowNs());
+        return Duration.ofNanos(SimulatorAccess.simulator(world).nowNs());
     }
 
     void peer(String node, Peer peer) {
@@ -61,7 +62,7 @@ final class RunLog implements RunScope.Log {
     /** Compares the trace with the given one after each event. This excludes an {@link EventRecording}. */
     void awaitTrace(String trace) {
         awaitedTrace = trace;
-        world.simulator().trace().onEvent((timeNs, description, hash) -> compareTrace());
+        SimulatorAccess.simulator(world).trace().onEvent((timeNs, description, hash) -> compareTrace());
     }
 
     private void compareTrace() {

@@ -1,6 +1,7 @@
 package dev.starling.junit;
 
 import dev.starling.inspector.Inspector;
+import dev.starling.internal.simulator.SimulatorAccess;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
 import java.time.Duration;
@@ -105,10 +106,10 @@ final class Runner {
             Optional<BiConsumer<RunResult, Inspector>> atEnd,
             Consumer<Simulation> atStart) {
         SimulatedWorld world = SimulatedWorld.seeded(spec.seed()).fixedHandshakeKeys();
-        if (world.simulator().random("event loops", 0).nextBoolean()) {
+        if (SimulatorAccess.simulator(world).random("event loops", 0).nextBoolean()) {
             world.loopLag(LOOP_LAG);
         }
-        events.ifPresent(world.simulator().trace()::onEvent);
+        events.ifPresent(SimulatorAccess.simulator(world).trace()::onEvent);
         Optional<Inspector> inspector = atEnd.map(callback -> Inspector.of(world));
         Simulation simulation =
                 new Simulation(world, spec, kinds, new RunLog(world, inspector, events), simulateThreads);
@@ -135,7 +136,7 @@ final class Runner {
     private RunResult execute(Simulation simulation) {
         Optional<Failure> failure = Optional.empty();
         boolean skipped = false;
-        simulation.checks.start(simulation.world().simulator(), this::checkCancelled);
+        simulation.checks.start(SimulatorAccess.simulator(simulation.world()), this::checkCancelled);
         try {
             test.accept(simulation);
         } catch (TestAbortedException assumption) {
@@ -174,7 +175,7 @@ final class Runner {
     private static void close(Simulation simulation, RunResult result) {
         simulation.log.scope.enter();
         try (SimulatedWorld world = simulation.world()) {
-            world.simulator().trace().onEvent((timeNs, description, hash) -> {});
+            SimulatorAccess.simulator(world).trace().onEvent((timeNs, description, hash) -> {});
             simulation.nodes().forEach(Node::stop);
         } catch (RuntimeException e) {
             // A failure may have left a peer in the middle of an event.

@@ -2,6 +2,7 @@ package dev.starling.junit;
 
 import dev.starling.internal.host.faults.SimulatedLoop.Outcome;
 import dev.starling.internal.junit.threads.ThreadScope;
+import dev.starling.internal.simulator.SimulatorAccess;
 import dev.starling.internal.simulator.handler.SimHandler;
 import dev.starling.internal.simulator.step.Step;
 import dev.starling.sim.Rule;
@@ -74,11 +75,11 @@ final class ScheduleInjector {
     }
 
     boolean isActive() {
-        return !stopped && world.simulator().nowNs() < end.toNanos();
+        return !stopped && SimulatorAccess.simulator(world).nowNs() < end.toNanos();
     }
 
     long nowMs() {
-        return (world.simulator().nowNs() - began.toNanos()) / 1_000_000;
+        return (SimulatorAccess.simulator(world).nowNs() - began.toNanos()) / 1_000_000;
     }
 
     /** Starts the faults of a step, and returns their effect on the step itself. */

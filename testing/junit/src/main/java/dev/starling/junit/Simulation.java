@@ -3,6 +3,7 @@ package dev.starling.junit;
 import dev.starling.core.Endpoint;
 import dev.starling.internal.junit.threads.FreshStart;
 import dev.starling.internal.junit.threads.ThreadScope;
+import dev.starling.internal.simulator.SimulatorAccess;
 import dev.starling.peer.PeerException;
 import dev.starling.seed.Seed;
 import dev.starling.seed.SeedOptions;
@@ -97,7 +98,12 @@ public final class Simulation {
 
     /** Adds a node that is public or behind a cone, double or symmetric NAT, depending on the seed. See {@link #node(String, NatKind, Node.Program)}. */
     public Node node(String name, Node.Program program) {
-        return node(name, NATS.get(world.simulator().random("nat of " + name, 0).nextInt(NATS.size())), program);
+        return node(
+                name,
+                NATS.get(SimulatorAccess.simulator(world)
+                        .random("nat of " + name, 0)
+                        .nextInt(NATS.size())),
+                program);
     }
 
     /**
@@ -280,7 +286,7 @@ public final class Simulation {
 
     private FaultSource faultSource(long periodMs) {
         if (stepListener != null) {
-            steps = new StepList(kinds, periodMs, world.simulator()::steps);
+            steps = new StepList(kinds, periodMs, SimulatorAccess.simulator(world)::steps);
             stepListener.accept(steps);
             return steps;
         }
@@ -397,7 +403,7 @@ public final class Simulation {
 
         @Override
         public void fail(String message, @Nullable Throwable cause) {
-            world.simulator().at(world.simulator().nowNs(), () -> {
+            SimulatorAccess.simulator(world).at(SimulatorAccess.simulator(world).nowNs(), () -> {
                 throw new Violation(message, cause);
             });
         }

@@ -11,7 +11,7 @@ import java.time.Duration;
  * @param crashes the fraction of sessions that end with a crash instead of a graceful close, from 0 to 1
  * @param forgets the fraction of restarts that lose the stored state, from 0 to 1; relevant only for peers with a store
  */
-public record Churn(Lasting session, Lasting absence, double crashes, double forgets) {
+public record Churn(DurationDistribution session, DurationDistribution absence, double crashes, double forgets) {
     /**
      * Creates a churn model.
      *
@@ -29,6 +29,10 @@ public record Churn(Lasting session, Lasting absence, double crashes, double for
      * and the stored state survives.
      */
     public static Churn exponential(Duration meanSession, Duration meanAbsence) {
-        return new Churn(new Lasting.Exponential(meanSession), new Lasting.Exponential(meanAbsence), 1, 0);
+        return new Churn(
+                new DurationDistribution.Exponential(meanSession),
+                new DurationDistribution.Exponential(meanAbsence),
+                1,
+                0);
     }
 }

@@ -55,7 +55,7 @@ public final class ChurnRun {
         }
         boolean crash = random.nextDouble() < churn.crashes();
         // The model alone determines the length of a session.
-        Absent absent = crash ? world.crash(peer) : world.leave(Linger.disable(peer));
+        StoppedPeer absent = crash ? world.crash(peer) : world.leave(Linger.disable(peer));
         if (crash) {
             crashes++;
         } else {
@@ -64,7 +64,7 @@ public final class ChurnRun {
         after(churn.absence().draw(random), () -> rejoin(absent, random));
     }
 
-    private void rejoin(Absent absent, SplittableRandom random) {
+    private void rejoin(StoppedPeer absent, SplittableRandom random) {
         boolean forgets = random.nextDouble() < churn.forgets();
         Peer peer = forgets ? world.restartWithoutState(absent) : world.restart(absent);
         joins++;

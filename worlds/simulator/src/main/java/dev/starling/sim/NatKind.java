@@ -1,6 +1,5 @@
 package dev.starling.sim;
 
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -40,10 +39,6 @@ public enum NatKind {
     /** A NAT that blocks all UDP. */
     BLOCKED;
 
-    private static final int LOW = 1024;
-    private static final int HIGH = 65_535;
-    private static final int BLOCK = 2048;
-
     /**
      * Parses a name as used in command line options, such as {@code prc}, {@code cgn(prc+sym)} or {@code fw6}. For
      * {@code tcp443}, this returns only the NAT; set its port filter with {@link SimulatedWorld#nextAllowedTcpPorts}.
@@ -75,33 +70,6 @@ public enum NatKind {
             }
         }
         return Optional.empty();
-    }
-
-    /** Returns the NATs between a host and the internet, innermost first. */
-    public List<NatConfig> natConfigs() {
-        NatConfig prc = NatConfig.LINUX;
-        NatConfig sym = prc.mapping(NatConfig.Mapping.ADDRESS_AND_PORT_DEPENDENT)
-                .allocation(new NatConfig.Allocation.Random(LOW, HIGH));
-        NatConfig full = prc.filtering(NatConfig.Filtering.ENDPOINT_INDEPENDENT).hairpin(NatConfig.Hairpin.EXTERNAL);
-        return switch (this) {
-            case OPEN -> List.of();
-            case FULL -> List.of(full);
-            case ARC -> List.of(prc.filtering(NatConfig.Filtering.ADDRESS_DEPENDENT));
-            case PRC -> List.of(prc);
-            case PRCH -> List.of(prc.hairpin(NatConfig.Hairpin.EXTERNAL));
-            case PRCR -> List.of(prc.allocation(new NatConfig.Allocation.Random(LOW, HIGH)));
-            case CGNEIM -> List.of(prc.allocation(new NatConfig.Allocation.Block(20_480, BLOCK)));
-            case SYM -> List.of(sym);
-            case SYMBLK -> List.of(sym.allocation(new NatConfig.Allocation.Block(20_480, BLOCK)));
-            case SYMSEQ -> List.of(sym.allocation(new NatConfig.Allocation.Sequential(1, 20_000, 21_999, 0)));
-            case ADM ->
-                List.of(prc.mapping(NatConfig.Mapping.ADDRESS_DEPENDENT)
-                        .allocation(new NatConfig.Allocation.Random(4000, 63_999)));
-            case FW -> List.of(prc.withoutTranslation());
-            case PRC_PRC -> List.of(prc, prc);
-            case PRC_SYM -> List.of(prc, sym);
-            case BLOCKED -> List.of(prc.withoutUdp());
-        };
     }
 
     /** Returns whether the mapping depends on the destination, which makes the NAT hard to traverse. */

@@ -1,5 +1,6 @@
 package dev.starling.sim;
 
+import dev.starling.internal.simulator.NatConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +24,7 @@ final class NatRandomizer {
      * as a carrier NAT.
      */
     static List<NatConfig> vary(NatKind kind, RandomGenerator random) {
-        List<NatConfig> plain = kind.natConfigs();
+        List<NatConfig> plain = NatConfig.of(kind);
         List<NatConfig> varied = new ArrayList<>();
         for (int i = 0; i < plain.size(); i++) {
             NatConfig nat = plain.get(i);

@@ -2,10 +2,10 @@ package dev.starling.sim;
 
 import dev.starling.identity.Identity;
 import dev.starling.internal.core.util.Callbacks;
-import dev.starling.internal.host.PeerHost;
 import dev.starling.internal.host.flow.DefaultResourceLimits;
 import dev.starling.internal.host.flow.DefaultSwarmConfig;
 import dev.starling.internal.host.flow.HeapBudgets;
+import dev.starling.internal.host.peer.PeerHost;
 import dev.starling.internal.host.serving.Linger;
 import dev.starling.internal.host.spi.PeerSettings;
 import dev.starling.internal.simulator.SimHost;
@@ -27,8 +27,8 @@ import java.util.function.Function;
 final class OpenPeers {
     /** An open peer's driver, and what a restart needs. */
     record OpenPeer(SimulatedPeerDriver driver, Identity identity, Consumer<PeerOptions> options) {
-        Absent absent() {
-            return new Absent(identity, options, driver.simHost);
+        StoppedPeer absent() {
+            return new StoppedPeer(identity, options, driver.simHost);
         }
     }
 
@@ -73,7 +73,7 @@ final class OpenPeers {
         return set;
     }
 
-    Peer reopen(Absent absent, Consumer<PeerOptions> options) {
+    Peer reopen(StoppedPeer absent, Consumer<PeerOptions> options) {
         PeerSettings set = configure(options);
         return open(absent.identity(), set, options, absent.host());
     }

@@ -1,6 +1,7 @@
 package dev.starling.sim;
 
 import dev.starling.internal.host.spi.PeerSettings;
+import dev.starling.internal.simulator.NatConfig;
 import dev.starling.internal.simulator.SimDatagramDriver;
 import dev.starling.internal.simulator.SimHost;
 import dev.starling.internal.simulator.Simulator;
@@ -17,7 +18,7 @@ import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Chooses the host of each new peer or driver: its NAT, its carrier, and the peers that share its network. */
+/** Chooses the host of each new peer or driver: its NAT, and the peers that share its network. */
 final class PeerPlacement {
     final World world;
     private final Simulator simulator;
@@ -34,7 +35,9 @@ final class PeerPlacement {
     private IntFunction<NatKind> natOfPeer = peer -> NatKind.OPEN;
     private boolean allPublic = true;
     boolean variety;
-    NatConfig.@Nullable Doors portMappingSupport;
+
+    @Nullable
+    PortMappingSupport portMappingSupport;
 
     // The settings for the next peer only.
     @Nullable
@@ -42,9 +45,6 @@ final class PeerPlacement {
 
     @Nullable
     Set<Integer> nextTcpOut;
-
-    @Nullable
-    Carrier carrier;
 
     @Nullable
     SimHost beside;
@@ -139,23 +139,21 @@ final class PeerPlacement {
 
     private SimHost hostFor(PeerSettings set) {
         NatKind given = next;
-        Carrier shared = carrier;
         SimHost neighbour = beside;
         next = null;
-        carrier = null;
         beside = null;
         if (neighbour != null) {
             number += set.isSrpBootstrapNode() ? 0 : 1;
             return simulator.topology().sibling(neighbour);
         }
-        boolean placed = given != null || shared != null || set.isSrpBootstrapNode();
+        boolean placed = given != null || set.isSrpBootstrapNode();
         SimHost office = home;
         if (!placed && office != null && atHome < perHome) {
             atHome++;
             number++;
             return simulator.topology().sibling(office);
         }
-        SimHost host = newHost(set, given, shared);
+        SimHost host = newHost(set, given);
         if (!placed && perHome > 1) {
             home = host;
             atHome = 1;
@@ -163,16 +161,14 @@ final class PeerPlacement {
         return host;
     }
 
-    private SimHost newHost(PeerSettings set, @Nullable NatKind given, @Nullable Carrier shared) {
+    private SimHost newHost(PeerSettings set, @Nullable NatKind given) {
         // Bootstrap nodes are publicly reachable by definition.
         NatKind kind = given != null ? given : set.isSrpBootstrapNode() ? NatKind.OPEN : natOfPeer.apply(number);
         number += set.isSrpBootstrapNode() ? 0 : 1;
-        List<NatConfig> homes = new ArrayList<>(variety ? NatRandomizer.vary(kind, kinds) : kind.natConfigs());
+        List<NatConfig> homes = new ArrayList<>(variety ? NatRandomizer.vary(kind, kinds) : NatConfig.of(kind));
         if (portMappingSupport != null && !homes.isEmpty()) {
             homes.set(0, homes.getFirst().portMapping(portMappingSupport));
         }
-        return shared == null
-                ? simulator.topology().newHost(homes)
-                : simulator.topology().behind(shared.site(), homes);
+        return simulator.topology().newHost(homes);
     }
 }

@@ -7,7 +7,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * A fault injection rule, which decides what happens to each datagram and each TCP flight between sites. Activate it
- * with {@code Simulator.add(Rule)}.
+ * with {@link SimulatedHost#impair} or {@link SimulatedHost#impairUdp}.
  *
  * <p>Rules are applied in the order in which they were added, until one drops the packet. Delays add up, and corruption
  * is passed on to later rules. TCP retransmits dropped data, so it arrives late, and never delivers duplicates.
@@ -64,7 +64,7 @@ public interface Rule {
      * A datagram or a TCP flight between two sites, as seen on the internet. Use it only during {@link Rule#judge}.
      *
      * @param nowNs the virtual time in nanoseconds
-     * @param fromSite the number of the sending site, as returned by {@code SimNode.site()}
+     * @param fromSite the number of the sending site, as returned by {@link SimulatedHost#site()}
      * @param toSite the number of the site that owns the destination address
      * @param from the source address after the sender's NAT
      * @param to the destination address
@@ -73,7 +73,7 @@ public interface Rule {
      * @param stream whether the packet belongs to a byte stream
      * @param faults the random stream that rules must use to stay deterministic
      */
-    record Passing(
+    record Packet(
             long nowNs,
             int fromSite,
             int toSite,
@@ -81,14 +81,10 @@ public interface Rule {
             Endpoint to,
             byte[] data,
             boolean stream,
-            RandomGenerator faults) {
-        public Passing with(byte[] changed) {
-            return new Passing(nowNs, fromSite, toSite, from, to, changed, stream, faults);
-        }
-    }
+            RandomGenerator faults) {}
 
     /** Returns the verdict for a packet. Must not modify its data. */
-    Verdict judge(Passing datagram);
+    Verdict judge(Packet packet);
 
     /**
      * Returns this rule restricted to a period of virtual time since the start of the simulation. {@code from} is
@@ -112,7 +108,7 @@ public interface Rule {
         return datagram -> datagram.faults().nextDouble() < share ? judge(datagram) : Verdict.PASS;
     }
 
-    /** Returns this rule restricted to the packets from one site to another. See {@code SimNode.site()}. */
+    /** Returns this rule restricted to the packets from one site to another. See {@link SimulatedHost#site()}. */
     default Rule onPath(int fromSite, int toSite) {
         return datagram ->
                 datagram.fromSite() == fromSite && datagram.toSite() == toSite ? judge(datagram) : Verdict.PASS;
@@ -120,12 +116,12 @@ public interface Rule {
 
     /** Returns this rule restricted to byte streams. */
     default Rule onStreams() {
-        return passing -> passing.stream() ? judge(passing) : Verdict.PASS;
+        return packet -> packet.stream() ? judge(packet) : Verdict.PASS;
     }
 
     /** Returns a rule that silently drops the packets with a larger payload. It is meant for {@link SimulatedHost#impairUdp}. */
     static Rule dropLargerThan(int bytes) {
-        return passing -> passing.data().length > bytes ? Verdict.DROP : Verdict.PASS;
+        return packet -> packet.data().length > bytes ? Verdict.DROP : Verdict.PASS;
     }
 
     /**

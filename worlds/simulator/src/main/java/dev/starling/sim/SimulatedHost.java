@@ -3,6 +3,7 @@ package dev.starling.sim;
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.internal.libp2p.discovery.DnsaddrOutput;
+import dev.starling.internal.simulator.DnsTable;
 import dev.starling.internal.simulator.FaultInjector;
 import dev.starling.internal.simulator.NatDevice;
 import dev.starling.internal.simulator.NetworkSite;
@@ -37,7 +38,7 @@ public final class SimulatedHost {
     private final SimHost host;
     private final String name;
     private final SortedMap<String, Long> effects = new TreeMap<>();
-    private final List<SimNames> slowResolvers = new ArrayList<>(0);
+    private final List<DnsTable> slowResolvers = new ArrayList<>(0);
     private @Nullable Disk disk;
     private int dnsOutages;
     private long suspendedUntilNs;
@@ -48,6 +49,8 @@ public final class SimulatedHost {
         this.placement = placement;
         this.host = host;
         this.name = name;
+        host.packetListener = this::reportPacket;
+        host.dnsLatencyNs = this::dnsLatencyNs;
     }
 
     /** Returns the name that was given to {@link SimulatedWorld#newHost}, or else the local IP address. */
@@ -81,6 +84,11 @@ public final class SimulatedHost {
     /** Returns the host's own IP address, which is private behind a NAT. */
     public IpAddress ip() {
         return host.ip;
+    }
+
+    /** Returns the number by which a {@link Rule} identifies this host's network. Hosts behind the same NAT have the same number. */
+    public int site() {
+        return host.site.outermost().number;
     }
 
     SimProcess process() {
@@ -123,7 +131,7 @@ public final class SimulatedHost {
     }
 
     /** The report waits for the end of the event, because a crash must not interrupt the network's own code. */
-    public void reportPacket(Step step, String transport) {
+    private void reportPacket(Step step, String transport) {
         SimProcess process = host.process;
         if (process != null && process.listener() != null) {
             simulator.soon(() -> process.report(step, transport));
@@ -196,7 +204,7 @@ public final class SimulatedHost {
         disk().fullUntil(endNs(duration));
     }
 
-    /** Describes for people what power cuts have lost or torn on the disk, oldest first, such as "the rename of a to b". */
+    /** Returns human-readable descriptions of what power cuts have lost or torn on the disk, oldest first, such as "the rename of a to b". */
     public List<String> lostChanges() {
         return disk == null ? List.of() : disk.lostChanges();
     }
@@ -325,7 +333,8 @@ public final class SimulatedHost {
 
     /** Makes this host's name server respond after the given latency. */
     public void delayDns(Duration latency, Duration duration) {
-        SimNames resolver = new SimNames().latency(requireNotNegative(latency));
+        DnsTable resolver = new DnsTable();
+        resolver.latency(requireNotNegative(latency));
         after(duration, () -> slowResolvers.remove(resolver));
         slowResolvers.add(resolver);
     }
@@ -337,7 +346,7 @@ public final class SimulatedHost {
     }
 
     /** Returns the time until a query is answered, or {@link Env#NEVER}. */
-    public long dnsLatencyNs(DnsaddrOutput.Lookup lookup) {
+    private long dnsLatencyNs(DnsaddrOutput.Lookup lookup) {
         if (dnsOutages > 0) {
             count("silent-dns");
             return Env.NEVER;

@@ -1,10 +1,10 @@
 package dev.starling.sim;
 
 import dev.starling.identity.Identity;
-import dev.starling.internal.host.PeerHost;
 import dev.starling.internal.host.WaitPoint;
 import dev.starling.internal.host.WorldDriver;
 import dev.starling.internal.host.link.LinkDriver;
+import dev.starling.internal.host.peer.PeerHost;
 import dev.starling.internal.host.spi.PeerSettings;
 import dev.starling.internal.simulator.SimDatagramDriver;
 import dev.starling.internal.simulator.SimHost;

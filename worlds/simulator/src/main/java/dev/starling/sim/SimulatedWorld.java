@@ -2,7 +2,6 @@ package dev.starling.sim;
 
 import dev.starling.identity.Identity;
 import dev.starling.internal.host.DefaultPending;
-import dev.starling.internal.host.link.LinkDriver;
 import dev.starling.internal.host.serving.Drain;
 import dev.starling.internal.host.serving.Linger;
 import dev.starling.internal.host.spi.InternalWorld;
@@ -11,6 +10,7 @@ import dev.starling.internal.simulator.MemoryStore;
 import dev.starling.internal.simulator.SimHost;
 import dev.starling.internal.simulator.SimNode;
 import dev.starling.internal.simulator.Simulator;
+import dev.starling.internal.simulator.SimulatorAccess;
 import dev.starling.internal.simulator.concurrent.VirtualExecutor;
 import dev.starling.internal.simulator.concurrent.VirtualLock;
 import dev.starling.internal.simulator.concurrent.VirtualQueue;
@@ -31,7 +31,6 @@ import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
@@ -58,11 +57,14 @@ import org.jspecify.annotations.Nullable;
  * <p>This class is not thread-safe. Use it only from the driving thread and from its handlers and tasks. While handlers
  * exist, events may run on an internal thread while the driving thread waits.
  */
-@SuppressWarnings("exports") // Only Starling's own modules use the members that name internal types.
-public final class SimulatedWorld implements InternalWorld {
+public final class SimulatedWorld implements World {
     private static final Duration WATCHDOG = Duration.ofSeconds(10);
 
     private static final Duration FOREVER = Duration.ofSeconds(Long.MAX_VALUE);
+
+    static {
+        InternalWorld.register(SimulatedWorld.class, world -> world.internalView);
+    }
 
     private final Simulator simulator;
     private final HandlerScheduler handlers;
@@ -75,6 +77,8 @@ public final class SimulatedWorld implements InternalWorld {
 
     private final PeerPlacement placement;
     private final OpenPeers peers;
+    private final SimulatedDns dns;
+    private final SimulatorAccess internalView;
 
     private SimulatedWorld(long seed) {
         simulator = new Simulator(seed, LinkModel.DEFAULT);
@@ -83,6 +87,9 @@ public final class SimulatedWorld implements InternalWorld {
         random = simulator.random("application", 0);
         peers = new OpenPeers(this, simulator, handlers);
         placement = new PeerPlacement(this, simulator, handlers);
+        dns = new SimulatedDns(simulator.dns());
+        internalView = new SimulatorAccess(
+                simulator, this::node, () -> placement.newDriver().node().links());
     }
 
     /**
@@ -93,17 +100,13 @@ public final class SimulatedWorld implements InternalWorld {
         return new SimulatedWorld(seed);
     }
 
-    /**
-     * Returns the underlying simulator, which offers fault injection rules, per-site links, NAT reboots, loss counters
-     * and the trace.
-     */
-    public Simulator simulator() {
+    Simulator simulator() {
         return simulator;
     }
 
     /** Returns the simulated DNS, which resolves the host names in addresses. */
-    public SimNames dns() {
-        return simulator.dns();
+    public SimulatedDns dns() {
+        return dns;
     }
 
     /** Registers a server at a {@code ws://} or {@code wss://} URL, which peers can then reach as if by WebSocket. */
@@ -240,7 +243,7 @@ public final class SimulatedWorld implements InternalWorld {
      * Sets how the home routers of peers that are opened from now on respond to port mapping requests. The default is
      * null, for no support.
      */
-    public SimulatedWorld natPortMapping(NatConfig.@Nullable Doors value) {
+    public SimulatedWorld natPortMapping(@Nullable PortMappingSupport value) {
         placement.portMappingSupport = value;
         return this;
     }
@@ -257,8 +260,8 @@ public final class SimulatedWorld implements InternalWorld {
 
     /**
      * Sets the number of peers opened from now on that share each local network, as in an office. They share one
-     * router, whose type is chosen for the first of them. Bootstrap nodes, and peers placed with {@link #nextNat},
-     * {@link #nextBehindCarrier} or {@link #nextInSameLan}, do not count. The default is 1.
+     * router, whose type is chosen for the first of them. Bootstrap nodes, and peers placed with {@link #nextNat} or
+     * {@link #nextInSameLan}, do not count. The default is 1.
      *
      * @throws IllegalArgumentException if {@code count} is less than 1
      */
@@ -279,12 +282,6 @@ public final class SimulatedWorld implements InternalWorld {
      */
     public SimulatedWorld nextAllowedTcpPorts(Set<Integer> ports) {
         placement.nextTcpOut = Set.copyOf(ports);
-        return this;
-    }
-
-    /** Puts the next peer's home network behind a shared carrier NAT. The type of its own router is chosen as usual. */
-    public SimulatedWorld nextBehindCarrier(Carrier shared) {
-        placement.carrier = shared;
         return this;
     }
 
@@ -318,12 +315,6 @@ public final class SimulatedWorld implements InternalWorld {
         return opened;
     }
 
-    /** Returns a driver for raw byte streams on the calling program's host, or else on a new public host. */
-    @Override
-    public LinkDriver newLinkDriver() {
-        return placement.newDriver().node().links();
-    }
-
     /** Returns a driver for datagram machines on the calling program's host, or else on a new public host. */
     @Override
     public DatagramDriver newDatagramDriver() {
@@ -340,12 +331,7 @@ public final class SimulatedWorld implements InternalWorld {
         return peers.contains(peer);
     }
 
-    /**
-     * Returns the node that represents a peer in the methods of {@code Simulator}.
-     *
-     * @throws PeerException with {@code UNKNOWN_PEER} if the peer is not open in this world
-     */
-    public SimNode<?, ?> node(Peer peer) {
+    SimNode<?, ?> node(Peer peer) {
         return peers.get(peer).driver().node();
     }
 
@@ -372,7 +358,7 @@ public final class SimulatedWorld implements InternalWorld {
      * @return the handle for {@link #restart}
      * @throws PeerException with {@code UNKNOWN_PEER} if the peer is not open in this world
      */
-    public Absent crash(Peer peer) {
+    public StoppedPeer crash(Peer peer) {
         OpenPeer openPeer = peers.get(peer);
         host(peer).stop(openPeer.driver().process, true);
         return openPeer.absent();
@@ -385,7 +371,7 @@ public final class SimulatedWorld implements InternalWorld {
      * @return the handle for {@link #restart}
      * @throws PeerException with {@code UNKNOWN_PEER} if the peer is not open in this world
      */
-    public Absent leave(Peer peer) {
+    public StoppedPeer leave(Peer peer) {
         OpenPeer openPeer = peers.get(peer);
         Linger.thenClose(List.of(peer), peer::close);
         return openPeer.absent();
@@ -393,15 +379,14 @@ public final class SimulatedWorld implements InternalWorld {
 
     /**
      * Reopens a peer on its former host with the same identity, and calls its options callback again. The peer recovers
-     * its state if that callback sets the same store, such as a {@code MemoryStore}. The application must register its
-     * handlers again.
+     * its state if that callback sets the same store. The application must register its handlers again.
      */
-    public Peer restart(Absent absent) {
+    public Peer restart(StoppedPeer absent) {
         return peers.reopen(absent, absent.options());
     }
 
     /** Reopens a peer like {@link #restart}, but with an empty store, so that only its identity survives. */
-    public Peer restartWithoutState(Absent absent) {
+    public Peer restartWithoutState(StoppedPeer absent) {
         MemoryStore empty = new MemoryStore();
         return peers.reopen(absent, options -> {
             absent.options().accept(options);
@@ -584,10 +569,5 @@ public final class SimulatedWorld implements InternalWorld {
         }
         placement.resumeAll();
         peers.closeAll();
-    }
-
-    @Override
-    public Map<String, String> environment() {
-        return Map.of();
     }
 }

@@ -1,7 +1,6 @@
 package dev.starling.sim;
 
 import dev.starling.config.ImmutableSettings;
-import dev.starling.internal.simulator.tcp.TcpParameters;
 import java.time.Duration;
 
 /**
@@ -25,7 +24,7 @@ import java.time.Duration;
  * buffers the later data. If no data follows, or the retransmission is lost too, the sender waits for a timeout of one
  * round trip plus {@code rtoBeyondRtt}, which doubles each time. The congestion window shrinks to 7/10 at most once per
  * round trip (as in CUBIC), and to one segment after a timeout. Data that is blocked by a partition, a NAT or a dead
- * host is retried until {@code giveUp} has elapsed.
+ * host is retried until {@code retransmissionTimeMax} has elapsed.
  *
  * <p><b>Bandwidth.</b> A host does not overflow its own uplink: a stream queues its next flight when the previous one
  * has been sent, so the streams and datagrams of a site take turns. A full queue at the receiver's downlink drops
@@ -38,9 +37,6 @@ public final class TcpModel extends ImmutableSettings<TcpModel> {
     /** The size of the IP and TCP headers without options, in bytes. */
     public static final int HEADER_BYTES = 40;
 
-    /** The amount by which a TCP header is larger than a UDP header. */
-    private static final int BEYOND_DATAGRAM = 12;
-
     /**
      * The defaults of a current Linux host: send and receive buffers of up to 4 and 6 MiB, a connect timeout of 127 s,
      * and about 15 minutes of retransmissions.
@@ -52,7 +48,7 @@ public final class TcpModel extends ImmutableSettings<TcpModel> {
     private int receiveBytes = 256 << 10;
     private int receiveBytesMax = 6 << 20;
     private Duration rtoBeyondRtt = Duration.ofMillis(200);
-    private Duration giveUp = Duration.ofSeconds(924);
+    private Duration retransmissionTimeMax = Duration.ofSeconds(924);
     private int synRetries = 6;
     private int flightBytes = 64 << 10;
 
@@ -74,10 +70,10 @@ public final class TcpModel extends ImmutableSettings<TcpModel> {
                     + segmentBytes + ", windowBytesMax " + windowBytesMax + ", flightBytes " + flightBytes
                     + ", receiveBytes " + receiveBytes + ", receiveBytesMax " + receiveBytesMax);
         }
-        if (rtoBeyondRtt.isNegative() || giveUp.isNegative() || synRetries < 0 || synRetries > 16) {
+        if (rtoBeyondRtt.isNegative() || retransmissionTimeMax.isNegative() || synRetries < 0 || synRetries > 16) {
             throw new IllegalArgumentException(
                     "durations must not be negative, and synRetries must be 0 to 16: rtoBeyondRtt " + rtoBeyondRtt
-                            + ", giveUp " + giveUp + ", synRetries " + synRetries);
+                            + ", retransmissionTimeMax " + retransmissionTimeMax + ", synRetries " + synRetries);
         }
     }
 
@@ -122,13 +118,13 @@ public final class TcpModel extends ImmutableSettings<TcpModel> {
     }
 
     /** Returns the time for which the same data is retried before the stream fails with {@code timeout}. */
-    public Duration giveUp() {
-        return giveUp;
+    public Duration retransmissionTimeMax() {
+        return retransmissionTimeMax;
     }
 
     /** Returns a copy with another time for which unacknowledged data is retried. */
     public TcpModel retransmissionTimeMax(Duration value) {
-        return with(copy -> copy.giveUp = value);
+        return with(copy -> copy.retransmissionTimeMax = value);
     }
 
     /** Returns the number of SYN retransmissions. */
@@ -157,15 +153,5 @@ public final class TcpModel extends ImmutableSettings<TcpModel> {
             copy.receiveBytes = bytes;
             copy.receiveBytesMax = bytesMax;
         });
-    }
-
-    /** Returns the parameters that a single connection needs. */
-    public TcpParameters parameters() {
-        return new TcpParameters(windowBytesMax, receiveBytes, receiveBytesMax, rtoBeyondRtt, giveUp, synRetries);
-    }
-
-    /** Returns the payload of a segment on a path with the given model. */
-    public int segmentBytes(LinkModel link) {
-        return Math.max(1, Math.min(segmentBytes, link.mtuBytes() - BEYOND_DATAGRAM));
     }
 }

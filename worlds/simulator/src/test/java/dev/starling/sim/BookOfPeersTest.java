@@ -51,7 +51,7 @@ class BookOfPeersTest {
 
     @Test
     void a_signed_record_survives_a_restart_and_holds_longer_than_hearsay() {
-        Absent away = world.leave(met(new MemoryStore()));
+        StoppedPeer away = world.leave(met(new MemoryStore()));
         world.run(Duration.ofHours(3));
         greet(world.restart(away));
     }
@@ -69,7 +69,7 @@ class BookOfPeersTest {
 
     @Test
     void without_a_store_nothing_survives() {
-        Absent away = world.leave(met(new MemoryStore()));
+        StoppedPeer away = world.leave(met(new MemoryStore()));
         Peer forgetful = world.restartWithoutState(away);
         assertThatThrownBy(() -> forgetful.open(other.peerId(), "/hi/1"))
                 .isInstanceOfSatisfying(

@@ -63,7 +63,7 @@ class BootstrapTest {
         Peer peer = world.peer(o -> known.forEach(one -> o.bootstrap(address(one))));
         assertThat(world.runUntil(() -> peer.connections().size() == 3, MINUTE)).isTrue();
         Peer first = known.get(0);
-        Absent gone = world.leave(first);
+        StoppedPeer gone = world.leave(first);
         assertThat(world.runUntil(() -> peer.connections().size() == 2, MINUTE)).isTrue();
         world.run(Duration.ofHours(1));
         long rounds = peer.status().counters().get("bootstrap.rounds");
@@ -77,7 +77,7 @@ class BootstrapTest {
     @Test
     void addresses_that_name_no_peer_give_one_connection_with_each_peer() {
         Peer away = known.get(2);
-        Absent gone = world.leave(away);
+        StoppedPeer gone = world.leave(away);
         Peer peer = world.peer(o -> known.forEach(one -> o.bootstrap("/ip4/" + ip(one) + "/tcp/4001")));
         assertThat(world.runUntil(() -> peer.connections().size() == 2, MINUTE)).isTrue();
         world.run(Duration.ofMinutes(2));
@@ -94,7 +94,7 @@ class BootstrapTest {
         Peer only = known.getFirst();
         Peer peer = world.peer(o -> o.bootstrap(address(only)));
         world.run(Duration.ofHours(1));
-        Absent crashed = world.crash(only);
+        StoppedPeer crashed = world.crash(only);
         world.run(Duration.ofSeconds(5));
         Peer again = world.restart(crashed);
         assertThat(world.runUntil(() -> !again.connections().isEmpty(), Duration.ofSeconds(15)))

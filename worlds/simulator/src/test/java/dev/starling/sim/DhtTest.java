@@ -12,10 +12,10 @@ import dev.starling.encoding.Multihash;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.internal.core.crypto.Hashes;
-import dev.starling.internal.libp2p.kad.KadNews;
 import dev.starling.internal.libp2p.kad.wire.KadMessage;
 import dev.starling.internal.libp2p.kad.wire.KadStream;
 import dev.starling.internal.simulator.MemoryStore;
+import dev.starling.libp2p.DhtEvent;
 import dev.starling.libp2p.KadPeer;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -102,10 +102,10 @@ final class DhtTest {
         assertThat(network.get(2).startProviding(CONTENT).await(SOON)).hasSizeGreaterThan(8);
 
         DhtQuery<List<KadPeer>> search = network.get(9).findProviders(CONTENT, 1);
-        List<KadNews> news = new ArrayList<>();
+        List<DhtEvent> news = new ArrayList<>();
         search.onEvent(news::add);
         assertThat(search.await(SOON)).hasSize(1);
-        assertThat(news).anyMatch(one -> one instanceof KadNews.Provider);
+        assertThat(news).anyMatch(one -> one instanceof DhtEvent.Provider);
     }
 
     @Test
@@ -235,7 +235,7 @@ final class DhtTest {
         Dht keeper = Dht.on(seed, DhtOptions.publicIpfs().mode(Mode.SERVER));
         Peer site = joining();
         Dht.on(site).publishName("/ipfs/one").await(SOON);
-        world.run(Dht.NAME_HOLDS.plusHours(1));
+        world.run(Dht.NAME_LIFETIME.plusHours(1));
         assertThat(keeper.resolveName(site.peerId()).await(SOON)).isEqualTo("/ipfs/one");
     }
 

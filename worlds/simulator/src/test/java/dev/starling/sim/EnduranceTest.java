@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.config.SwarmConfig;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.internal.host.link.LinkDriver;
+import dev.starling.internal.host.spi.InternalWorld;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -95,7 +96,7 @@ class EnduranceTest {
 
         /** To somebody who cuts connections at any moment, before, while and after they are secured; and from one. */
         void cut(int times) {
-            LinkDriver raw = world.newLinkDriver();
+            LinkDriver raw = InternalWorld.of(world).newLinkDriver();
             Listening listening = raw.listen(Multiaddr.parse("/ip4/0.0.0.0/tcp/5000"), this::cutting);
             for (int i = 0; i < times; i++) {
                 raw.dial(server.addresses().getFirst(), this::cutting, (code, reason) -> {});

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.starling.core.Bytes;
 import dev.starling.internal.host.spi.InternalStore;
 import dev.starling.internal.simulator.MemoryStore;
-import dev.starling.internal.srp.ClusterKeys;
+import dev.starling.peer.GroupKeys;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerGroup;
@@ -36,8 +36,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A group delivers each accepted message once, whatever the pace of its members and the state of their clocks. */
 class GroupLossTest {
     private static final Duration MOMENT = ofSeconds(10);
-    private static final ClusterKeys KEYS = ClusterKeys.derive("club", "secret");
-    private static final ClusterKeys NEXT = ClusterKeys.derive("club", "next");
+    private static final GroupKeys KEYS = GroupKeys.derive("club", "secret");
+    private static final GroupKeys NEXT = GroupKeys.derive("club", "next");
 
     private final SimulatedWorld world = SimulatedWorld.seeded(1).strict();
     private final MemoryStore seedsDisk = new MemoryStore();
@@ -156,7 +156,7 @@ class GroupLossTest {
 
     @Test
     void a_publisher_without_a_neighbour_is_refused_before_its_cache_evicts_an_accepted_message() {
-        Absent stopped = world.leave(seed);
+        StoppedPeer stopped = world.leave(seed);
         PeerGroup shop = peer(options ->
                         options.srp(srp -> srp.limits(srp.limits().cacheBytes(50_000))))
                 .joinGroup(KEYS);
@@ -225,7 +225,7 @@ class GroupLossTest {
 
     /** Publishes from a peer that is a day behind, and that has no bootstrap peer's time yet. */
     private void publishWithSlowClock() {
-        Absent stopped = world.leave(seed);
+        StoppedPeer stopped = world.leave(seed);
         Peer writer = peer();
         world.host(writer).shiftClock(ofDays(-1));
         Publication late = writer.joinGroup(KEYS).publish("late");
@@ -270,7 +270,7 @@ class GroupLossTest {
         world.leave(writer);
         machine.shiftClock(ofDays(daysBehind));
         world.run(ofMinutes(1));
-        Absent stopped = world.crash(seed);
+        StoppedPeer stopped = world.crash(seed);
         machine.shiftClock(ofDays(daysAhead));
         Peer restarted = world.restart(stopped);
         world.run(MOMENT);
@@ -353,15 +353,15 @@ class GroupLossTest {
         Peer traveller = peerWithStore();
         Bytes ownersKey = owner.identity().publicKey();
         List<Bytes> staying = List.of(traveller.identity().publicKey());
-        Absent away = world.leave(traveller);
+        StoppedPeer away = world.leave(traveller);
         PeerGroup old = owner.joinGroup(KEYS);
         assertThat(old.rotate(NEXT, staying).awaitHolders(1, MOMENT)).isTrue();
         assertThatThrownBy(() -> old.publish("leak")).hasMessageContaining("rotated");
-        List<ClusterKeys> told = new ArrayList<>();
-        Absent ownerAway = world.leave(owner);
+        List<GroupKeys> told = new ArrayList<>();
+        StoppedPeer ownerAway = world.leave(owner);
         Peer currentSeed = seed;
         for (int visit = 0; visit < 2; visit++) {
-            Absent seedAway = world.leave(currentSeed);
+            StoppedPeer seedAway = world.leave(currentSeed);
             world.run(ofDays(20));
             currentSeed = world.restart(seedAway);
             Peer back = world.restart(away);
@@ -399,7 +399,7 @@ class GroupLossTest {
             queued = traveller.joinGroup(KEYS).publish("the plan");
             world.run(MOMENT);
         }
-        Absent away = how.equals("outage") ? null : world.crash(traveller);
+        StoppedPeer away = how.equals("outage") ? null : world.crash(traveller);
         if (rotated) {
             assertThat(owner.joinGroup(KEYS).rotate(NEXT, staying).awaitHolders(1, MOMENT))
                     .isTrue();
@@ -442,7 +442,7 @@ class GroupLossTest {
         assertThatThrownBy(() -> queued.awaitHolders(1, MOMENT)).hasMessageContaining("rotated");
     }
 
-    private static PeerGroup follow(Peer member, ClusterKeys keys, Peer owner) {
+    private static PeerGroup follow(Peer member, GroupKeys keys, Peer owner) {
         PeerGroup group = member.joinGroup(keys);
         group.onRotation(owner.identity().publicKey(), next -> {});
         return group;
@@ -481,7 +481,7 @@ class GroupLossTest {
         rotate(owner, member);
         world.run(ofSeconds(30));
 
-        PeerGroup other = follow(member, ClusterKeys.derive("other", "secret"), owner);
+        PeerGroup other = follow(member, GroupKeys.derive("other", "secret"), owner);
         assertThat(other.publish("hello").awaitHolders(1, MOMENT)).isTrue();
         follow(member, KEYS, owner).publish("the plan");
         world.run(ofMinutes(2));

@@ -9,7 +9,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.internal.core.crypto.Hashes;
 import dev.starling.internal.host.DatagramTap;
 import dev.starling.internal.host.spi.PeerSettings;
-import dev.starling.internal.srp.ClusterKeys;
+import dev.starling.peer.GroupKeys;
 import dev.starling.peer.Message;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -100,7 +100,7 @@ class GroupPrivacyTest {
                 member,
                 peer().joinGroup("clinic", "guess"),
                 peer().joinOpenGroup("clinic"),
-                peer().joinGroup(ClusterKeys.reference("clinic", "nest")));
+                peer().joinGroup(GroupKeys.reference("clinic", "nest")));
         all.forEach(group -> group.onQuery(question -> {
             read.add(question.json().text());
             return Optional.empty();
@@ -143,17 +143,17 @@ class GroupPrivacyTest {
 
     @Test
     void the_keys_depend_on_name_and_secret_together_however_their_accents_are_composed() {
-        ClusterKeys keys = ClusterKeys.derive("caf\u00e9", "cr\u00e8me");
-        assertThat(ClusterKeys.derive("cafe\u0301", "cre\u0300me")).isEqualTo(keys);
-        assertThat(ClusterKeys.derive("bar", "cr\u00e8me").subclusterId()).isNotEqualTo(keys.subclusterId());
-        assertThat(ClusterKeys.of(keys.clusterId(), keys.sharedKey()))
+        GroupKeys keys = GroupKeys.derive("caf\u00e9", "cr\u00e8me");
+        assertThat(GroupKeys.derive("cafe\u0301", "cre\u0300me")).isEqualTo(keys);
+        assertThat(GroupKeys.derive("bar", "cr\u00e8me").subclusterId()).isNotEqualTo(keys.subclusterId());
+        assertThat(GroupKeys.of(keys.clusterId(), keys.sharedKey()))
                 .isEqualTo(keys)
                 .isEqualTo(keys.strict());
     }
 
     @Test
     void the_derivation_matches_the_protocols_test_vector() {
-        ClusterKeys keys = ClusterKeys.derive("birds", "nest");
+        GroupKeys keys = GroupKeys.derive("birds", "nest");
         assertThat(keys.sharedKey().hex())
                 .isEqualTo("172d3389218b4662e10bb39774299f450cbdfb5d6c6bcee368b42759daf9a9c6");
         assertThat(keys.clusterId().hex())
@@ -164,7 +164,7 @@ class GroupPrivacyTest {
 
     @Test
     void an_empty_secret_is_refused() {
-        assertThatIllegalArgumentException().isThrownBy(() -> ClusterKeys.derive("club", ""));
-        assertThatIllegalArgumentException().isThrownBy(() -> ClusterKeys.reference("club", ""));
+        assertThatIllegalArgumentException().isThrownBy(() -> GroupKeys.derive("club", ""));
+        assertThatIllegalArgumentException().isThrownBy(() -> GroupKeys.reference("club", ""));
     }
 }

@@ -3,6 +3,7 @@ package dev.starling.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Endpoint;
+import dev.starling.internal.simulator.NatConfig;
 import dev.starling.internal.simulator.Simulator;
 import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -40,8 +40,8 @@ class LinkWorldTest {
             LinkEnd toLeaver = dialing(world, peers.get(2), at.get(0));
             LinkEnd toCrasher = dialing(world, peers.get(2), at.get(1));
             world.run(Duration.ofSeconds(1));
-            Absent away = world.leave(peers.get(0));
-            Absent down = world.crash(peers.get(1));
+            StoppedPeer away = world.leave(peers.get(0));
+            StoppedPeer down = world.crash(peers.get(1));
             world.run(Duration.ofSeconds(1));
             assertThat(toLeaver.log).containsExactly("closed reset");
             assertThat(toCrasher.log).isEmpty();
@@ -49,7 +49,7 @@ class LinkWorldTest {
             assertThatThrownBy(() -> left.listen(PORT, new LinkEnd(world.simulator())::accepted))
                     .hasMessageContaining("closed");
 
-            for (Absent absent : List.of(away, down)) {
+            for (StoppedPeer absent : List.of(away, down)) {
                 Peer back = world.restart(absent);
                 List<Multiaddr> again = new ArrayList<>();
                 LinkEnd listener = listening(world, back, again);
@@ -105,8 +105,8 @@ class LinkWorldTest {
             world.churn(
                     churning,
                     new Churn(
-                            new Lasting.Exponential(Duration.ofSeconds(10)),
-                            new Lasting.Exponential(Duration.ofSeconds(2)),
+                            new DurationDistribution.Exponential(Duration.ofSeconds(10)),
+                            new DurationDistribution.Exponential(Duration.ofSeconds(2)),
                             0.5,
                             0),
                     peer -> {

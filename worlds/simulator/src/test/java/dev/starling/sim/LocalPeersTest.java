@@ -65,7 +65,7 @@ class LocalPeersTest {
         Peer two = world.peer(LocalPeersTest::found);
         assertThat(world.runUntil(() -> one.connections().size() == 1, SOON)).isTrue();
         assertThat(one.connections()).extracting(Connection::remote).containsExactly(two.peerId());
-        Absent gone = world.leave(two);
+        StoppedPeer gone = world.leave(two);
         assertThat(world.runUntil(() -> one.connections().isEmpty(), SOON)).isTrue();
         world.run(Duration.ofSeconds(3));
         assertThat(one.status().counters()).containsEntry("mdns.lost", 1L);

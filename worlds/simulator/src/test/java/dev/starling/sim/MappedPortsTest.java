@@ -10,7 +10,6 @@ import dev.starling.peer.PeerException;
 import dev.starling.reach.Connectivity;
 import dev.starling.reach.PathKind;
 import dev.starling.reach.RelayService;
-import dev.starling.sim.NatConfig.Doors;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,8 +28,8 @@ final class MappedPortsTest {
         world.close();
     }
 
-    private Peer home(NatKind kind, Doors doors, String... known) {
-        world.natPortMapping(doors);
+    private Peer home(NatKind kind, PortMappingSupport portMapping, String... known) {
+        world.natPortMapping(portMapping);
         world.nextNat(kind);
         return world.peer(options -> {
             options.srp(false).listen("/ip4/0.0.0.0/tcp/4001").mapPorts(true).onPortMapping(news::add);
@@ -62,8 +61,8 @@ final class MappedPortsTest {
 
     @Test
     void two_behind_the_hardest_routers_connect_directly() {
-        Peer one = home(NatKind.SYM, Doors.GRANTED);
-        Peer two = home(NatKind.SYM, Doors.GRANTED.withoutPcp());
+        Peer one = home(NatKind.SYM, PortMappingSupport.GRANTED);
+        Peer two = home(NatKind.SYM, PortMappingSupport.GRANTED.withoutPcp());
         assertThat(world.runUntil(() -> !outer(one).isEmpty() && !outer(two).isEmpty(), SOON))
                 .as("%s %s", one.status().counters(), two.status().counters())
                 .isTrue();
@@ -75,9 +74,9 @@ final class MappedPortsTest {
 
     @Test
     void both_sides_know_that_a_connection_goes_through_a_mapped_port() {
-        Peer called = home(NatKind.SYM, Doors.GRANTED);
-        Peer caller = home(NatKind.SYM, Doors.GRANTED);
-        Peer open = home(NatKind.OPEN, Doors.GRANTED);
+        Peer called = home(NatKind.SYM, PortMappingSupport.GRANTED);
+        Peer caller = home(NatKind.SYM, PortMappingSupport.GRANTED);
+        Peer open = home(NatKind.OPEN, PortMappingSupport.GRANTED);
         world.run(SOON);
         Connection mapped = caller.connect(outer(called), SOON);
         Connection plain = caller.connect(outer(open), SOON);
@@ -88,8 +87,8 @@ final class MappedPortsTest {
         assertThat(Connectivity.pathKind(caller, plain)).isEqualTo(PathKind.DIALED);
     }
 
-    private Peer member(Doors doors, boolean maps) {
-        world.natPortMapping(doors);
+    private Peer member(PortMappingSupport portMapping, boolean maps) {
+        world.natPortMapping(portMapping);
         world.nextNat(NatKind.PRC);
         return world.peer(options -> options.bootstrap(List.of("11.0.0.1:9001", "11.0.0.2:9001"))
                 .mapPorts(maps)
@@ -101,9 +100,9 @@ final class MappedPortsTest {
         for (int i = 0; i < 2; i++) {
             world.peer(options -> options.srpBootstrapNode(true).listen("0.0.0.0:9001"));
         }
-        Peer mapped = member(Doors.GRANTED, true);
-        Peer plain = member(Doors.GRANTED, false);
-        Peer lied = member(Doors.GRANTED.responseMode(Doors.Manner.LIES), true);
+        Peer mapped = member(PortMappingSupport.GRANTED, true);
+        Peer plain = member(PortMappingSupport.GRANTED, false);
+        Peer lied = member(PortMappingSupport.GRANTED.responseMode(PortMappingSupport.ResponseMode.LIES), true);
         world.run(Duration.ofSeconds(20));
         assertThat(mapped.status().natType()).isEqualTo("unrestricted");
         assertThat(plain.status().natType()).isEqualTo("port-restricted");
@@ -112,7 +111,7 @@ final class MappedPortsTest {
 
     @Test
     void a_peer_that_does_not_want_it_asks_for_nothing() {
-        world.natPortMapping(Doors.GRANTED);
+        world.natPortMapping(PortMappingSupport.GRANTED);
         world.nextNat(NatKind.PRC);
         Peer peer = world.peer(options -> options.srp(false).listen("/ip4/0.0.0.0/tcp/4001"));
         long before = world.simulator().sent();
@@ -123,7 +122,7 @@ final class MappedPortsTest {
 
     @Test
     void nor_does_one_that_listens_for_its_own_machine_only() {
-        world.natPortMapping(Doors.GRANTED);
+        world.natPortMapping(PortMappingSupport.GRANTED);
         world.nextNat(NatKind.PRC);
         Peer peer = world.peer(
                 options -> options.srp(false).listen("/ip4/127.0.0.1/tcp/4001").mapPorts(true));
@@ -134,22 +133,24 @@ final class MappedPortsTest {
 
     @Test
     void a_short_lease_is_renewed_while_the_peer_lives() {
-        Peer peer = home(NatKind.PRC, Doors.GRANTED.leaseMax(Duration.ofSeconds(60)));
+        Peer peer = home(NatKind.PRC, PortMappingSupport.GRANTED.leaseMax(Duration.ofSeconds(60)));
         world.run(Duration.ofMinutes(5));
         assertThat(count(peer, "mapping-renewed")).isBetween(8L, 10L);
-        assertThat(reaches(home(NatKind.PRC, Doors.GRANTED), outer(peer))).isTrue();
+        assertThat(reaches(home(NatKind.PRC, PortMappingSupport.GRANTED), outer(peer)))
+                .isTrue();
     }
 
     @Test
     void a_restarted_router_with_a_new_address_is_asked_again_and_others_are_told() {
-        Peer peer = home(NatKind.PRC, Doors.GRANTED);
+        Peer peer = home(NatKind.PRC, PortMappingSupport.GRANTED);
         world.run(Duration.ofMinutes(10));
         List<Multiaddr> before = outer(peer);
         assertThat(before).hasSize(1);
         world.simulator().rebootNat(world.node(peer), true);
         world.run(Duration.ofMinutes(3));
         assertThat(outer(peer)).hasSize(1).doesNotContainAnyElementsOf(before);
-        assertThat(reaches(home(NatKind.PRC, Doors.GRANTED), outer(peer))).isTrue();
+        assertThat(reaches(home(NatKind.PRC, PortMappingSupport.GRANTED), outer(peer)))
+                .isTrue();
     }
 
     @Test
@@ -163,7 +164,8 @@ final class MappedPortsTest {
                     .getFirst()
                     .toString();
         }
-        Peer peer = home(NatKind.PRC, Doors.GRANTED.responseMode(Doors.Manner.LIES), known);
+        Peer peer =
+                home(NatKind.PRC, PortMappingSupport.GRANTED.responseMode(PortMappingSupport.ResponseMode.LIES), known);
         assertThat(world.runUntil(() -> !outer(peer).isEmpty(), SOON)).isTrue();
         assertThat(world.runUntil(() -> outer(peer).isEmpty(), Duration.ofMinutes(1)))
                 .as("%s", peer.status().counters())
@@ -175,7 +177,7 @@ final class MappedPortsTest {
 
     @Test
     void a_refusing_router_is_counted_and_asked_again_after_minutes() {
-        Peer peer = home(NatKind.PRC, Doors.GRANTED.responseMode(Doors.Manner.REFUSES));
+        Peer peer = home(NatKind.PRC, PortMappingSupport.GRANTED.responseMode(PortMappingSupport.ResponseMode.REFUSES));
         world.run(Duration.ofMinutes(1));
         assertThat(count(peer, "mapping-failed")).isEqualTo(1);
         world.run(Duration.ofMinutes(5));
@@ -189,8 +191,8 @@ final class MappedPortsTest {
 
     @Test
     void an_address_behind_another_router_is_not_told() {
-        Peer one = home(NatKind.PRC, Doors.GRANTED.responseMode(Doors.Manner.PRIVATE));
-        Peer two = home(NatKind.PRC_PRC, Doors.GRANTED);
+        Peer one = home(NatKind.PRC, PortMappingSupport.GRANTED.responseMode(PortMappingSupport.ResponseMode.PRIVATE));
+        Peer two = home(NatKind.PRC_PRC, PortMappingSupport.GRANTED);
         world.run(SOON);
         for (Peer peer : List.of(one, two)) {
             assertThat(count(peer, "mapped-by-pcp")).isEqualTo(1);
@@ -201,15 +203,16 @@ final class MappedPortsTest {
 
     @Test
     void who_closes_takes_the_mapping_back() {
-        Peer peer = home(NatKind.PRC, Doors.GRANTED);
+        Peer peer = home(NatKind.PRC, PortMappingSupport.GRANTED);
         world.run(SOON);
         List<Multiaddr> mapped = outer(peer);
-        Absent absent = world.leave(peer);
+        StoppedPeer absent = world.leave(peer);
         assertThat(mapped).hasSize(1);
         // Another one at the same port, which asks for nothing: nothing leads there any more.
-        Absent silent = new Absent(
+        StoppedPeer silent = new StoppedPeer(
                 absent.identity(), options -> options.srp(false).listen("/ip4/0.0.0.0/tcp/4001"), absent.host());
         world.restart(silent);
-        assertThat(reaches(home(NatKind.PRC, Doors.GRANTED), mapped)).isFalse();
+        assertThat(reaches(home(NatKind.PRC, PortMappingSupport.GRANTED), mapped))
+                .isFalse();
     }
 }

@@ -20,6 +20,7 @@ import dev.starling.internal.nat.stun.StunAttribute;
 import dev.starling.internal.nat.stun.StunCodec;
 import dev.starling.internal.nat.stun.StunMessage;
 import dev.starling.internal.nat.stun.StunServerMachine;
+import dev.starling.internal.simulator.NatConfig;
 import dev.starling.internal.simulator.SimNode;
 import dev.starling.internal.simulator.Simulator;
 import java.time.Duration;

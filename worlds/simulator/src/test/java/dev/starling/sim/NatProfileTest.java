@@ -3,6 +3,7 @@ package dev.starling.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.starling.internal.simulator.NatConfig;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -72,10 +73,10 @@ class NatProfileTest {
             NatConfig home = boxes.getFirst();
             NatConfig carrier = boxes.getLast();
             assertThat(home.hairpin()).isEqualTo(NatConfig.Hairpin.NONE);
-            assertThat(home.lives().absolute()).isZero();
-            shortLived += home.lives().replied().toSeconds() == 30 ? 1 : 0;
+            assertThat(home.flowTimeouts().absolute()).isZero();
+            shortLived += home.flowTimeouts().replied().toSeconds() == 30 ? 1 : 0;
             turning += carrier.hairpin() == NatConfig.Hairpin.EXTERNAL ? 1 : 0;
-            timed += carrier.lives().absolute().isZero() ? 0 : 1;
+            timed += carrier.flowTimeouts().absolute().isZero() ? 0 : 1;
         }
         assertThat(shortLived).isBetween(800, 1000);
         assertThat(turning).isBetween(900, 1100);

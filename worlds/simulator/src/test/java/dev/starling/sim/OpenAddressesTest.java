@@ -176,7 +176,10 @@ final class OpenAddressesTest {
             ProtocolHost host = ProtocolHost.of(peer);
             List<Multiaddr> there = ProtocolHost.of(other).addresses();
             host.withPeerBook(book -> book.learned(
-                    other.peerId(), there, PeerBook.ANYBODY, host.eventLoop().nowNs()));
+                    other.peerId(),
+                    there,
+                    PeerBook.UNKNOWN_SOURCE,
+                    host.eventLoop().nowNs()));
         }
         return peer;
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.config.SrpConfig;
 import dev.starling.core.Bytes;
-import dev.starling.internal.srp.ClusterKeys;
+import dev.starling.peer.GroupKeys;
 import dev.starling.peer.Message;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerGroup;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** What a group offers beyond messages as they come: causal order, a message by its id, and new keys. */
 class OrderAndRotationTest {
     private static final Duration MOMENT = Duration.ofSeconds(5);
-    private static final ClusterKeys KEYS = ClusterKeys.derive("club", "secret").strict();
+    private static final GroupKeys KEYS = GroupKeys.derive("club", "secret").strict();
 
     private final SimulatedWorld world = SimulatedWorld.seeded(1);
     private final Peer seed =
@@ -132,15 +132,15 @@ class OrderAndRotationTest {
     void new_keys_reach_those_whom_the_owner_names_and_nobody_else_is_believed() {
         Peer eve = peer(config -> config);
         Bytes owner = ann.identity().publicKey();
-        List<ClusterKeys> bobs = new ArrayList<>();
-        List<ClusterKeys> eves = new ArrayList<>();
+        List<GroupKeys> bobs = new ArrayList<>();
+        List<GroupKeys> eves = new ArrayList<>();
         bob.joinGroup(KEYS).onRotation(owner, bobs::add);
         eve.joinGroup(KEYS).onRotation(owner, eves::add);
         bob.joinGroup(KEYS).subscribe(message -> read.add(message.text()));
         bob.joinGroup(KEYS).subscribeInOrder(MOMENT, message -> read.add(message.text()));
-        ClusterKeys next = ClusterKeys.derive("club", "another secret").strict();
+        GroupKeys next = GroupKeys.derive("club", "another secret").strict();
         List<Bytes> staying = List.of(bob.identity().publicKey());
-        eve.joinGroup(KEYS).rotate(ClusterKeys.derive("club", "eve's").strict(), staying);
+        eve.joinGroup(KEYS).rotate(GroupKeys.derive("club", "eve's").strict(), staying);
         ann.joinGroup(KEYS).rotate(next, staying);
         world.run(MOMENT);
         assertThat(bobs).containsExactly(next);
@@ -151,7 +151,7 @@ class OrderAndRotationTest {
         assertThatThrownBy(() -> bob.joinGroup(KEYS).onRotation(Bytes.utf8("ann"), bobs::add))
                 .hasMessageContaining("not an Ed25519 public key");
         assertThatThrownBy(() -> ann.joinOpenGroup("club").rotate(next, staying))
-                .hasMessageContaining("ClusterKeys.derive");
+                .hasMessageContaining("GroupKeys.derive");
     }
 
     @Test
@@ -170,7 +170,7 @@ class OrderAndRotationTest {
 
     @Test
     void what_is_cached_reaches_a_subscription_that_is_a_moment_behind_its_join() {
-        ClusterKeys other = ClusterKeys.derive("club", "another secret");
+        GroupKeys other = GroupKeys.derive("club", "another secret");
         ann.joinGroup(other).publish("cached");
         world.run(MOMENT);
         PeerGroup joined = bob.joinGroup(other);
@@ -186,11 +186,11 @@ class OrderAndRotationTest {
 
     @Test
     void a_rotation_waits_for_who_asks_for_it_later() {
-        ClusterKeys next = ClusterKeys.derive("club", "next").strict();
+        GroupKeys next = GroupKeys.derive("club", "next").strict();
         ann.joinGroup(KEYS).rotate(next, List.of(bob.identity().publicKey()));
         ann.joinGroup(KEYS).rotate(next, List.of(seed.identity().publicKey()));
         world.run(MOMENT);
-        List<ClusterKeys> told = new ArrayList<>();
+        List<GroupKeys> told = new ArrayList<>();
         for (Peer owner : List.of(seed, ann, ann)) {
             bob.joinGroup(KEYS).onRotation(owner.identity().publicKey(), told::add);
             world.run(MOMENT);

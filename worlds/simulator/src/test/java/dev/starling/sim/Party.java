@@ -5,6 +5,8 @@ import dev.starling.core.DatagramOutput;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
+import dev.starling.internal.simulator.Carrier;
+import dev.starling.internal.simulator.NatConfig;
 import dev.starling.internal.simulator.SimNode;
 import dev.starling.internal.simulator.Simulator;
 import java.util.ArrayList;
@@ -40,7 +42,7 @@ public final class Party implements Machine<DatagramInput<Party.Say>, DatagramOu
     }
 
     public static Party behind(Simulator simulator, NatKind kind) {
-        return behind(simulator, kind.natConfigs());
+        return behind(simulator, NatConfig.of(kind));
     }
 
     static Party behind(Simulator simulator, List<NatConfig> boxes) {

@@ -8,6 +8,7 @@ import dev.starling.internal.nat.holepunch.PathConfig;
 import dev.starling.internal.nat.holepunch.PathEvent;
 import dev.starling.internal.nat.holepunch.PathMachine;
 import dev.starling.internal.nat.stun.StunServerMachine;
+import dev.starling.internal.simulator.NatConfig;
 import dev.starling.internal.simulator.NatDevice;
 import dev.starling.internal.simulator.SimNode;
 import dev.starling.internal.simulator.Simulator;
@@ -36,7 +37,7 @@ final class PathPair {
 
         Side(boolean chooses, NatKind nat, List<Endpoint> reflectors) {
             machine = new PathMachine(chooses, reflectors, PathConfig.DEFAULT);
-            node = simulator.add(machine, nat.natConfigs(), this::told);
+            node = simulator.add(machine, NatConfig.of(nat), this::told);
         }
 
         private void told(PathEvent event) {

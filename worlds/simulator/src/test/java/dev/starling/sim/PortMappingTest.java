@@ -9,6 +9,7 @@ import dev.starling.internal.nat.portmapping.PortMappingCommand;
 import dev.starling.internal.nat.portmapping.PortMappingConfig;
 import dev.starling.internal.nat.portmapping.PortMappingEvent;
 import dev.starling.internal.nat.portmapping.PortMappingMachine;
+import dev.starling.internal.simulator.NatConfig;
 import dev.starling.internal.simulator.SimHost;
 import dev.starling.internal.simulator.SimNode;
 import dev.starling.internal.simulator.Simulator;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** The machine that asks for port mappings, on a simulated host behind a box that answers. */
 final class PortMappingTest {
-    private static final NatConfig SYMMETRIC = NatKind.SYM.natConfigs().getFirst();
+    private static final NatConfig SYMMETRIC = NatConfig.of(NatKind.SYM).getFirst();
     private static final int PORT = 9001;
 
     private final Simulator simulator = new Simulator(21, LinkModel.DEFAULT);
@@ -28,8 +29,8 @@ final class PortMappingTest {
     private final Party stranger = Party.open(simulator);
     private Party party = stranger;
 
-    private SimNode<PortMappingCommand, PortMappingEvent> home(NatConfig.Doors doors) {
-        party = Party.behind(simulator, List.of(SYMMETRIC.portMapping(doors)));
+    private SimNode<PortMappingCommand, PortMappingEvent> home(PortMappingSupport portMapping) {
+        party = Party.behind(simulator, List.of(SYMMETRIC.portMapping(portMapping)));
         party.node().open(1, PORT);
         SimHost host = party.node().host;
         IpAddress router = Objects.requireNonNull(host.site.router());
@@ -58,7 +59,7 @@ final class PortMappingTest {
 
     @Test
     void strangers_reach_a_mapped_port_through_the_hardest_box_and_are_answered_from_there() {
-        home(NatConfig.Doors.GRANTED);
+        home(PortMappingSupport.GRANTED);
         assertThat(letsIn(outer())).isTrue();
         party.say(1, party.last().from(), 2);
         simulator.run(Duration.ofSeconds(1));
@@ -67,7 +68,7 @@ final class PortMappingTest {
 
     @Test
     void a_short_lease_is_renewed_and_without_that_it_ends() {
-        SimNode<?, ?> asker = home(NatConfig.Doors.GRANTED.withoutPcp().leaseMax(Duration.ofSeconds(60)));
+        SimNode<?, ?> asker = home(PortMappingSupport.GRANTED.withoutPcp().leaseMax(Duration.ofSeconds(60)));
         simulator.run(Duration.ofMinutes(10));
         assertThat(letsIn(outer())).isTrue();
         asker.kill();
@@ -77,7 +78,7 @@ final class PortMappingTest {
 
     @Test
     void a_restarted_box_has_forgotten_and_is_asked_again() {
-        home(NatConfig.Doors.GRANTED);
+        home(PortMappingSupport.GRANTED);
         Endpoint before = outer();
         simulator.run(Duration.ofMinutes(5));
         simulator.rebootNat(party.node(), true);
@@ -89,7 +90,7 @@ final class PortMappingTest {
 
     @Test
     void two_of_one_home_that_want_the_same_port_get_two() {
-        home(NatConfig.Doors.GRANTED);
+        home(PortMappingSupport.GRANTED);
         Endpoint first = outer();
         Party other = party.beside();
         SimHost host = other.node().host;
@@ -105,7 +106,7 @@ final class PortMappingTest {
 
     @Test
     void who_leaves_shuts_the_port() {
-        SimNode<PortMappingCommand, PortMappingEvent> asker = home(NatConfig.Doors.GRANTED);
+        SimNode<PortMappingCommand, PortMappingEvent> asker = home(PortMappingSupport.GRANTED);
         asker.command(new PortMappingCommand.Leave());
         simulator.run(Duration.ofSeconds(1));
         assertThat(events).last().isEqualTo(new PortMappingEvent.Left());

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
+import dev.starling.internal.simulator.Carrier;
 import dev.starling.internal.simulator.Drop;
+import dev.starling.internal.simulator.NatConfig;
 import dev.starling.internal.simulator.Simulator;
 import java.time.Duration;
 import java.util.List;

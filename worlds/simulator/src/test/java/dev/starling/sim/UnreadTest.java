@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.core.Bytes;
 import dev.starling.identity.Identity;
 import dev.starling.internal.simulator.MemoryStore;
-import dev.starling.internal.srp.ClusterKeys;
+import dev.starling.peer.GroupKeys;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerGroup;
 import dev.starling.peer.PublishOptions;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A reader with a store gets each message once, in whichever of its lives it asks for it. */
 class UnreadTest {
     private static final Duration MOMENT = Duration.ofSeconds(10);
-    private static final ClusterKeys KEYS = ClusterKeys.reference("club", "secret");
+    private static final GroupKeys KEYS = GroupKeys.reference("club", "secret");
     private static final List<String> SAID = List.of("one", "two ".repeat(600), "three");
 
     private final SimulatedWorld world = SimulatedWorld.seeded(1);
@@ -39,7 +39,7 @@ class UnreadTest {
         world.close();
     }
 
-    private void say(ClusterKeys keys) {
+    private void say(GroupKeys keys) {
         Peer writer = world.peer(options -> options.bootstrap(seed.srpEndpoint().toString()));
         PeerGroup cluster = writer.joinGroup(keys);
         PublishOptions next = PublishOptions.DEFAULT;
@@ -54,7 +54,7 @@ class UnreadTest {
     }
 
     /** What is read in one life. */
-    private List<String> life(ClusterKeys keys, Consumer<PeerGroup> subscribes) {
+    private List<String> life(GroupKeys keys, Consumer<PeerGroup> subscribes) {
         read.clear();
         Peer peer = world.peer(
                 reader,
@@ -72,9 +72,9 @@ class UnreadTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void a_mistyped_secret_costs_no_message(boolean strict) {
-        ClusterKeys keys = strict ? KEYS.strict() : KEYS;
+        GroupKeys keys = strict ? KEYS.strict() : KEYS;
         say(keys);
-        assertThat(life(ClusterKeys.derive("club", "secert"), this::all)).isEmpty();
+        assertThat(life(GroupKeys.derive("club", "secert"), this::all)).isEmpty();
         assertThat(life(keys, this::all)).isEqualTo(SAID);
         assertThat(life(keys, this::all)).isEmpty();
     }
@@ -124,7 +124,7 @@ class UnreadTest {
     @Test
     @Tag("slow")
     void a_backlog_longer_than_a_subscription_s_queue_comes_whole() {
-        ClusterKeys keys = KEYS.strict();
+        GroupKeys keys = KEYS.strict();
         Peer writer = world.peer(options -> options.bootstrap(seed.srpEndpoint().toString()));
         PeerGroup cluster = writer.joinGroup(keys);
         life(keys, unheard -> {

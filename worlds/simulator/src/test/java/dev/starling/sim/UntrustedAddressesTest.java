@@ -81,7 +81,7 @@ final class UntrustedAddressesTest {
         world.dns().address("trap.example", IpAddress.LOOPBACK);
         Multiaddr circuit = Multiaddr.parse(
                 "/dns4/trap.example/tcp/25/p2p/" + world.newIdentity().peerId() + "/p2p-circuit");
-        ProtocolHost.of(victim).withPeerBook(book -> book.learned(named, List.of(circuit), PeerBook.ANYBODY, 0));
+        ProtocolHost.of(victim).withPeerBook(book -> book.learned(named, List.of(circuit), PeerBook.UNKNOWN_SOURCE, 0));
         assertThatThrownBy(() -> victim.open(named, "/echo/1")).hasMessageContaining("not dialed");
         assertThat(dialed).noneMatch(address -> address.contains("127.0.0.1"));
     }
@@ -89,7 +89,7 @@ final class UntrustedAddressesTest {
     @Test
     void a_zone_does_not_hide_a_loopback_address() {
         Multiaddr zoned = Multiaddr.parse("/ip6zone/lo/ip6/::1/tcp/25");
-        assertThat(PeerBook.acceptable(zoned, PeerBook.ANYBODY)).isFalse();
+        assertThat(PeerBook.acceptable(zoned, PeerBook.UNKNOWN_SOURCE)).isFalse();
         assertThat(PeerBook.acceptable(zoned, Optional.empty())).isTrue();
     }
 }

@@ -79,7 +79,7 @@ class WorldOfPeersTest {
         assertThat(writer.natDetection().await(SOON)).isPresent();
         assertThat(writer.joinGroup("news", "secret").publish("kept").stored().await(SOON))
                 .isPresent();
-        Absent absent = world.crash(writer);
+        StoppedPeer absent = world.crash(writer);
         assertThat(world.contains(writer)).isFalse();
         assertThatThrownBy(() -> writer.joinGroup("news", "secret").publish("more"))
                 .isInstanceOf(PeerException.class);
@@ -102,7 +102,7 @@ class WorldOfPeersTest {
         assertThat(writer.joinGroup("news", "secret").publish("kept").stored().await(SOON))
                 .isPresent();
         assertThat(store.load().packets()).hasSize(1);
-        Absent absent = world.leave(writer);
+        StoppedPeer absent = world.leave(writer);
         Peer again = world.restartWithoutState(absent);
         world.run(Duration.ofSeconds(5));
         assertThat(again.srpId()).isEqualTo(writer.srpId());
@@ -117,8 +117,8 @@ class WorldOfPeersTest {
             members.add(member());
         }
         Churn model = new Churn(
-                new Lasting.Exponential(Duration.ofSeconds(60)),
-                new Lasting.Exponential(Duration.ofSeconds(30)),
+                new DurationDistribution.Exponential(Duration.ofSeconds(60)),
+                new DurationDistribution.Exponential(Duration.ofSeconds(30)),
                 0.5,
                 0.5);
         List<Peer> back = new ArrayList<>();
@@ -173,7 +173,7 @@ class WorldOfPeersTest {
     @Test
     void a_taken_port_is_refused_with_a_reason() {
         Peer neighbour = member();
-        Absent absent = world.leave(neighbour);
+        StoppedPeer absent = world.leave(neighbour);
         Peer back = world.restart(absent);
         assertThat(back.srpEndpoint().ip()).isEqualTo(neighbour.srpEndpoint().ip());
         assertThatThrownBy(() -> world.node(back).open(5, back.srpEndpoint().port()))

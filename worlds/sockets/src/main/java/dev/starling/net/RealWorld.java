@@ -6,9 +6,9 @@ import dev.starling.internal.core.crypto.ChaCha20Poly1305;
 import dev.starling.internal.core.crypto.startup.DeferredBouncyCastle;
 import dev.starling.internal.core.crypto.startup.JdkAlgorithms;
 import dev.starling.internal.host.DefaultPending;
-import dev.starling.internal.host.PeerHost;
 import dev.starling.internal.host.errno.Errno;
 import dev.starling.internal.host.link.LinkDriver;
+import dev.starling.internal.host.peer.PeerHost;
 import dev.starling.internal.host.platform.Uninterruptibly;
 import dev.starling.internal.host.platform.Variables;
 import dev.starling.internal.host.serving.Drain;
@@ -65,14 +65,14 @@ import org.jspecify.annotations.Nullable;
  * <p>All threads are daemon threads, so a server ends its {@code main} with {@link #awaitClose}. Close the world before
  * the process exits, because a JVM whose threads are blocked in the kernel takes 300 ms longer to exit.
  */
-@SuppressWarnings("exports") // Only Starling's own modules use the members that name internal types.
-public final class RealWorld implements InternalWorld {
+public final class RealWorld implements World {
     private static final Duration FOR_EVER = Duration.ofDays(36_500);
 
     static {
         DeferredBouncyCastle.begin();
         ChaCha20Poly1305.useJdkPoly1305(CpuFeatures.hasVectorPoly1305());
         Errno.load();
+        InternalWorld.register(RealWorld.class, world -> world.new InternalView());
     }
 
     private final WorldClock clock = WorldClock.system();
@@ -275,12 +275,6 @@ public final class RealWorld implements InternalWorld {
     }
 
     @Override
-    public LinkDriver newLinkDriver() {
-        // Its sockets are closed with the loops, even if the caller forgets to close it.
-        return ioLoops().driver();
-    }
-
-    @Override
     public DatagramDriver newDatagramDriver() {
         refuseIfClosed();
         UdpDatagramDriver made = new UdpDatagramDriver(clock, LocalNetworks.DEFAULT, datagrams::remove);
@@ -369,11 +363,6 @@ public final class RealWorld implements InternalWorld {
         return Drain.peers(peers, timeout, this::close);
     }
 
-    @Override
-    public Map<String, String> environment() {
-        return Variables.ofProcess();
-    }
-
     /** Closes all peers in parallel as described in {@link World#close}, and blocks until their state is durable. Further calls have no effect. */
     @Override
     public void close() {
@@ -406,5 +395,18 @@ public final class RealWorld implements InternalWorld {
     /** Returns the logger. It is looked up only when needed, because that adds 8 ms to the start. */
     private static System.Logger log() {
         return System.getLogger("dev.starling.net");
+    }
+
+    private final class InternalView implements InternalWorld {
+        @Override
+        public LinkDriver newLinkDriver() {
+            // Its sockets are closed with the loops, even if the caller forgets to close it.
+            return ioLoops().driver();
+        }
+
+        @Override
+        public Map<String, String> environment() {
+            return Variables.ofProcess();
+        }
     }
 }

@@ -12,7 +12,7 @@ import dev.starling.dht.DhtOptions.Mode;
 import dev.starling.dht.DhtQuery;
 import dev.starling.encoding.Cid;
 import dev.starling.encoding.PeerId;
-import dev.starling.internal.libp2p.kad.KadNews;
+import dev.starling.libp2p.DhtEvent;
 import dev.starling.libp2p.KadPeer;
 import dev.starling.node.profile.IdentityUse;
 import java.util.List;
@@ -112,7 +112,7 @@ public final class FindCommand extends CliCommand {
                 : session.dht().findProviders(cid.hash(), count);
         AtomicBoolean any = new AtomicBoolean();
         search.onEvent(event -> {
-            if (event instanceof KadNews.Provider(KadPeer provider)) {
+            if (event instanceof DhtEvent.Provider(KadPeer provider)) {
                 any.set(true);
                 print("provider", provider, console);
             }

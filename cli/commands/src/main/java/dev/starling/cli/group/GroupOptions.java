@@ -7,8 +7,8 @@ import dev.starling.cli.profile.OptionTraits;
 import dev.starling.cli.session.Admission;
 import dev.starling.cli.session.SecretOptions;
 import dev.starling.cli.session.SrpNetworkOptions;
-import dev.starling.internal.srp.ClusterKeys;
 import dev.starling.node.profile.NameFolder;
+import dev.starling.peer.GroupKeys;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +22,7 @@ final class GroupOptions {
      *
      * @param arguments the options that name the group and its format, quoted for a shell
      */
-    record Group(ClusterKeys keys, Admission admission, String arguments) {
+    record Group(GroupKeys keys, Admission admission, String arguments) {
         /** Returns the shell command with which another peer subscribes. It carries a generated secret. */
         String invitation(SrpNetworkOptions network) {
             return admission.invitation("subscribe " + arguments + " " + network.bootstrapArguments());
@@ -72,8 +72,8 @@ final class GroupOptions {
         String name = name(command);
         Admission admission = secret.resolve(command, console, NameFolder.Kind.GROUP, name, state);
         String text = admission.secret().orElse(name);
-        ClusterKeys keys =
-                reference || admission.isOpen() ? ClusterKeys.reference(name, text) : ClusterKeys.derive(name, text);
+        GroupKeys keys =
+                reference || admission.isOpen() ? GroupKeys.reference(name, text) : GroupKeys.derive(name, text);
         String arguments = "--cluster " + TerminalText.word(name) + (reference ? " --reference" : "")
                 + (strict ? " --strict" : "");
         return new Group(strict ? keys.strict() : keys, admission, arguments);

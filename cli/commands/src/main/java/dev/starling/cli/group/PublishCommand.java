@@ -13,8 +13,8 @@ import dev.starling.cli.session.SrpNetworkOptions;
 import dev.starling.config.SrpConfig;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
-import dev.starling.internal.srp.ClusterKeys;
 import dev.starling.internal.store.disk.FileProblems;
+import dev.starling.peer.GroupKeys;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Publication;
 import dev.starling.peer.PublishOptions;
@@ -138,7 +138,7 @@ public final class PublishCommand extends CliCommand {
         PublishOptions options = options();
         byte[] message = message();
         GroupOptions.Group selected = group.resolve(this, console, network.state);
-        ClusterKeys keys = selected.keys();
+        GroupKeys keys = selected.keys();
         if (selected.admission().source() == Admission.Source.NEW) {
             console.note("this is a new private group; others can join with  " + selected.invitation(network));
         }
@@ -170,8 +170,7 @@ public final class PublishCommand extends CliCommand {
         return options.ttl(ttl);
     }
 
-    private void publish(
-            PeerSession session, Console console, ClusterKeys keys, PublishOptions options, byte[] message) {
+    private void publish(PeerSession session, Console console, GroupKeys keys, PublishOptions options, byte[] message) {
         Duration until = session.world().elapsed().plus(timeout);
         var cluster = session.peer().joinGroup(keys);
         if (session.await(session.peer().natDetection(), until).isEmpty()) {

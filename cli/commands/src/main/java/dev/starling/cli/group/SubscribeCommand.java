@@ -12,7 +12,7 @@ import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.session.PeerSession;
 import dev.starling.cli.session.SrpNetworkOptions;
 import dev.starling.core.Endpoint;
-import dev.starling.internal.srp.ClusterKeys;
+import dev.starling.peer.GroupKeys;
 import dev.starling.peer.Message;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -108,7 +108,7 @@ public final class SubscribeCommand extends CliCommand {
         network.requireBootstrap(this);
         checkValues();
         GroupOptions.Group selected = group.resolve(this, console, network.state);
-        ClusterKeys keys = selected.keys();
+        GroupKeys keys = selected.keys();
         Endpoint listen = PeerSession.listen(network, shell().worlds());
         try (PeerSession session =
                 PeerSession.open(shell(), console, network, listen, o -> o.clusterId(keys.clusterId()))) {
@@ -152,7 +152,7 @@ public final class SubscribeCommand extends CliCommand {
     }
 
     private void announce(Peer.Reachability reachability, String invitation, Console console) {
-        String natType = reachability.natType().name().toLowerCase(Locale.ROOT).replace('_', '-');
+        String natType = reachability.natType();
         Endpoint endpoint = reachability.endpoint();
         if (console.json()) {
             console.out()

@@ -130,7 +130,7 @@ final class HostEventPrinter implements AutoCloseable {
                         .with("address", remote.toString())
                         .with("code", code)
                         .with("reason", reason);
-            case ConnectionEvent.Told(Connection connection, Connection.Identified identified, boolean pushed) ->
+            case ConnectionEvent.Identified(Connection connection, Connection.Identified identified, boolean pushed) ->
                 IdentifyCommand.fields(JsonLine.event("identified"), connection, identified)
                         .with("pushed", pushed);
             case ConnectionEvent.StreamOpened(Connection connection, String protocol, boolean outbound) ->
@@ -171,7 +171,7 @@ final class HostEventPrinter implements AutoCloseable {
                 "closed     " + ends(connection) + ": " + TerminalText.inline(reason) + " (" + code + ")";
             case ConnectionEvent.Refused(Multiaddr remote, String code, String reason) ->
                 "refused    " + remote + ": " + TerminalText.inline(reason) + " (" + code + ")";
-            case ConnectionEvent.Told(Connection connection, Connection.Identified identified, boolean pushed) ->
+            case ConnectionEvent.Identified(Connection connection, Connection.Identified identified, boolean pushed) ->
                 (pushed ? "pushed     " : "identified ") + connection.remote() + " " + agent(identified)
                         + (identified.recordVerified() ? ", record verified" : "");
             case ConnectionEvent.StreamOpened(Connection connection, String protocol, boolean outbound) ->

@@ -13,7 +13,7 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.PathConverter;
 import dev.starling.cli.frame.RealEnvironment;
 import dev.starling.cli.frame.Shell;
-import dev.starling.internal.srp.ClusterKeys;
+import dev.starling.peer.GroupKeys;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,7 +30,7 @@ import picocli.CommandLine.Mixin;
 
 /** One secret is one group, however it was saved; two are two. */
 class SecretTest {
-    private static final ClusterKeys NEST = ClusterKeys.derive("birds", "nest-42é");
+    private static final GroupKeys NEST = GroupKeys.derive("birds", "nest-42é");
 
     @TempDir
     private Path folder;
@@ -52,7 +52,7 @@ class SecretTest {
         }
     }
 
-    private ClusterKeys keys(Map<String, String> environment, String... arguments) {
+    private GroupKeys keys(Map<String, String> environment, String... arguments) {
         Shell shell = new Shell(
                 InputStream.nullInputStream(),
                 new ByteArrayOutputStream(),
@@ -70,7 +70,7 @@ class SecretTest {
                 .keys();
     }
 
-    private ClusterKeys inFile(String text, Charset charset) throws IOException {
+    private GroupKeys inFile(String text, Charset charset) throws IOException {
         Path file = Files.write(folder.resolve("secret"), text.getBytes(charset));
         return keys(Map.of(), "--cluster", "birds", "--secret-file", file.toString());
     }

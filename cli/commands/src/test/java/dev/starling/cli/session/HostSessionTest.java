@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.starling.encoding.Multiaddr;
+import dev.starling.internal.simulator.SimulatorAccess;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.sim.Rule;
@@ -29,14 +30,14 @@ class HostSessionTest {
     @Test
     void a_host_that_answers_only_after_the_first_attempt_is_reached_by_the_next() {
         Rule mute = passing -> passing.data().length > 0 ? Rule.Verdict.DROP : Rule.Verdict.PASS;
-        world.simulator().add(mute.during(Duration.ZERO, Duration.ofSeconds(15)));
+        SimulatorAccess.simulator(world).add(mute.during(Duration.ZERO, Duration.ofSeconds(15)));
 
         assertThat(caller.connect(there, MINUTE).remote()).isEqualTo(host.peerId());
     }
 
     @Test
     void attempts_end_with_the_timeout_and_say_why_nobody_answered() {
-        world.simulator().add(Rule.always(Rule.Verdict.DROP));
+        SimulatorAccess.simulator(world).add(Rule.always(Rule.Verdict.DROP));
         assertThatExceptionOfType(PeerException.class)
                 .isThrownBy(() -> caller.connect(there, MINUTE))
                 .withMessageContaining("is offline");

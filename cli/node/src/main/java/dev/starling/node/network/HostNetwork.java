@@ -8,12 +8,12 @@ import dev.starling.encoding.PeerId;
 import dev.starling.internal.core.crypto.Hashes;
 import dev.starling.internal.host.listen.JoinedDhts;
 import dev.starling.internal.host.listen.PortMappingControl;
+import dev.starling.internal.host.listen.RelayControl;
 import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.reach.RelayClient;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -103,7 +103,7 @@ public final class HostNetwork {
 
     /** A connection stays while it carries a circuit, which may be the only path to a peer. */
     private void dismiss(Connection connection) {
-        host.findProtocol(RelayClient.class).ifPresent(relays -> relays.release(connection.remote()));
+        host.findProtocol(RelayControl.class).ifPresent(relays -> relays.release(connection.remote()));
         if (host.connections().stream()
                 .noneMatch(one -> one.remoteAddress().toString().contains(connection.remote() + "/p2p-circuit"))) {
             connection.close();

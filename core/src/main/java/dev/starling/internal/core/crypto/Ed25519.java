@@ -1,6 +1,5 @@
 package dev.starling.internal.core.crypto;
 
-import dev.starling.identity.CurveProvider;
 import dev.starling.internal.core.crypto.simulation.SimulationScope;
 import dev.starling.internal.core.crypto.startup.DeferredBouncyCastle;
 import dev.starling.internal.core.crypto.startup.JdkAlgorithms;
@@ -72,7 +71,7 @@ public final class Ed25519 {
             return true;
         }
         BouncyCastle.initialize();
-        CurveProvider fast = CurveProvider.forOperation();
+        NativeCurves fast = NativeCurves.forOperation();
         return (fast != null && fast.tryVerify(publicKey, message, signature))
                 || org.bouncycastle.math.ec.rfc8032.Ed25519.verify(
                         signature, 0, publicKey, 0, message, 0, message.length);

@@ -1,6 +1,5 @@
 package dev.starling.internal.core.crypto;
 
-import dev.starling.identity.CurveProvider;
 import dev.starling.internal.core.crypto.simulation.SimulationScope;
 import dev.starling.internal.core.crypto.startup.DeferredBouncyCastle;
 import dev.starling.internal.core.crypto.startup.JdkAlgorithms;
@@ -61,7 +60,7 @@ public final class X25519 {
             System.arraycopy(fromJdk, 0, out32, 0, KEY_BYTES);
             return true;
         }
-        CurveProvider fast = CurveProvider.forOperation();
+        NativeCurves fast = NativeCurves.forOperation();
         return (fast != null && fast.tryAgree(secret, peerPublic, out32))
                 || org.bouncycastle.math.ec.rfc7748.X25519.calculateAgreement(secret, 0, peerPublic, 0, out32, 0);
     }

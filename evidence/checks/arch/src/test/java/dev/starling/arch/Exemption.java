@@ -53,7 +53,7 @@ record Exemption(String name, Forbidden forbidden, String reason) {
                     Forbidden.THREADS,
                     "threads share a spare cipher; no result depends on it"),
             new Exemption(
-                    "identity.CurveProvider",
+                    "internal.core.crypto.NativeCurves",
                     Forbidden.THREADS,
                     "all threads share a count and checked keys: no outcome depends on either"),
             new Exemption(

@@ -3,7 +3,7 @@ package dev.starling.fuzz;
 import dev.starling.internal.nat.portmapping.PortMappingScript;
 import java.util.List;
 
-/** What home routers say to those who ask for port mappings. */
+/** The responses of home routers to port mapping requests. */
 final class PortMappingTargets {
     static final List<FuzzTarget> ALL = List.of(
             new FuzzTarget("port-mapping-messages", PortMappingScript::messages),

@@ -4,6 +4,7 @@ import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMinutes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.internal.simulator.SimulatorAccess;
 import dev.starling.sim.Rule;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.simulation.Community.Member;
@@ -61,9 +62,9 @@ class CommunityDay {
             sentBytes[0] += packet.data().length;
             return Rule.Verdict.PASS;
         };
-        world.simulator().add(meter);
+        SimulatorAccess.simulator(world).add(meter);
         world.run(ofMinutes(5));
-        world.simulator().remove(meter);
+        SimulatorAccess.simulator(world).remove(meter);
         System.gc();
         Runtime runtime = Runtime.getRuntime();
         long usedBytes = runtime.totalMemory() - runtime.freeMemory();

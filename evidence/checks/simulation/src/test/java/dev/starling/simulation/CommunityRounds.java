@@ -3,8 +3,8 @@ package dev.starling.simulation;
 import static java.time.Duration.ofSeconds;
 
 import dev.starling.peer.Peer;
-import dev.starling.sim.Absent;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.sim.StoppedPeer;
 import dev.starling.simulation.Community.Kind;
 import dev.starling.simulation.Community.Member;
 import java.time.Duration;
@@ -57,7 +57,7 @@ final class CommunityRounds {
 
     private void inject(Fault fault, Duration time, Runnable meanwhile) {
         List<Member> members = community.members;
-        List<Absent> absent = new ArrayList<>();
+        List<StoppedPeer> absent = new ArrayList<>();
         switch (fault) {
             case PARTITION -> {
                 // One seed stays with each part. The offices are not divided.

@@ -15,8 +15,8 @@ import dev.starling.peer.Peer;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Stream;
 import dev.starling.peer.protocol.HostConnection;
-import dev.starling.sim.NatConfig;
 import dev.starling.sim.NatKind;
+import dev.starling.sim.PortMappingSupport;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -87,7 +87,7 @@ final class ConnectStepsTest {
     @EveryStep
     void a_port_mapping_is_made_and_renewed(Simulation simulation) {
         Scenario scenario = new Scenario(simulation);
-        NatConfig.Doors router = NatConfig.Doors.GRANTED.leaseMax(ofMinutes(1));
+        PortMappingSupport router = PortMappingSupport.GRANTED.leaseMax(ofMinutes(1));
         simulation.world().natPortMapping(simulation.seed() % 2 == 0 ? router : router.withoutPcp());
         Node home = simulation.node(
                 "home", NatKind.SYM, node -> scenario.openAlone(node, options -> options.mapPorts(true)));

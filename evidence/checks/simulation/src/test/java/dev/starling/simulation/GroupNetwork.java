@@ -5,13 +5,14 @@ import static java.time.Duration.ofSeconds;
 
 import dev.starling.core.Bytes;
 import dev.starling.internal.core.crypto.Hashes;
-import dev.starling.internal.srp.ClusterKeys;
+import dev.starling.internal.simulator.SimulatorAccess;
+import dev.starling.peer.GroupKeys;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerGroup;
 import dev.starling.peer.PeerOptions;
-import dev.starling.sim.Absent;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.sim.StoppedPeer;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -65,7 +66,7 @@ final class GroupNetwork implements AutoCloseable {
     static PeerGroup join(Peer peer, int group) {
         // Stretching thousands of secrets would take longer than the tests.
         Bytes key = Bytes.wrap(Hashes.sha256(Bytes.utf8("secret " + group).toArray()));
-        return peer.joinGroup(ClusterKeys.of(Bytes.wrap(Hashes.sha256(key.toArray())), key));
+        return peer.joinGroup(GroupKeys.of(Bytes.wrap(Hashes.sha256(key.toArray())), key));
     }
 
     /** Joins the groups with the numbers below {@code count}. */
@@ -75,7 +76,7 @@ final class GroupNetwork implements AutoCloseable {
 
     /** Crashes the seed, and restarts it without its state. */
     void restartSeed(Duration downtime) {
-        Absent absent = world.crash(seed);
+        StoppedPeer absent = world.crash(seed);
         world.run(downtime);
         seed = world.restartWithoutState(absent);
     }
@@ -95,9 +96,9 @@ final class GroupNetwork implements AutoCloseable {
     /** Lets the network settle, and returns the bytes that all peers then send in eight minutes, the longest period of a JOIN. */
     long idleBytes() {
         world.run(ofMinutes(5));
-        long before = world.simulator().sentBytes();
+        long before = SimulatorAccess.simulator(world).sentBytes();
         world.run(ofMinutes(8));
-        return world.simulator().sentBytes() - before;
+        return SimulatorAccess.simulator(world).sentBytes() - before;
     }
 
     @Override

@@ -5,10 +5,10 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.internal.srp.ClusterKeys;
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
 import dev.starling.junit.SimulationTest;
+import dev.starling.peer.GroupKeys;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerGroup;
 import dev.starling.peer.PeerStatus;
@@ -27,9 +27,9 @@ import org.junit.jupiter.api.Tag;
 
 @Tag("large")
 class GroupSimulationTest {
-    private static final ClusterKeys KEYS = ClusterKeys.reference("club", "secret");
-    private static final List<ClusterKeys> OTHER_KEYS = IntStream.range(0, 130)
-            .mapToObj(i -> ClusterKeys.reference("other " + i, "secret"))
+    private static final GroupKeys KEYS = GroupKeys.reference("club", "secret");
+    private static final List<GroupKeys> OTHER_KEYS = IntStream.range(0, 130)
+            .mapToObj(i -> GroupKeys.reference("other " + i, "secret"))
             .toList();
     /** The default lifetime of a message, less the duration of a run. */
     private static final Duration LIFETIME = Duration.ofHours(12).minusMinutes(6);
@@ -54,12 +54,12 @@ class GroupSimulationTest {
             seeds = 2,
             regressions = {
                 "320,outage:ben@1+520,packet-delay:ben@2059+255=1300,slow-dns:cat@22569+21645=9000,"
-                    + "packet-delay:cat@42567+6774=100",
+                        + "packet-delay:cat@42567+6774=100",
                 "227639638,crash:cat@46911+800:ann:disk:4,crash:ann@48492+1600:ann:task:1,disk-error:cat@54329+100=1:cat:receive:1,"
                         + "crash:cat@56435+100:ben:task:4,disk-error:cat@57243+100=21"
             })
     void every_stored_message_reaches_every_member_within_five_minutes_after_the_faults(Simulation simulation) {
-        ClusterKeys keys = simulation.seed() % 2 == 0 ? KEYS : KEYS.strict();
+        GroupKeys keys = simulation.seed() % 2 == 0 ? KEYS : KEYS.strict();
         epoch = simulation.world().clock().instant().minus(simulation.now());
         for (String name : List.of("ann", "ben", "cat")) {
             received.put(name, new TreeSet<>());
@@ -83,7 +83,7 @@ class GroupSimulationTest {
     @SimulationTest(seeds = 2)
     void members_that_come_and_go_hear_each_other_again_and_all_caches_expire(Simulation simulation) {
         Variety variety = new Variety(simulation);
-        ClusterKeys keys = variety.chooses("strict") ? KEYS.strict() : KEYS;
+        GroupKeys keys = variety.chooses("strict") ? KEYS.strict() : KEYS;
         Duration ttl = variety.oneOf("lifetime", List.of(ofSeconds(10), ofSeconds(25)));
         int fanout = variety.between("fanout", 1, 3);
         // The larger sizes exceed the members that a group seeks, the degree of a peer, a round of JOINs and a Bloom

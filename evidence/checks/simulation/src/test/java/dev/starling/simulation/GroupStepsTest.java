@@ -6,10 +6,10 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
-import dev.starling.internal.srp.ClusterKeys;
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
 import dev.starling.junit.SimulationTest;
+import dev.starling.peer.GroupKeys;
 import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Subscription;
 import java.util.ArrayList;
@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Tag;
 @Tag("large")
 @Tag("steps")
 final class GroupStepsTest {
-    private static final ClusterKeys KEYS = ClusterKeys.derive("club", "secret").strict();
-    private static final ClusterKeys NEXT = ClusterKeys.derive("club", "next").strict();
+    private static final GroupKeys KEYS = GroupKeys.derive("club", "secret").strict();
+    private static final GroupKeys NEXT = GroupKeys.derive("club", "next").strict();
 
     /** Nothing is retransmitted, so one fault may lose one exchange. */
     @SimulationTest(everyStep = true)
@@ -74,7 +74,7 @@ final class GroupStepsTest {
     @SimulationTest(everyStep = true)
     void a_stored_rotation_reaches_the_named_member_whichever_side_restarts(Simulation simulation) {
         Scenario scenario = new Scenario(simulation);
-        List<ClusterKeys> rotated = new ArrayList<>();
+        List<GroupKeys> rotated = new ArrayList<>();
         List<Bytes> named = new ArrayList<>();
         Node owner = scenario.node("owner", node -> {
             PeerGroup group = scenario.openWithState(node).joinGroup(KEYS);

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
+import dev.starling.internal.simulator.SimulatorAccess;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
@@ -186,7 +187,7 @@ class HalfWorkingPathsTest {
     @Tag("large")
     void a_slow_upload_does_not_move_a_faster_download_to_tcp() {
         begin(/* upload= */ false, LINK_BYTES_PER_SECOND);
-        int site = world.node(client).site();
+        int site = SimulatorAccess.node(world, client).site();
         Rule policer = Rule.throttle(60_000, 16_000, Duration.ZERO);
         Rule uplink = packet ->
                 packet.fromSite() == site && packet.data().length > 500 ? policer.judge(packet) : Rule.Verdict.PASS;

@@ -5,6 +5,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.starling.internal.simulator.SimulatorAccess;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -103,12 +104,12 @@ class HandoverTest {
             Topic to = Gossip.on(homes.getLast()).topic("news");
             world.run(ofSeconds(30));
             // No new direct connection can open, to which the topic would move anyway.
-            int seedSite = world.node(seed.peer()).site();
+            int seedSite = SimulatorAccess.node(world, seed.peer()).site();
             Rule noDirectSyn =
                     packet -> packet.data().length == 0 && packet.fromSite() != seedSite && packet.toSite() != seedSite
                             ? Rule.Verdict.DROP
                             : Rule.Verdict.PASS;
-            world.simulator().add(noDirectSyn);
+            SimulatorAccess.simulator(world).add(noDirectSyn);
             world.host(homes.getFirst()).impairUdp(Rule.always(Rule.Verdict.DROP), ofSeconds(120));
 
             assertAllArrive(

@@ -5,10 +5,10 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
-import dev.starling.internal.srp.ClusterKeys;
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
 import dev.starling.junit.SimulationTest;
+import dev.starling.peer.GroupKeys;
 import dev.starling.peer.PeerGroup;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -20,10 +20,9 @@ import org.junit.jupiter.api.Tag;
 
 @Tag("large")
 class KeyRotationSimulationTest {
-    private static final ClusterKeys KEYS = ClusterKeys.derive("club", "secret").strict();
-    private static final ClusterKeys NEXT = ClusterKeys.derive("club", "next").strict();
-    private static final ClusterKeys FORGED =
-            ClusterKeys.derive("club", "forged").strict();
+    private static final GroupKeys KEYS = GroupKeys.derive("club", "secret").strict();
+    private static final GroupKeys NEXT = GroupKeys.derive("club", "next").strict();
+    private static final GroupKeys FORGED = GroupKeys.derive("club", "forged").strict();
 
     private final List<Node> members = new ArrayList<>();
     private final Set<Node> informed = new HashSet<>();
@@ -60,14 +59,14 @@ class KeyRotationSimulationTest {
         return Operations.openWithState(node).joinGroup(KEYS);
     }
 
-    private static PeerGroup listen(Node node, Bytes ownerKey, Consumer<ClusterKeys> handler) {
+    private static PeerGroup listen(Node node, Bytes ownerKey, Consumer<GroupKeys> handler) {
         PeerGroup group = join(node);
         group.onRotation(ownerKey, handler);
         return group;
     }
 
     /** Sends new keys until the message is stored, and never again after that. */
-    private void rotate(Simulation simulation, Node node, PeerGroup group, ClusterKeys next) {
+    private void rotate(Simulation simulation, Node node, PeerGroup group, GroupKeys next) {
         Operations operations = new Operations(simulation, node);
         while (!rotated.contains(node)) {
             operations.pause(ofSeconds(10));

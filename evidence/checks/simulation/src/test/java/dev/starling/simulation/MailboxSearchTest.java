@@ -10,6 +10,7 @@ import dev.starling.config.MailboxLimits;
 import dev.starling.config.ServicePolicy;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.internal.host.Addresses;
+import dev.starling.internal.simulator.SimulatorAccess;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.seed.Seed;
@@ -41,7 +42,8 @@ class MailboxSearchTest {
     @Test
     void the_port_of_the_relay_suffices() {
         int blocked = first.mailboxUrl().getPort();
-        world.simulator().add(packet -> packet.to().port() == blocked ? Rule.Verdict.DROP : Rule.Verdict.PASS);
+        SimulatorAccess.simulator(world)
+                .add(packet -> packet.to().port() == blocked ? Rule.Verdict.DROP : Rule.Verdict.PASS);
         assertThatTheyMeet(using(first), using(first));
     }
 
@@ -50,7 +52,8 @@ class MailboxSearchTest {
         ServicePolicy policy = ServicePolicy.OPEN.allowed(AllowList.parse(List.of("11.0.0.0/8")));
         Seed restricted = Seed.start(world, options -> options.mailbox(MailboxLimits.DEFAULT, 10, policy));
         int blocked = restricted.mailboxUrl().getPort();
-        world.simulator().add(packet -> packet.to().port() == blocked ? Rule.Verdict.DROP : Rule.Verdict.PASS);
+        SimulatorAccess.simulator(world)
+                .add(packet -> packet.to().port() == blocked ? Rule.Verdict.DROP : Rule.Verdict.PASS);
         assertThatTheyMeet(using(restricted), using(restricted));
     }
 

@@ -14,9 +14,9 @@ import dev.starling.rpc.RpcCodec;
 import dev.starling.rpc.RpcException;
 import dev.starling.rpc.RpcMethod;
 import dev.starling.seed.Seed;
-import dev.starling.sim.Absent;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.sim.StoppedPeer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -94,7 +94,7 @@ class ManyClientsTest {
         world.run(ofSeconds(35));
         assertThat(first.connections()).as("idle clients").hasSize(count);
 
-        Absent absent = world.leave(first);
+        StoppedPeer absent = world.leave(first);
         world.run(ofSeconds(1));
         assertAllAreServed(serve(world.restart(absent)));
         assertThat(warnings).isEmpty();
@@ -110,7 +110,7 @@ class ManyClientsTest {
         world.run(ofSeconds(35));
         assertThat(clients).allMatch(client -> client.awaitReachable(ofMillis(1)));
 
-        Absent absent = world.leave(first);
+        StoppedPeer absent = world.leave(first);
         world.run(ofSeconds(1));
         Peer second = serve(world.restart(absent));
         assertAllAreServed(second);

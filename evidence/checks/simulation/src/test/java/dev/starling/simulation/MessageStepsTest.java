@@ -11,13 +11,13 @@ import dev.starling.dht.Dht;
 import dev.starling.dht.DhtQuery;
 import dev.starling.encoding.Multihash;
 import dev.starling.internal.simulator.MemoryStore;
-import dev.starling.internal.srp.ClusterKeys;
 import dev.starling.junit.FaultKind;
 import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
 import dev.starling.junit.SimulationTest;
 import dev.starling.libp2p.KadPeer;
 import dev.starling.net.StateFolder;
+import dev.starling.peer.GroupKeys;
 import dev.starling.peer.Message;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerGroup;
@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Tag;
 
 /** The delivery guarantees of topics, groups and the DHT. Each member publishes a fixed number of messages, and then stays silent. */
 final class MessageStepsTest {
-    private static final ClusterKeys KEYS = ClusterKeys.derive("club", "secret");
+    private static final GroupKeys KEYS = GroupKeys.derive("club", "secret");
     private static final Multihash CONTENT = Multihash.sha2_256(Bytes.utf8("0123456789abcdef0123456789abcdef"));
 
     /** The texts from which each member's handler has returned. */

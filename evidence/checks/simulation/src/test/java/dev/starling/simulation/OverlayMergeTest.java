@@ -13,9 +13,9 @@ import dev.starling.internal.host.rendezvous.RendezvousPoint;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
 import dev.starling.seed.Seed;
-import dev.starling.sim.Absent;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.sim.StoppedPeer;
 import dev.starling.topics.Gossip;
 import dev.starling.topics.Topic;
 import java.time.Duration;
@@ -156,7 +156,7 @@ class OverlayMergeTest {
                 NatKind.OPEN,
                 options -> options.bootstrap(seed.address()).protocol(new RendezvousPoint(RendezvousLimits.DEFAULT)));
         join(8, member);
-        Absent absent = world.leave(seed.peer());
+        StoppedPeer absent = world.leave(seed.peer());
         world.run(ofMinutes(20));
         world.restart(absent);
         world.run(ofSeconds(45));

@@ -28,9 +28,9 @@ import dev.starling.peer.PeerOptions;
 import dev.starling.peer.Stream;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.reach.RelayService;
-import dev.starling.sim.Absent;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.sim.StoppedPeer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -342,7 +342,7 @@ class PublicNetworkTest {
         Peer client =
                 home(options -> options.bootstrap(PublicIpfsNetwork.BOOTSTRAP).store(store));
         world.run(ofSeconds(5));
-        Absent absent = world.leave(client);
+        StoppedPeer absent = world.leave(client);
         world.dns().dropQueries("_dnsaddr.bootstrap.libp2p.io");
 
         Peer restarted = world.restart(absent);

@@ -26,9 +26,9 @@ import dev.starling.peer.protocol.TextServer;
 import dev.starling.rpc.RpcCodec;
 import dev.starling.rpc.RpcMethod;
 import dev.starling.seed.Seed;
-import dev.starling.sim.Absent;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedWorld;
+import dev.starling.sim.StoppedPeer;
 import dev.starling.transfer.Mailboxes;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -228,7 +228,7 @@ class ReachedLimitsTest {
             looping = world.restart(world.leave(looping));
             world.run(ofSeconds(1));
         }
-        Absent absent = world.leave(looping);
+        StoppedPeer absent = world.leave(looping);
         List<Peer> office = office(3, options -> options.bootstrap(seed.address()));
 
         assertThat(world.restart(absent).awaitReachable(ofSeconds(2))).isFalse();

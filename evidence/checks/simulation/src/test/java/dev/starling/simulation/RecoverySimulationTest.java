@@ -19,8 +19,8 @@ import dev.starling.peer.Message;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Stream;
-import dev.starling.sim.NatConfig;
 import dev.starling.sim.NatKind;
+import dev.starling.sim.PortMappingSupport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -91,7 +91,7 @@ class RecoverySimulationTest {
     void a_port_mapping_is_renewed_and_restored(Simulation simulation) {
         Variety variety = new Variety(simulation);
         Duration lease = variety.oneOf("lease", List.of(ofMinutes(1), ofMinutes(5)));
-        NatConfig.Doors router = NatConfig.Doors.GRANTED.leaseMax(lease);
+        PortMappingSupport router = PortMappingSupport.GRANTED.leaseMax(lease);
         simulation.seedNode().excludeFaults(FaultKind.values());
         simulation.world().natPortMapping(variety.chooses("PCP") ? router : router.withoutPcp());
         Node home = simulation.node(

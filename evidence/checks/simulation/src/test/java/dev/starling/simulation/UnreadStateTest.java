@@ -51,8 +51,8 @@ class UnreadStateTest {
             @Override
             public void dismiss(String reason) {}
         });
-        visit.said("{\"type\":\"bind\",\"appid\":\"test\",\"side\":\"a\"}");
-        visit.said(request);
+        visit.received("{\"type\":\"bind\",\"appid\":\"test\",\"side\":\"a\"}");
+        visit.received(request);
     }
 
     @Test

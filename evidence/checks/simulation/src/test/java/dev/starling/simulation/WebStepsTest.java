@@ -38,6 +38,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 
 /**
@@ -76,11 +77,7 @@ final class WebStepsTest {
         });
         finish(simulation, scenario, node -> {
             Peer peer = TcpPeers.open(simulation, node);
-            World world = replace(
-                    InternalWorld.class,
-                    simulation.world(),
-                    "newLinkDriver",
-                    _ -> client(simulation, peer, TcpPeers.address(server)));
+            World world = withLinks(simulation.world(), () -> client(simulation, peer, TcpPeers.address(server)));
             scenario.complete("download", () -> {
                 try (TorrentDownload download =
                         TorrentDownload.start(world, file, node.folder(), options -> options.dht(false))) {
@@ -144,7 +141,7 @@ final class WebStepsTest {
     }
 
     private static LinkDriver client(Simulation simulation, Peer peer, Multiaddr server) {
-        return replace(LinkDriver.class, simulation.world().newLinkDriver(), "fetch", arguments -> {
+        return replace(LinkDriver.class, InternalWorld.of(simulation.world()).newLinkDriver(), "fetch", arguments -> {
             WebQuestion request = (WebQuestion) arguments[0];
             try (Stream stream = peer.open(server, WEB)) {
                 stream.timeout(Scenario.TIMEOUT);
@@ -172,5 +169,23 @@ final class WebStepsTest {
                         throw e.getCause();
                     }
                 }));
+    }
+
+    private static World withLinks(World world, Supplier<LinkDriver> links) {
+        return (World) Proxy.newProxyInstance(
+                World.class.getClassLoader(),
+                new Class<?>[] {World.class, InternalWorld.class},
+                (_, method, arguments) -> {
+                    if (method.getName().equals("newLinkDriver")) {
+                        return links.get();
+                    }
+                    try {
+                        return method.invoke(
+                                method.getDeclaringClass() == InternalWorld.class ? InternalWorld.of(world) : world,
+                                arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
     }
 }

@@ -1,5 +1,6 @@
 package dev.starling.interop;
 
+import dev.starling.internal.srp.NatType;
 import dev.starling.net.RealWorld;
 import dev.starling.net.StateFolder;
 import dev.starling.peer.Peer;
@@ -10,6 +11,7 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -79,7 +81,8 @@ public final class InteropPeer {
             return; // the driver notices the missing report
         }
         Map<String, Object> report = Reports.of("ready");
-        report.put("natType", known.get().natType().bits());
+        String natType = known.get().natType().toUpperCase(Locale.ROOT).replace('-', '_');
+        report.put("natType", NatType.valueOf(natType).bits());
         report.put("address", known.get().endpoint().ip().toString());
         report.put(
                 "port",

@@ -1,7 +1,7 @@
 package dev.starling.interop;
 
 import dev.starling.config.SrpConfig;
-import dev.starling.internal.srp.ClusterKeys;
+import dev.starling.peer.GroupKeys;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,7 +66,7 @@ record Settings(
                         .map(Path::of));
     }
 
-    ClusterKeys keys() {
-        return sealed ? ClusterKeys.derive(cluster, secret) : ClusterKeys.reference(cluster, secret);
+    GroupKeys keys() {
+        return sealed ? GroupKeys.derive(cluster, secret) : GroupKeys.reference(cluster, secret);
     }
 }

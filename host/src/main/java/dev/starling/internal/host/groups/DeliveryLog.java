@@ -34,11 +34,11 @@ final class DeliveryLog {
     /** The processed messages that are not stored, oldest first. */
     private final SequencedSet<Bytes> departed = new LinkedHashSet<>(0);
     /** Null if the peer has no store. */
-    private @Nullable ProtocolStore shelf;
+    private @Nullable ProtocolStore protocolStore;
 
     /** Loads the log and returns the ids of those restored packets that earlier runs left unread. */
     synchronized Set<Bytes> open(ProtocolStore store, List<SrpPacket> restored) {
-        shelf = store;
+        protocolStore = store;
         departed.addAll(store.records());
         Set<Bytes> unread = addRestored(restored);
         if (store.readBlob().isEmpty() && !InternalProtocolStore.of(store).isIncomplete()) {
@@ -77,7 +77,7 @@ final class DeliveryLog {
      * @param circulates tests whether other peers may still hold a removed packet
      */
     synchronized void onEvent(SrpEvent event, Predicate<Bytes> circulates) {
-        if (shelf == null) {
+        if (protocolStore == null) {
             return;
         }
         if (event instanceof SrpEvent.Stored(SrpPacket packet, var from) && packet.index() <= 0) {
@@ -88,7 +88,7 @@ final class DeliveryLog {
             }
         } else if (event instanceof SrpEvent.Removed removed) {
             while (!departed.isEmpty() && (departed.size() > DEPARTED_MAX || !circulates.test(departed.getFirst()))) {
-                shelf.remove(departed.removeFirst());
+                protocolStore.remove(departed.removeFirst());
             }
             for (Bytes id : removed.packetIds()) {
                 if (Boolean.TRUE.equals(stored.remove(id))) {
@@ -103,8 +103,8 @@ final class DeliveryLog {
     }
 
     synchronized void markRead(Bytes id) {
-        if (shelf != null && (stored.containsKey(id) ? stored.replace(id, false, true) : departed.add(id))) {
-            shelf.add(id);
+        if (protocolStore != null && (stored.containsKey(id) ? stored.replace(id, false, true) : departed.add(id))) {
+            protocolStore.add(id);
         }
     }
 }

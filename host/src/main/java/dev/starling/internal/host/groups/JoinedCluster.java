@@ -10,6 +10,7 @@ import dev.starling.internal.srp.SrpEvent;
 import dev.starling.internal.srp.SrpMachine;
 import dev.starling.internal.srp.SrpPacket;
 import dev.starling.peer.Answer;
+import dev.starling.peer.GroupKeys;
 import dev.starling.peer.Message;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerGroup;
@@ -40,6 +41,7 @@ final class JoinedCluster implements PeerGroup {
     private static final Bytes ROTATION = eventHash(KeyRotationCodec.EVENT);
 
     private final SrpHost peer;
+    private final GroupKeys groupKeys;
     private final ClusterKeys keys;
     private final Bytes id;
     private final List<Mailbox<StreamMessage>> streams = new CopyOnWriteArrayList<>();
@@ -48,14 +50,26 @@ final class JoinedCluster implements PeerGroup {
     /** Guarded by its own monitor. */
     private final SequencedMap<Bytes, Pending<Message>> fetches = new LinkedHashMap<>();
 
-    JoinedCluster(SrpHost peer, ClusterKeys keys) {
+    JoinedCluster(SrpHost peer, GroupKeys groupKeys, ClusterKeys keys) {
         this.peer = peer;
+        this.groupKeys = groupKeys;
         this.keys = keys;
         id = MessageDispatcher.groupOf(keys);
     }
 
+    /** Converts keys to the state machine's type. */
+    static ClusterKeys materialOf(GroupKeys keys) {
+        return keys.isStrict()
+                ? ClusterKeys.of(keys.clusterId(), keys.sharedKey())
+                : ClusterKeys.reference(keys.clusterId(), keys.sharedKey());
+    }
+
     @Override
-    public ClusterKeys keys() {
+    public GroupKeys keys() {
+        return groupKeys;
+    }
+
+    ClusterKeys material() {
         return keys;
     }
 
@@ -162,8 +176,8 @@ final class JoinedCluster implements PeerGroup {
     }
 
     @Override
-    public Publication rotate(ClusterKeys next, Collection<Bytes> members) {
-        requireStrict(keys);
+    public Publication rotate(GroupKeys next, Collection<Bytes> members) {
+        requireStrict(groupKeys);
         requireStrict(next);
         if (next.sharedKey().equals(keys.sharedKey())) {
             throw new IllegalArgumentException(
@@ -173,9 +187,9 @@ final class JoinedCluster implements PeerGroup {
     }
 
     @Override
-    public Subscription onRotation(Bytes owner, Consumer<ClusterKeys> handler) {
+    public Subscription onRotation(Bytes owner, Consumer<GroupKeys> handler) {
         Objects.requireNonNull(handler, "handler");
-        requireStrict(keys);
+        requireStrict(groupKeys);
         KeyRotationCodec.boxKey(owner);
         KeyRotations rotations = peer.rotations();
         rotations.follow(keys, owner);
@@ -195,10 +209,10 @@ final class JoinedCluster implements PeerGroup {
         });
     }
 
-    private static void requireStrict(ClusterKeys keys) {
+    private static void requireStrict(GroupKeys keys) {
         if (!keys.isStrict()) {
             throw new IllegalArgumentException(
-                    "a group in the reference's format has no key rotation; use ClusterKeys.derive instead of " + keys);
+                    "a group in the reference's format has no key rotation; use GroupKeys.derive instead of " + keys);
         }
     }
 

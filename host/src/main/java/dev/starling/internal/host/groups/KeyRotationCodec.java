@@ -5,7 +5,7 @@ import dev.starling.identity.Identity;
 import dev.starling.internal.core.crypto.Hashes;
 import dev.starling.internal.core.crypto.SealedBox;
 import dev.starling.internal.core.crypto.X25519;
-import dev.starling.internal.srp.ClusterKeys;
+import dev.starling.peer.GroupKeys;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Optional;
@@ -32,7 +32,7 @@ final class KeyRotationCodec {
 
     private KeyRotationCodec() {}
 
-    static byte[] write(ClusterKeys next, Collection<Bytes> members) {
+    static byte[] write(GroupKeys next, Collection<Bytes> members) {
         if (members.size() > MEMBERS_MAX) {
             throw new IllegalArgumentException("a rotation can address at most " + MEMBERS_MAX + " members, not "
                     + members.size() + "; rotate in batches");
@@ -64,7 +64,7 @@ final class KeyRotationCodec {
     }
 
     /** Decrypts the next keys, or returns empty if the reader is excluded. */
-    static Optional<ClusterKeys> read(Bytes message, Identity reader) {
+    static Optional<GroupKeys> read(Bytes message, Identity reader) {
         Bytes hint = reader.publicKey().slice(0, HINT_BYTES);
         byte[] secret = X25519.fromEd25519Seed(reader.seed().backingArray());
         int tries = 0;
@@ -74,7 +74,7 @@ final class KeyRotationCodec {
                 byte[] box = message.slice(at + HINT_BYTES, at + ENTRY_BYTES).backingArray();
                 byte[] key = SealedBox.open(box, X25519.publicKey(secret), secret);
                 if (key != null) {
-                    return Optional.of(ClusterKeys.of(message.slice(0, KEY_BYTES), Bytes.wrap(key)));
+                    return Optional.of(GroupKeys.of(message.slice(0, KEY_BYTES), Bytes.wrap(key)));
                 }
             }
         }

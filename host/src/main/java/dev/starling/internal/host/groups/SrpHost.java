@@ -15,7 +15,7 @@ import dev.starling.internal.host.PathDelay;
 import dev.starling.internal.host.WaitPoint;
 import dev.starling.internal.host.WorldDriver;
 import dev.starling.internal.host.problems.ProblemLog;
-import dev.starling.internal.host.protocol.DatagramDoor;
+import dev.starling.internal.host.protocol.MappableSocket;
 import dev.starling.internal.host.serving.Linger;
 import dev.starling.internal.host.spi.InternalStore;
 import dev.starling.internal.host.spi.PeerSettings;
@@ -26,6 +26,7 @@ import dev.starling.internal.srp.SrpEvent;
 import dev.starling.internal.srp.SrpMachine;
 import dev.starling.internal.srp.SrpPacket;
 import dev.starling.internal.srp.SrpState;
+import dev.starling.peer.GroupKeys;
 import dev.starling.peer.Message;
 import dev.starling.peer.Peer.Reachability;
 import dev.starling.peer.PeerException;
@@ -403,8 +404,8 @@ public final class SrpHost {
     }
 
     /** Returns the main socket as a target for port mapping. */
-    public DatagramDoor mappableSocket() {
-        return new DatagramDoor() {
+    public MappableSocket mappableSocket() {
+        return new MappableSocket() {
             @Override
             public Endpoint local() {
                 return localEndpoint();
@@ -441,14 +442,15 @@ public final class SrpHost {
     }
 
     /** Joins a group, or returns it if it is already joined. */
-    public PeerGroup cluster(ClusterKeys keys) {
+    public PeerGroup cluster(GroupKeys groupKeys) {
+        ClusterKeys keys = JoinedCluster.materialOf(groupKeys);
         openIfDeferred();
         synchronized (clusters) {
             JoinedCluster known = clusters.get(MessageDispatcher.groupOf(keys));
             if (known != null) {
                 return known;
             }
-            JoinedCluster cluster = new JoinedCluster(this, keys);
+            JoinedCluster cluster = new JoinedCluster(this, groupKeys, keys);
             command(new SrpCommand.Join(keys));
             clusters.put(MessageDispatcher.groupOf(keys), cluster);
             return cluster;
@@ -457,7 +459,7 @@ public final class SrpHost {
 
     void left(JoinedCluster cluster) {
         synchronized (clusters) {
-            clusters.remove(MessageDispatcher.groupOf(cluster.keys()));
+            clusters.remove(MessageDispatcher.groupOf(cluster.material()));
         }
         run().command(new SrpCommand.Leave(
                 cluster.keys().clusterId(), cluster.keys().subclusterId()));
@@ -532,8 +534,8 @@ public final class SrpHost {
         deliveryLog.onEvent(event, id -> srp().knows(id));
         switch (event) {
             case SrpEvent.Ready(NatType type, Endpoint endpoint) -> {
-                reachability = new Reachability(type, endpoint);
-                ready.complete(new Reachability(type, endpoint));
+                reachability = new Reachability(SrpStatus.natName(type), endpoint);
+                ready.complete(new Reachability(SrpStatus.natName(type), endpoint));
             }
             case SrpEvent.Connected connected -> countLinks();
             case SrpEvent.Disconnected disconnected -> countLinks();
@@ -580,7 +582,7 @@ public final class SrpHost {
         Message message = JoinedCluster.messageOf(event);
         JoinedCluster cluster = joined(event.clusterId(), event.subclusterId());
         if (cluster != null) {
-            rotations.onDelivered(srp(), cluster.keys(), message);
+            rotations.onDelivered(srp(), cluster.material(), message);
             cluster.fetched(message);
         }
         dispatcher.delivered(message, srp().isCached(message.packetId()));

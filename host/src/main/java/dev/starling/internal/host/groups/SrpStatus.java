@@ -25,7 +25,7 @@ final class SrpStatus {
             found.add(linkOf(link));
         }
         return new PeerStatus(
-                natName(own == null ? NatType.UNKNOWN : own.natType()),
+                own == null ? natName(NatType.UNKNOWN) : own.natType(),
                 List.copyOf(found),
                 counters,
                 srp.cachePackets(),
@@ -41,7 +41,7 @@ final class SrpStatus {
                 link.indexed());
     }
 
-    private static String natName(@Nullable NatType type) {
+    static String natName(@Nullable NatType type) {
         return type == null ? "unknown" : type.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }

@@ -40,8 +40,8 @@ final class ConnectRequests {
      */
     static Optional<IpAddress> addressSource(HostedConnection connection) {
         return connection.relayed()
-                ? PeerBook.ANYBODY
-                : connection.remoteAddress().endpoint().map(Endpoint::ip).or(() -> PeerBook.ANYBODY);
+                ? PeerBook.UNKNOWN_SOURCE
+                : connection.remoteAddress().endpoint().map(Endpoint::ip).or(() -> PeerBook.UNKNOWN_SOURCE);
     }
 
     /** The callback for the result of a request. */
@@ -262,8 +262,8 @@ final class ConnectRequests {
                 return;
             }
             // The peer store does not record who supplied a name, so its names lead to public addresses only.
-            List<Multiaddr> to = permitted(found, PeerBook.ANYBODY);
-            if (book.learned(spec.peer().orElseThrow(), to, PeerBook.ANYBODY, home.nowNs()) > 0) {
+            List<Multiaddr> to = permitted(found, PeerBook.UNKNOWN_SOURCE);
+            if (book.learned(spec.peer().orElseThrow(), to, PeerBook.UNKNOWN_SOURCE, home.nowNs()) > 0) {
                 dial(List.of());
             }
         }

@@ -15,11 +15,11 @@ import dev.starling.internal.host.flow.ListenIp;
 import dev.starling.internal.host.libp2p.stream.ApplicationStream;
 import dev.starling.internal.host.link.Resolving;
 import dev.starling.internal.host.link.TextLink;
+import dev.starling.internal.host.link.TxtRecords;
 import dev.starling.internal.host.names.RepeatedLookup;
-import dev.starling.internal.host.names.TxtRecords;
 import dev.starling.internal.host.observe.PeerObservers;
 import dev.starling.internal.host.problems.ProblemLog;
-import dev.starling.internal.host.protocol.DatagramDoor;
+import dev.starling.internal.host.protocol.MappableSocket;
 import dev.starling.internal.host.protocol.TextStreams;
 import dev.starling.internal.host.serving.Alarms;
 import dev.starling.internal.host.serving.InFlight;
@@ -175,7 +175,7 @@ record DefaultProtocolHost(
     }
 
     @Override
-    public List<DatagramDoor> mappableUdpSockets() {
+    public List<MappableSocket> mappableUdpSockets() {
         return host.mappableSockets();
     }
 

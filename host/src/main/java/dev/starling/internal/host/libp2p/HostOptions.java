@@ -2,7 +2,7 @@ package dev.starling.internal.host.libp2p;
 
 import dev.starling.identity.Identity;
 import dev.starling.internal.host.problems.ProblemLog;
-import dev.starling.internal.host.protocol.DatagramDoor;
+import dev.starling.internal.host.protocol.MappableSocket;
 import dev.starling.internal.host.serving.Linger;
 import dev.starling.internal.host.spi.PeerSettings;
 import java.util.List;
@@ -20,7 +20,7 @@ public record HostOptions(
         Identity identity,
         PeerSettings peerOptions,
         String agent,
-        List<DatagramDoor> mappableSockets,
+        List<MappableSocket> mappableSockets,
         ProblemLog problems,
         Linger linger) {
     /** Creates the parameters for a peer that runs only libp2p. */

@@ -24,7 +24,7 @@ import dev.starling.internal.host.observe.PeerObservers;
 import dev.starling.internal.host.problems.Limit;
 import dev.starling.internal.host.problems.MemoryLimits;
 import dev.starling.internal.host.problems.ReportingAcceptor;
-import dev.starling.internal.host.protocol.DatagramDoor;
+import dev.starling.internal.host.protocol.MappableSocket;
 import dev.starling.internal.host.serving.Alarms;
 import dev.starling.internal.host.serving.InFlight;
 import dev.starling.internal.host.spi.InternalHost;
@@ -237,7 +237,7 @@ public final class Libp2pHost implements AutoCloseable {
         protocols.hostChanged();
     }
 
-    List<DatagramDoor> mappableSockets() {
+    List<MappableSocket> mappableSockets() {
         return options.mappableSockets();
     }
 
@@ -532,7 +532,7 @@ public final class Libp2pHost implements AutoCloseable {
 
     void identified(HostedConnection connection, Connection.Identified identified, boolean pushed) {
         swarm.identified(connection, identified);
-        publishEvent(new ConnectionEvent.Told(connection, identified, pushed));
+        publishEvent(new ConnectionEvent.Identified(connection, identified, pushed));
     }
 
     void identifyFailed(HostedConnection connection) {

@@ -5,8 +5,6 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.flow.ListenIp;
-import dev.starling.internal.host.http.TimedFetcher;
-import dev.starling.internal.host.names.TxtRecords;
 import dev.starling.internal.libp2p.discovery.DnsaddrOutput;
 import dev.starling.internal.libp2p.discovery.MdnsEvent;
 import dev.starling.peer.protocol.Dialing;

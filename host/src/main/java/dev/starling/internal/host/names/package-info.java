@@ -1,4 +1,4 @@
-/** Resolves the host names of servers for protocols that accept only IP addresses, and queries TXT records. */
+/** Resolves the host names of servers for protocols that accept only IP addresses. */
 @NullMarked
 package dev.starling.internal.host.names;
 

@@ -6,7 +6,7 @@ import dev.starling.dht.DhtOptions;
 import dev.starling.dht.DhtQuery;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
-import dev.starling.internal.host.http.TimedFetcher;
+import dev.starling.internal.host.link.TimedFetcher;
 import dev.starling.internal.host.netcheck.StepResult.Status;
 import dev.starling.internal.host.netcheck.StepResult.Step;
 import dev.starling.libp2p.KadPeer;

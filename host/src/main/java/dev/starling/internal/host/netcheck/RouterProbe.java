@@ -1,7 +1,7 @@
 package dev.starling.internal.host.netcheck;
 
 import dev.starling.internal.host.http.HttpStatusException;
-import dev.starling.internal.host.http.TimedFetcher;
+import dev.starling.internal.host.link.TimedFetcher;
 import dev.starling.internal.host.link.WebQuestion;
 import dev.starling.internal.host.netcheck.StepResult.Status;
 import dev.starling.peer.PeerException;

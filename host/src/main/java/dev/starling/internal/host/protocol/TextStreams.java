@@ -158,7 +158,7 @@ public final class TextStreams {
         @Override
         void received(String text) {
             if (visit != null) {
-                visit.said(text);
+                visit.received(text);
             }
         }
 

@@ -11,11 +11,11 @@ import dev.starling.internal.host.flow.ListenIp;
 import dev.starling.internal.host.libp2p.stream.ApplicationStream;
 import dev.starling.internal.host.link.Resolving;
 import dev.starling.internal.host.link.TextLink;
+import dev.starling.internal.host.link.TxtRecords;
 import dev.starling.internal.host.names.RepeatedLookup;
-import dev.starling.internal.host.names.TxtRecords;
 import dev.starling.internal.host.observe.PeerObservers;
 import dev.starling.internal.host.problems.ProblemLog;
-import dev.starling.internal.host.protocol.DatagramDoor;
+import dev.starling.internal.host.protocol.MappableSocket;
 import dev.starling.internal.host.serving.Alarms;
 import dev.starling.internal.host.serving.InFlight;
 import dev.starling.internal.host.serving.Linger;
@@ -164,7 +164,7 @@ public interface InternalHost extends ProtocolHost {
     ListenIp listenIp();
 
     /** Returns the peer's UDP sockets outside libp2p that can have a port mapping. */
-    List<DatagramDoor> mappableUdpSockets();
+    List<MappableSocket> mappableUdpSockets();
 
     /**
      * Opens a text connection to a WebSocket server like {@link dev.starling.internal.host.link.LinkDriver#openWebSocket}, or to a

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
 import dev.starling.identity.Identity;
-import dev.starling.internal.srp.ClusterKeys;
+import dev.starling.peer.GroupKeys;
 import java.util.Collections;
 import java.util.SplittableRandom;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,7 +18,7 @@ class KeyRotationCodecTest {
     void four_entries_with_the_readers_name_are_tried_and_no_more(int spoilt, boolean found) {
         Identity reader = Identity.generate(new SplittableRandom(1));
         byte[] message = KeyRotationCodec.write(
-                ClusterKeys.derive("birds", "next"), Collections.nCopies(spoilt + 1, reader.publicKey()));
+                GroupKeys.derive("birds", "next"), Collections.nCopies(spoilt + 1, reader.publicKey()));
         int entryBytes = (message.length - HEAD_BYTES) / (spoilt + 1);
         for (int i = 1; i <= spoilt; i++) {
             message[HEAD_BYTES + i * entryBytes - 1]++;

@@ -250,7 +250,7 @@ class Libp2pHostTest {
         back.identified().await(SOON);
         CountDownLatch pushed = new CountDownLatch(1);
         one.onEvent(event -> {
-            if (event instanceof dev.starling.peer.ConnectionEvent.Told told
+            if (event instanceof dev.starling.peer.ConnectionEvent.Identified told
                     && told.pushed()
                     && told.identified().message().protocols().contains("/new/1.0.0")) {
                 pushed.countDown();

@@ -6,6 +6,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.internal.host.link.LinkDriver;
 import dev.starling.internal.host.runner.ByteLink;
+import dev.starling.internal.host.spi.InternalWorld;
 import dev.starling.sim.SimulatedWorld;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +23,7 @@ class DownloadsTest {
         data.duplicate().get(came);
         assertThat(came).isEqualTo(new Songs(FILE).content(FILE, offset, came.length));
     });
-    private final LinkDriver wanting = world.newLinkDriver();
+    private final LinkDriver wanting = InternalWorld.of(world).newLinkDriver();
 
     /** How both programs ask for a file and give it. */
     enum Way {
@@ -52,10 +53,10 @@ class DownloadsTest {
     @ParameterizedTest
     @EnumSource
     void where_a_source_dies_the_next_one_goes_on_with_what_is_missing(Way way) {
-        LinkDriver first = world.newLinkDriver();
+        LinkDriver first = InternalWorld.of(world).newLinkDriver();
         Downloads.Download download =
                 downloads.begin(wanting, Songs.wanted(FILE), serve(way, first, FILE), way.protocol());
-        download.addSource(serve(way, world.newLinkDriver(), FILE));
+        download.addSource(serve(way, InternalWorld.of(world).newLinkDriver(), FILE));
         world.run(Duration.ofMillis(1500));
         first.close();
         // More than half of two seconds' worth was there: all of it anew would take longer than this.
@@ -67,7 +68,7 @@ class DownloadsTest {
     @ParameterizedTest
     @EnumSource
     void without_another_source_it_has_failed(Way way) {
-        LinkDriver only = world.newLinkDriver();
+        LinkDriver only = InternalWorld.of(world).newLinkDriver();
         downloads.begin(wanting, Songs.wanted(FILE), serve(way, only, FILE), way.protocol());
         world.run(Duration.ofSeconds(1));
         assertThat(downloads.inProgress()).isEqualTo(1);
@@ -79,7 +80,11 @@ class DownloadsTest {
     @ParameterizedTest
     @EnumSource
     void a_file_that_is_not_there_is_not_fetched(Way way) {
-        downloads.begin(wanting, Songs.wanted(FILE), serve(way, world.newLinkDriver(), FILE + 1), way.protocol());
+        downloads.begin(
+                wanting,
+                Songs.wanted(FILE),
+                serve(way, InternalWorld.of(world).newLinkDriver(), FILE + 1),
+                way.protocol());
         world.run(Duration.ofSeconds(3));
         assertThat(downloads.failed()).isEqualTo(1);
         assertThat(downloads.done()).isZero();
@@ -88,7 +93,8 @@ class DownloadsTest {
     @ParameterizedTest
     @EnumSource
     void the_downloads_of_who_is_gone_count_for_nothing(Way way) {
-        downloads.begin(wanting, Songs.wanted(FILE), serve(way, world.newLinkDriver(), FILE), way.protocol());
+        downloads.begin(
+                wanting, Songs.wanted(FILE), serve(way, InternalWorld.of(world).newLinkDriver(), FILE), way.protocol());
         world.run(Duration.ofSeconds(1));
         downloads.abandon(wanting);
         wanting.close();

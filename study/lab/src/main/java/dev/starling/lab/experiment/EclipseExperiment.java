@@ -5,11 +5,11 @@ import static dev.starling.internal.core.util.Millis.MINUTE_MS;
 import dev.starling.config.KadConfig;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
-import dev.starling.internal.libp2p.kad.KadNews;
 import dev.starling.internal.libp2p.kad.KadWish;
 import dev.starling.internal.libp2p.kad.wire.KadKey;
 import dev.starling.lab.OptionRange;
 import dev.starling.lab.kad.KadNetwork;
+import dev.starling.libp2p.DhtEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -101,7 +101,7 @@ public record EclipseExperiment(int peers, int hostile, boolean defended, int se
         }
         network.runTo(network.tick() + SEARCHING);
         return (double) network.outcomes().stream()
-                        .filter(outcome -> outcome.news() instanceof KadNews.Done)
+                        .filter(outcome -> outcome.news() instanceof DhtEvent.Done)
                         .count()
                 / searches;
     }

@@ -8,11 +8,11 @@ import dev.starling.config.KadConfig;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.core.util.Statistics;
-import dev.starling.internal.libp2p.kad.KadNews;
 import dev.starling.internal.libp2p.kad.KadWish;
 import dev.starling.internal.libp2p.kad.wire.KadKey;
 import dev.starling.lab.OptionRange;
 import dev.starling.lab.kad.KadNetwork;
+import dev.starling.libp2p.DhtEvent;
 import dev.starling.libp2p.KadPeer;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -117,7 +117,7 @@ public record KademliaExperiment(int peers, double churn, int minutes, int searc
 
         void take() {
             for (KadNetwork.Outcome outcome : network.outcomes()) {
-                boolean done = outcome.news() instanceof KadNews.Done;
+                boolean done = outcome.news() instanceof DhtEvent.Done;
                 switch (outcome.wish()) {
                     case KadWish.FindPeer(PeerId peer) -> {
                         if (network.isAlive(peer)) {
@@ -148,11 +148,11 @@ public record KademliaExperiment(int peers, double churn, int minutes, int searc
             }
         }
 
-        private void closest(Bytes key, KadNews news) {
+        private void closest(Bytes key, DhtEvent news) {
             int wanted = KadConfig.DEFAULT.closest();
             List<KadPeer> really = network.closest(KadKey.of(key), wanted);
             closestSought += really.size();
-            if (news instanceof KadNews.Done(List<KadPeer> named, int asked)) {
+            if (news instanceof DhtEvent.Done(List<KadPeer> named, int asked)) {
                 closestFound += (int) named.stream().filter(really::contains).count();
             }
         }

@@ -7,7 +7,6 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.libp2p.kad.KadInput;
-import dev.starling.internal.libp2p.kad.KadNews;
 import dev.starling.internal.libp2p.kad.KadOutput;
 import dev.starling.internal.libp2p.kad.KadWish;
 import dev.starling.internal.libp2p.kad.wire.KadKey;
@@ -15,6 +14,7 @@ import dev.starling.lab.crowd.Crowd;
 import dev.starling.lab.crowd.CrowdWatch;
 import dev.starling.lab.crowd.Links;
 import dev.starling.lab.crowd.RunSeeds;
+import dev.starling.libp2p.DhtEvent;
 import dev.starling.libp2p.KadPeer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -39,7 +39,7 @@ public final class KadNetwork implements CrowdWatch<KadFrame, KadOutput.Tell> {
     private record PendingQuery(int peer, KadWish wish, int tick) {}
 
     /** The result and duration of a query. */
-    public record Outcome(int peer, KadWish wish, KadNews news, int ticks) {}
+    public record Outcome(int peer, KadWish wish, DhtEvent news, int ticks) {}
 
     private final KadPeer[] peers;
     private final Map<PeerId, Integer> numbers = new HashMap<>();
@@ -186,10 +186,10 @@ public final class KadNetwork implements CrowdWatch<KadFrame, KadOutput.Tell> {
 
     /** Returns the online nodes that are closest to a key. */
     public List<KadPeer> closest(KadKey key, int count) {
-        TreeSet<KadPeer> closest = new TreeSet<>(Comparator.comparing(KadPeer::key, key::compareDistance));
+        TreeSet<KadPeer> closest = new TreeSet<>(Comparator.comparing(KadKey::ofPeer, key::compareDistance));
         for (int i : online) {
             if (closest.size() < count
-                    || key.compareDistance(peers[i].key(), closest.last().key()) < 0) {
+                    || key.compareDistance(KadKey.ofPeer(peers[i]), KadKey.ofPeer(closest.last())) < 0) {
                 closest.add(peers[i]);
             }
             if (closest.size() > count) {
@@ -214,7 +214,7 @@ public final class KadNetwork implements CrowdWatch<KadFrame, KadOutput.Tell> {
 
     @Override
     public void event(int peer, int tick, KadOutput.Tell event) {
-        if (event.news() instanceof KadNews.Done || event.news() instanceof KadNews.Failed) {
+        if (event.news() instanceof DhtEvent.Done || event.news() instanceof DhtEvent.Failed) {
             PendingQuery query = pendingQueries.remove(event.quest());
             if (query != null) {
                 outcomes.add(new Outcome(peer, query.wish, event.news(), tick - query.tick));

@@ -39,17 +39,19 @@ final class KadWarmUp {
     KadWarmUp(long seed, List<KadPeer> peers, KadConfig config) {
         this.seed = seed;
         this.peers = peers.stream()
-                .sorted(Comparator.comparing(peer -> peer.key().first(), Long::compareUnsigned))
+                .sorted(Comparator.comparing(peer -> KadKey.ofPeer(peer).first(), Long::compareUnsigned))
                 .toList();
         closest = config.closest();
-        space = new KeySpace(seed, peers.stream().mapToLong(peer -> peer.key().first()), closest);
+        space = new KeySpace(
+                seed, peers.stream().mapToLong(peer -> KadKey.ofPeer(peer).first()), closest);
     }
 
     /** Simulates a node from the time at which it joins until the start of the run. */
     void simulate(KadMachine machine, KadPeer self, long fromNs, long untilNs) {
         NodeHistory life = new NodeHistory(machine, self, fromNs);
-        life.feed(new KadInput.Known(
-                space.known(space.indexOf(self.key())).stream().map(peers::get).toList()));
+        life.feed(new KadInput.Known(space.known(space.indexOf(KadKey.ofPeer(self))).stream()
+                .map(peers::get)
+                .toList()));
         while (machine.deadlineNs() < untilNs) {
             life.nowNs = Math.max(life.nowNs, machine.deadlineNs());
             life.feed(new KadInput.Tick());
@@ -71,7 +73,7 @@ final class KadWarmUp {
             this.machine = machine;
             this.self = self;
             this.nowNs = nowNs;
-            random = new SplittableRandom(seed ^ self.key().first());
+            random = new SplittableRandom(seed ^ KadKey.ofPeer(self).first());
         }
 
         void feed(KadInput input) {

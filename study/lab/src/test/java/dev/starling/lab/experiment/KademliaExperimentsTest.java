@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import dev.starling.config.KadConfig;
 import dev.starling.core.Bytes;
-import dev.starling.internal.libp2p.kad.KadNews;
 import dev.starling.internal.libp2p.kad.KadWish;
 import dev.starling.internal.libp2p.kad.wire.KadKey;
 import dev.starling.lab.kad.KadNetwork;
+import dev.starling.libp2p.DhtEvent;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,7 +55,7 @@ final class KademliaExperimentsTest {
                 .singleElement()
                 .satisfies(outcome -> assertThat(outcome.news())
                         .isInstanceOfSatisfying(
-                                KadNews.Done.class,
+                                DhtEvent.Done.class,
                                 done -> assertThat(done.peers()).isEqualTo(begun.closest(key, 20))));
     }
 

@@ -28,14 +28,14 @@ import java.util.random.RandomGenerator;
  * A world on one machine that emulates the latencies of {@link PairDelays}: each peer delays the data that it receives
  * from another. Peers are numbered in the order in which they are opened.
  */
-final class DelayedWorld implements InternalWorld {
-    private final InternalWorld world;
+final class DelayedWorld implements World, InternalWorld {
+    private final World world;
     private final PairDelays delays;
     private final Map<Endpoint, Integer> numbers = new ConcurrentHashMap<>();
     private final AtomicInteger peers = new AtomicInteger();
 
     DelayedWorld(World world, PairDelays delays) {
-        this.world = InternalWorld.of(world);
+        this.world = world;
         this.delays = delays;
     }
 
@@ -81,7 +81,7 @@ final class DelayedWorld implements InternalWorld {
     /** Returns the link driver without delays, because the compared job uses only peers. */
     @Override
     public LinkDriver newLinkDriver() {
-        return world.newLinkDriver();
+        return InternalWorld.of(world).newLinkDriver();
     }
 
     @Override
@@ -116,7 +116,7 @@ final class DelayedWorld implements InternalWorld {
 
     @Override
     public Map<String, String> environment() {
-        return world.environment();
+        return InternalWorld.of(world).environment();
     }
 
     @Override

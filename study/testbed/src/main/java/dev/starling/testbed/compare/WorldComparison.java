@@ -1,6 +1,7 @@
 package dev.starling.testbed.compare;
 
 import dev.starling.internal.core.util.Statistics;
+import dev.starling.internal.simulator.SimulatorAccess;
 import dev.starling.peer.World;
 import dev.starling.sim.Latency;
 import dev.starling.sim.LinkModel;
@@ -58,7 +59,7 @@ public record WorldComparison(WorldRun real, WorldRun simulated, long[] added) {
         try (SimulatedWorld world = SimulatedWorld.seeded(settings.seed())) {
             // Every simulated peer has its own site, and the sites are numbered like the peers.
             world.links(LinkModel.DEFAULT.latency(new Latency.Fixed(Duration.ZERO)));
-            world.simulator().add((Rule) passing -> {
+            SimulatorAccess.simulator(world).add((Rule) passing -> {
                 long[] draws = added[0];
                 return new Rule.Verdict.Delay(Duration.ofNanos(delays.delayNs(passing.fromSite(), passing.toSite())
                         + draws[passing.faults().nextInt(draws.length)]));

@@ -65,7 +65,7 @@ final class LookupFrames {
         if (number == requester || candidates.containsKey(number)) {
             return false;
         }
-        candidates.put(number, new Candidate(peer.key(), source));
+        candidates.put(number, new Candidate(KadKey.ofPeer(peer), source));
         tones.put(number, Tone.ACTIVE);
         return true;
     }
@@ -79,7 +79,7 @@ final class LookupFrames {
         referrals.add(new Scene.Link(List.of(source, to), request.hasResponse() ? Tone.SUCCESS : Tone.FAILURE));
         tones.put(peer, request.hasResponse() ? Tone.SUCCESS : Tone.FAILURE);
         String text = "Peer " + requester + " asks peer " + peer + ", at distance "
-                + KademliaView.distance(target, request.to().key()) + " from the key. ";
+                + KademliaView.distance(target, KadKey.ofPeer(request.to())) + " from the key. ";
         Frame.Packet query = new Frame.Packet(List.of(from, to), "FIND_NODE", !request.hasResponse());
         if (!request.hasResponse()) {
             return frame(beganMs + request.sentMs(), text + "It does not respond.", List.of(query));

@@ -118,7 +118,7 @@ final class OfflineNetwork {
         return node;
     }
 
-    private Rule.Verdict noteSync(Rule.Passing passing) {
+    private Rule.Verdict noteSync(Rule.Packet passing) {
         String from = ids.get(passing.from());
         String to = ids.get(passing.to());
         if (from != null

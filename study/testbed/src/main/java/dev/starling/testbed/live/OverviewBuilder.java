@@ -1,6 +1,7 @@
 package dev.starling.testbed.live;
 
 import dev.starling.internal.simulator.Drop;
+import dev.starling.internal.simulator.SimulatorAccess;
 import dev.starling.peer.World;
 import dev.starling.sim.Latency;
 import dev.starling.sim.LinkModel;
@@ -43,7 +44,7 @@ final class OverviewBuilder {
         if (!(world instanceof SimulatedWorld simulated)) {
             return new Conditions(topology, 0, Duration.ZERO, Duration.ZERO);
         }
-        LinkModel links = simulated.simulator().links();
+        LinkModel links = SimulatorAccess.simulator(simulated).links();
         return links.latency() instanceof Latency.Uniform(Duration min, Duration max)
                 ? new Conditions(topology, links.loss(), min, max)
                 : new Conditions(topology, links.loss(), Duration.ZERO, Duration.ZERO);
@@ -53,8 +54,8 @@ final class OverviewBuilder {
         Map<String, Long> drops = new TreeMap<>();
         if (world instanceof SimulatedWorld simulated) {
             for (Drop reason : Drop.values()) {
-                long count = simulated.simulator().drops(reason)
-                        + simulated.simulator().segmentsLost(reason);
+                long count = SimulatorAccess.simulator(simulated).drops(reason)
+                        + SimulatorAccess.simulator(simulated).segmentsLost(reason);
                 if (count > 0) {
                     drops.put(reason.name().toLowerCase(Locale.ROOT).replace('_', ' '), count);
                 }

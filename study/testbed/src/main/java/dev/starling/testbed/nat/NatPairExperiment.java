@@ -4,8 +4,9 @@ import dev.starling.config.CircuitLimit;
 import dev.starling.config.RelayLimits;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
-import dev.starling.internal.srp.ClusterKeys;
+import dev.starling.internal.simulator.SimulatorAccess;
 import dev.starling.peer.Connection;
+import dev.starling.peer.GroupKeys;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerOptions;
@@ -143,7 +144,7 @@ public final class NatPairExperiment {
         until(() -> ready(one) && ready(other), world.elapsed(), BEGINNING);
         // A public host knows its addresses before it has a relay reservation.
         world.run(SETTLED);
-        world.simulator().add(this::count);
+        SimulatorAccess.simulator(world).add(this::count);
         Duration asked = world.elapsed();
         Connection first;
         try {
@@ -160,7 +161,7 @@ public final class NatPairExperiment {
                 probes);
     }
 
-    private Rule.Verdict count(Rule.Passing passing) {
+    private Rule.Verdict count(Rule.Packet passing) {
         probes += !passing.stream() && passing.data().length == PROBE_BYTES ? 1 : 0;
         return Rule.Verdict.PASS;
     }
@@ -197,11 +198,11 @@ public final class NatPairExperiment {
                 List.of(seedOne.srpEndpoint().toString(), seedTwo.srpEndpoint().toString());
         Peer one = member(called, seeds);
         until(() -> one.natDetection().isDone(), world.elapsed(), BEGINNING);
-        one.joinGroup(ClusterKeys.reference("pair", "of two"));
+        one.joinGroup(GroupKeys.reference("pair", "of two"));
         world.run(Duration.ofSeconds(1));
         Duration asked = world.elapsed();
         Peer other = member(caller, seeds);
-        other.joinGroup(ClusterKeys.reference("pair", "of two"));
+        other.joinGroup(GroupKeys.reference("pair", "of two"));
         Optional<Duration> connected = until(() -> link(other, one).isPresent(), asked, TIMEOUT);
         Optional<Duration> direct = until(
                 () -> link(other, one).map(PeerStatus.Link::path).orElse("").equals("direct"), asked, TIMEOUT);

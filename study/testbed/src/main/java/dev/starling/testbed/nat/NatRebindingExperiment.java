@@ -2,7 +2,8 @@ package dev.starling.testbed.nat;
 
 import dev.starling.config.CircuitLimit;
 import dev.starling.config.RelayLimits;
-import dev.starling.internal.srp.ClusterKeys;
+import dev.starling.internal.simulator.SimulatorAccess;
+import dev.starling.peer.GroupKeys;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerGroup;
@@ -68,7 +69,7 @@ public final class NatRebindingExperiment {
                     : change.streams(transport == Transport.QUIC, kind, asks);
             world.run(TALK);
             Duration began = world.elapsed();
-            world.simulator().rebootNat(world.node(changed), what == Change.ADDRESS);
+            SimulatorAccess.simulator(world).rebootNat(SimulatorAccess.node(world, changed), what == Change.ADDRESS);
             world.run(AFTERWARDS);
             change.over.set(true);
             return change.silence(began);
@@ -163,9 +164,9 @@ public final class NatRebindingExperiment {
             until(() -> home.natDetection().isDone());
             homes.add(home);
         }
-        PeerGroup hears = homes.getFirst().joinGroup(ClusterKeys.reference("group", "of two"));
+        PeerGroup hears = homes.getFirst().joinGroup(GroupKeys.reference("group", "of two"));
         hears.subscribe(message -> receiveTimes.add(world.elapsed()));
-        PeerGroup speaks = homes.getLast().joinGroup(ClusterKeys.reference("group", "of two"));
+        PeerGroup speaks = homes.getLast().joinGroup(GroupKeys.reference("group", "of two"));
         world.run(BEGINNING);
         repeatedly("speaks", () -> speaks.publish(new byte[] {1}));
         return asks ? homes.getLast() : homes.getFirst();

@@ -5,8 +5,8 @@ import dev.starling.dht.Dht;
 import dev.starling.dht.DhtQuery;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
-import dev.starling.internal.libp2p.kad.KadNews;
 import dev.starling.internal.libp2p.kad.wire.KadKey;
+import dev.starling.libp2p.DhtEvent;
 import dev.starling.libp2p.KadPeer;
 import dev.starling.peer.World;
 import dev.starling.testbed.dht.DhtProbe;
@@ -102,25 +102,25 @@ final class KadSearch {
     }
 
     /** Handles a query event on the requester's event loop. */
-    private void onEvent(KadNews event) {
+    private void onEvent(DhtEvent event) {
         long nowNs = world.elapsed().toNanos();
         switch (event) {
-            case KadNews.Heard(KadPeer peer, int depth) -> {
+            case DhtEvent.Responded(KadPeer peer, int depth) -> {
                 hops = depth + 1;
                 // An address from the requester's own table is found immediately, but the lookup continues.
                 arrivals.lasted(path.number, nowNs - path.beganNs);
                 hosts.number(peer.id())
                         .ifPresent(number ->
-                                path.step(nowNs, requester, number, depth + 1, target.commonBits(peer.key())));
+                                path.step(nowNs, requester, number, depth + 1, target.commonBits(KadKey.ofPeer(peer))));
             }
-            case KadNews.Found(KadPeer peer) ->
+            case DhtEvent.Found(KadPeer peer) ->
                 found(nowNs, peer.addresses().stream().anyMatch(addresses::contains));
-            case KadNews.Provider(KadPeer provider) ->
+            case DhtEvent.Provider(KadPeer provider) ->
                 found(nowNs, provider.id().equals(id));
-            case KadNews.Done(List<KadPeer> peers, int asked) ->
+            case DhtEvent.Done(List<KadPeer> peers, int asked) ->
                 path.ends((found ? "found" : "wrong result") + ", " + asked + " queried");
-            case KadNews.Failed(KadNews.Reason reason, String text) -> path.ends(text);
-            case KadNews.Value _ -> {}
+            case DhtEvent.Failed(DhtEvent.Reason reason, String text) -> path.ends(text);
+            case DhtEvent.Value _ -> {}
         }
     }
 

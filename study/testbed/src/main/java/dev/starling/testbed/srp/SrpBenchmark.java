@@ -19,6 +19,7 @@ import dev.starling.internal.srp.ClusterKeys;
 import dev.starling.internal.srp.SrpCodec;
 import dev.starling.internal.srp.SrpEvent;
 import dev.starling.internal.srp.SrpMachine;
+import dev.starling.peer.GroupKeys;
 import dev.starling.peer.Peer;
 import dev.starling.peer.World;
 import dev.starling.sim.NatKind;
@@ -271,7 +272,7 @@ public final class SrpBenchmark {
             long before = meters.liveHeapBytes().getAsLong();
             for (int i = 0; i < LIVE_PEERS; i++) {
                 Peer peer = world.peer(options -> options.listen("127.0.0.1:0").bootstrap(seed));
-                peer.joinGroup(SimulatedSrpNetwork.SUBSCRIBERS);
+                peer.joinGroup(GroupKeys.reference("claims", "subscribers"));
             }
             world.sleep(Duration.ofSeconds(12));
             double each = (meters.liveHeapBytes().getAsLong() - before) / 1000.0 / LIVE_PEERS;

@@ -1,7 +1,7 @@
 package dev.starling.internal.http;
 
 import dev.starling.internal.host.http.HttpStatusException;
-import dev.starling.internal.host.http.TimedFetcher.BodyReader;
+import dev.starling.internal.host.link.TimedFetcher.BodyReader;
 import dev.starling.internal.host.link.WebQuestion;
 import dev.starling.peer.PeerException;
 import io.netty.handler.codec.http.DefaultHttpRequest;
@@ -51,7 +51,7 @@ public final class HttpFetcher implements AutoCloseable {
         this.proxies = proxies;
     }
 
-    /** Implements {@link dev.starling.internal.host.http.TimedFetcher#fetch}. */
+    /** Implements {@link dev.starling.internal.host.link.TimedFetcher#fetch}. */
     public byte[] fetch(WebQuestion question, Duration timeout) {
         TcpConnector connector = connector(question, timeout);
         HttpUrl url = parse(question);
@@ -67,7 +67,7 @@ public final class HttpFetcher implements AutoCloseable {
         return follow(url, url, connector, question, null);
     }
 
-    /** Implements {@link dev.starling.internal.host.http.TimedFetcher#stream}. */
+    /** Implements {@link dev.starling.internal.host.link.TimedFetcher#stream}. */
     public void stream(WebQuestion question, String accept, Duration timeout, BodyReader reader) {
         HttpUrl url = parse(question);
         follow(url, url, connector(question, timeout), question, new Streaming(accept, reader));

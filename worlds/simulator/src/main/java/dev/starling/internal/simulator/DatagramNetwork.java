@@ -195,7 +195,7 @@ final class DatagramNetwork {
             scheduleArrival(node, from, to, data, arrivesNs);
         } else {
             FaultInjector.Outcome outcome = faults.apply(
-                    new Rule.Passing(
+                    new Rule.Packet(
                             simulator.nowNs(),
                             here.number,
                             there.number,

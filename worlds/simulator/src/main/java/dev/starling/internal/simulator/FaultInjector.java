@@ -20,10 +20,10 @@ public final class FaultInjector {
      */
     record Outcome(boolean dropped, boolean reset, long delayNs, int copies, byte[] data) {}
 
-    /** A rule that TCP does not meet. {@link Rule.Passing} does not tell QUIC from TCP. */
+    /** A rule that TCP does not meet. {@link Rule.Packet} does not tell QUIC from TCP. */
     public record UdpOnly(Rule rule) implements Rule {
         @Override
-        public Verdict judge(Passing datagram) {
+        public Verdict judge(Packet datagram) {
             return rule.judge(datagram);
         }
     }
@@ -50,7 +50,7 @@ public final class FaultInjector {
         }
 
         @Override
-        public Verdict judge(Passing packet) {
+        public Verdict judge(Packet packet) {
             Direction direction = new Direction(packet.fromSite(), packet.toSite());
             long debtNs = Math.max(0, fullNs.getOrDefault(direction, 0L) - packet.nowNs());
             if (debtNs - burstNs > queueNs) {
@@ -88,13 +88,13 @@ public final class FaultInjector {
         return random;
     }
 
-    Outcome apply(Rule.Passing what, boolean udp) {
+    Outcome apply(Rule.Packet what, boolean udp) {
         byte[] data = what.data();
         long delayNs = 0;
         int copies = 1;
         for (int i = 0; i < rules.size(); i++) {
             Rule rule = rules.get(i);
-            switch (udp || !(rule instanceof UdpOnly) ? rule.judge(what.with(data)) : Rule.Verdict.PASS) {
+            switch (udp || !(rule instanceof UdpOnly) ? rule.judge(withData(what, data)) : Rule.Verdict.PASS) {
                 case Rule.Verdict.Pass() -> {}
                 case Rule.Verdict.Drop() -> {
                     return new Outcome(true, false, 0, 0, data);
@@ -116,5 +116,17 @@ public final class FaultInjector {
             changed[random.nextInt(changed.length)] ^= (byte) (1 + random.nextInt(255));
         }
         return changed;
+    }
+
+    private static Rule.Packet withData(Rule.Packet packet, byte[] data) {
+        return new Rule.Packet(
+                packet.nowNs(),
+                packet.fromSite(),
+                packet.toSite(),
+                packet.from(),
+                packet.to(),
+                data,
+                packet.stream(),
+                packet.faults());
     }
 }

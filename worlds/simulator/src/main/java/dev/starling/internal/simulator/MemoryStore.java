@@ -83,11 +83,11 @@ public final class MemoryStore implements InternalStore {
     public void releaseProtocolStore(String name) {
         protocolStores.computeIfPresent(
                 name,
-                (key, shelf) -> shelf.readBlob().isEmpty()
-                                && shelf.records().isEmpty()
-                                && shelf.journal().isEmpty()
+                (key, store) -> store.readBlob().isEmpty()
+                                && store.records().isEmpty()
+                                && store.journal().isEmpty()
                         ? null
-                        : shelf);
+                        : store);
     }
 
     @Override

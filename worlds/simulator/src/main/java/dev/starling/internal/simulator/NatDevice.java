@@ -10,7 +10,7 @@ import dev.starling.internal.simulator.nat.NatFlows.MappingKey;
 import dev.starling.internal.simulator.nat.NatFlows.Reservation;
 import dev.starling.internal.simulator.nat.NatFlows.Slot;
 import dev.starling.internal.simulator.random.RandomStreams;
-import dev.starling.sim.NatConfig;
+import dev.starling.sim.PortMappingSupport;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -97,8 +97,9 @@ public final class NatDevice {
         return config.translate();
     }
 
-    NatConfig.@Nullable Doors portMappingSupport() {
-        return config.doors();
+    @Nullable
+    PortMappingSupport portMappingSupport() {
+        return config.portMapping();
     }
 
     NatConfig.Hairpin hairpin() {
@@ -176,7 +177,7 @@ public final class NatDevice {
     }
 
     private boolean live(Mapping mapping, long nowNs) {
-        long absolute = config.lives().absolute().toNanos();
+        long absolute = config.flowTimeouts().absolute().toNanos();
         return nowNs < mapping.expiresNs && (absolute == 0 || nowNs < mapping.createdNs + absolute);
     }
 
@@ -354,7 +355,7 @@ public final class NatDevice {
             return;
         }
         sweptNs = nowNs;
-        if (nowNs >= firstEndNs || !config.lives().absolute().isZero()) {
+        if (nowNs >= firstEndNs || !config.flowTimeouts().absolute().isZero()) {
             sweepMappings(nowNs);
         }
         reserved.values().removeIf(until -> until <= nowNs);
@@ -400,10 +401,10 @@ public final class NatDevice {
         if (filter.finishedOut && filter.finishedIn) {
             return FINISHED_NS;
         }
-        NatConfig.Lives lives = config.lives();
+        NatConfig.FlowTimeouts flowTimeouts = config.flowTimeouts();
         boolean stream = filter.replied
-                && nowNs - filter.firstOutNs > lives.streamAfter().toNanos();
-        return (stream ? lives.replied() : lives.unreplied()).toNanos();
+                && nowNs - filter.firstOutNs > flowTimeouts.streamAfter().toNanos();
+        return (stream ? flowTimeouts.replied() : flowTimeouts.unreplied()).toNanos();
     }
 
     /** Tracks a TCP segment that may open or close a connection between an internal and a remote endpoint. */
@@ -454,7 +455,7 @@ public final class NatDevice {
         Filter filter = mapping == null ? null : mapping.filters.get(filterOf(from));
         if (mapping != null && filter != null && nowNs < filter.expiresNs) {
             filter.replied = true;
-            if (config.lives().refreshInbound()) {
+            if (config.flowTimeouts().refreshInbound()) {
                 renew(filter, nowNs);
                 mapping.expiresNs = Math.max(mapping.expiresNs, filter.expiresNs);
             }
@@ -463,7 +464,7 @@ public final class NatDevice {
         if (config.inboundCollision() && reserved.size() < config.limits().flows()) {
             reserved.put(
                     new Reservation(to, from),
-                    nowNs + config.lives().unreplied().toNanos());
+                    nowNs + config.flowTimeouts().unreplied().toNanos());
         }
         return null;
     }

@@ -2,7 +2,6 @@ package dev.starling.internal.simulator;
 
 import dev.starling.core.IpAddress;
 import dev.starling.internal.simulator.random.Distributions;
-import dev.starling.sim.NatConfig;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SplittableRandom;

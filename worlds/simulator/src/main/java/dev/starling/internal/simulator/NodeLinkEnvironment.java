@@ -4,7 +4,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.internal.host.link.Resolving;
-import dev.starling.internal.host.names.TxtRecords;
+import dev.starling.internal.host.link.TxtRecords;
 import dev.starling.internal.libp2p.discovery.DnsaddrOutput;
 import dev.starling.internal.simulator.link.LinkEnvironment;
 import dev.starling.internal.simulator.link.SimTextServers;

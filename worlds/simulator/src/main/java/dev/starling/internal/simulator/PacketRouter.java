@@ -8,7 +8,7 @@ import dev.starling.internal.nat.portmapping.PortTable;
 import dev.starling.internal.simulator.link.PacketType;
 import dev.starling.internal.simulator.random.RandomStreams;
 import dev.starling.internal.simulator.step.Step;
-import dev.starling.sim.NatConfig;
+import dev.starling.sim.PortMappingSupport;
 import java.util.Objects;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
@@ -161,16 +161,17 @@ final class PacketRouter {
         PortService made = site.ports;
         if (made == null) {
             NatDevice udp = Objects.requireNonNull(site.nat);
-            NatConfig.Doors doors = Objects.requireNonNull(udp.portMappingSupport());
-            NatPortTable table = new NatPortTable(doors.manner(), udp, Objects.requireNonNull(tcp(site)));
-            made = new PortService(doors.pcp(), doors.leaseMax().toSeconds(), table);
+            PortMappingSupport portMapping = Objects.requireNonNull(udp.portMappingSupport());
+            NatPortTable table = new NatPortTable(portMapping.responseMode(), udp, Objects.requireNonNull(tcp(site)));
+            made = new PortService(portMapping.pcp(), portMapping.leaseMax().toSeconds(), table);
             site.ports = made;
         }
         return made;
     }
 
     /** The port mapping table of one NAT. */
-    private record NatPortTable(NatConfig.Doors.Manner manner, NatDevice udp, NatDevice tcp) implements PortTable {
+    private record NatPortTable(PortMappingSupport.ResponseMode responseMode, NatDevice udp, NatDevice tcp)
+            implements PortTable {
         private static final IpAddress BEHIND_ANOTHER = IpAddress.parse("192.168.0.2");
 
         private NatDevice table(PortMapping.Kind kind) {
@@ -179,12 +180,12 @@ final class PacketRouter {
 
         @Override
         public IpAddress external() {
-            return manner == NatConfig.Doors.Manner.PRIVATE ? BEHIND_ANOTHER : udp.external();
+            return responseMode == PortMappingSupport.ResponseMode.PRIVATE ? BEHIND_ANOTHER : udp.external();
         }
 
         @Override
         public OptionalInt open(PortMapping.Kind kind, Endpoint inner, int outerPort, long untilNs) {
-            return switch (manner) {
+            return switch (responseMode) {
                 case GRANTS, PRIVATE ->
                     OptionalInt.of(table(kind)
                             .addRequestedMapping(inner, outerPort, untilNs)

@@ -21,6 +21,9 @@ import java.util.SplittableRandom;
  * sender.
  */
 final class SegmentNetwork implements TcpNetwork {
+    /** The amount by which a TCP header is larger than a UDP header. */
+    private static final int BEYOND_DATAGRAM = 12;
+
     /** The time slice that one stream gets on a limited uplink before another has its turn. */
     private static final long TURN_NS = 5_000_000;
 
@@ -30,7 +33,7 @@ final class SegmentNetwork implements TcpNetwork {
     private final SplittableRandom lossRandom;
     private final long[] lost = new long[Drop.values().length];
     private TcpModel model = TcpModel.LINUX;
-    private TcpParameters parameters = model.parameters();
+    private TcpParameters parameters = parametersOf(model);
 
     SegmentNetwork(Simulator simulator, DatagramNetwork network, PacketRouter routes, RandomStreams streams) {
         this.simulator = simulator;
@@ -60,7 +63,7 @@ final class SegmentNetwork implements TcpNetwork {
 
     void hosts(TcpModel value) {
         model = value;
-        parameters = value.parameters();
+        parameters = parametersOf(value);
     }
 
     /** Returns the number of segments and flights lost so far for the given reason. */
@@ -70,13 +73,13 @@ final class SegmentNetwork implements TcpNetwork {
 
     @Override
     public int segmentBytes(TcpNode host) {
-        return model.segmentBytes(host(host).site.model(network.model()));
+        return segmentBytesOn(host(host).site.model(network.model()));
     }
 
     @Override
     public int flightBytes(TcpNode host, long wanted) {
         LinkModel link = host(host).site.model(network.model());
-        int segment = model.segmentBytes(link);
+        int segment = segmentBytesOn(link);
         long most = Math.min(wanted, model.flightBytes());
         return (int) Math.max(1, Math.min(most, turnBytes(link.bitsPerSecond())) / segment) * segment;
     }
@@ -160,7 +163,7 @@ final class SegmentNetwork implements TcpNetwork {
     }
 
     private int wireBytes(TcpSegment segment, LinkModel link) {
-        int each = model.segmentBytes(link);
+        int each = segmentBytesOn(link);
         int segments = Math.max(1, (segment.length + each - 1) / each);
         return segment.length + segments * TcpModel.HEADER_BYTES;
     }
@@ -169,7 +172,7 @@ final class SegmentNetwork implements TcpNetwork {
         byte[] data = segment.copy();
         FaultInjector.Outcome outcome = network.faults()
                 .apply(
-                        new Rule.Passing(
+                        new Rule.Packet(
                                 simulator.nowNs(),
                                 here.number,
                                 there.number,
@@ -205,7 +208,7 @@ final class SegmentNetwork implements TcpNetwork {
             return;
         }
         Drop reason = burst ? Drop.BURST : Drop.LOSS;
-        int each = model.segmentBytes(link);
+        int each = segmentBytesOn(link);
         int count = Math.max(1, (flight.length + each - 1) / each);
         int begin = 0;
         boolean missing = lossRandom.nextDouble() < share;
@@ -239,7 +242,7 @@ final class SegmentNetwork implements TcpNetwork {
             inwards(segment);
             return;
         }
-        int each = model.segmentBytes(link);
+        int each = segmentBytesOn(link);
         long fits = there.link().downRoom(nowNs, link) / (each + TcpModel.HEADER_BYTES) * each;
         int taken = segment.length == 0 ? 0 : (int) Math.min(segment.length, fits);
         if (taken < segment.length) {
@@ -252,7 +255,7 @@ final class SegmentNetwork implements TcpNetwork {
 
     /** Queues a flight on a limited downlink, which delivers it in parts. */
     private void queueOnDownlink(TcpSegment segment, NetworkSite there, LinkModel link) {
-        int each = model.segmentBytes(link);
+        int each = segmentBytesOn(link);
         int turn = Math.clamp(turnBytes(link.downBitsPerSecond()) / each, 1, Short.MAX_VALUE) * each;
         int at = 0;
         do {
@@ -342,5 +345,20 @@ final class SegmentNetwork implements TcpNetwork {
             segment.lossWasTransient = isTransient(reason);
             owner.lost(segment, Math.max(atNs, simulator.nowNs()));
         }
+    }
+
+    /** Returns the payload of a segment on a path with the given model. */
+    private int segmentBytesOn(LinkModel link) {
+        return Math.max(1, Math.min(model.segmentBytes(), link.mtuBytes() - BEYOND_DATAGRAM));
+    }
+
+    private static TcpParameters parametersOf(TcpModel model) {
+        return new TcpParameters(
+                model.windowBytesMax(),
+                model.receiveBytes(),
+                model.receiveBytesMax(),
+                model.rtoBeyondRtt(),
+                model.retransmissionTimeMax(),
+                model.synRetries());
     }
 }

@@ -4,20 +4,19 @@ import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.internal.host.link.LoopEnv;
 import dev.starling.internal.host.link.Resolving;
-import dev.starling.internal.host.names.TxtRecords;
+import dev.starling.internal.host.link.TxtRecords;
 import dev.starling.internal.libp2p.discovery.DnsaddrConfig;
 import dev.starling.internal.libp2p.discovery.DnsaddrInput;
 import dev.starling.internal.libp2p.discovery.DnsaddrMachine;
 import dev.starling.internal.libp2p.discovery.DnsaddrOutput;
 import dev.starling.peer.protocol.LinkLoop;
-import dev.starling.sim.SimNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
 /** A simulated DNS lookup, which drives the resolver machine with responses from the world's DNS table. */
 final class SimDnsLookup implements Resolving {
-    private final SimNames names;
+    private final DnsTable names;
     private final SimHost host;
     private final LinkLoop loop;
     private final Consumer<List<Multiaddr>> early;
@@ -29,7 +28,7 @@ final class SimDnsLookup implements Resolving {
     private boolean over;
 
     SimDnsLookup(
-            SimNames names,
+            DnsTable names,
             SimHost host,
             LinkLoop loop,
             Consumer<List<Multiaddr>> early,
@@ -81,7 +80,7 @@ final class SimDnsLookup implements Resolving {
     }
 
     /** Sends a single query for TXT records, which needs no resolver machine. */
-    static Resolving queryTxt(SimNames names, SimHost host, LinkLoop loop, String name, Consumer<TxtRecords> response) {
+    static Resolving queryTxt(DnsTable names, SimHost host, LinkLoop loop, String name, Consumer<TxtRecords> response) {
         boolean[] cancelled = {false};
         DnsaddrOutput.Lookup lookup = new DnsaddrOutput.Lookup(0, DnsaddrOutput.Kind.TXT, name);
         loop.execute(() -> query(names, host, loop, lookup, result -> {
@@ -96,12 +95,14 @@ final class SimDnsLookup implements Resolving {
     }
 
     private static void query(
-            SimNames names, SimHost host, LinkLoop loop, DnsaddrOutput.Lookup lookup, Consumer<DnsaddrInput> response) {
+            DnsTable names, SimHost host, LinkLoop loop, DnsaddrOutput.Lookup lookup, Consumer<DnsaddrInput> response) {
         names.count();
         if (host.offline() || !names.answers(lookup.name())) {
             return;
         }
-        long latencyNs = host.handle == null ? names.latencyNs(lookup, loop.nowNs()) : host.handle.dnsLatencyNs(lookup);
+        long latencyNs = host.dnsLatencyNs == null
+                ? names.latencyNs(lookup, loop.nowNs())
+                : host.dnsLatencyNs.applyAsLong(lookup);
         if (latencyNs != Env.NEVER) {
             loop.timer(() -> response.accept(names.answer(lookup))).at(loop.nowNs() + latencyNs);
         }

@@ -2,6 +2,7 @@ package dev.starling.internal.simulator;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
+import dev.starling.internal.libp2p.discovery.DnsaddrOutput;
 import dev.starling.internal.simulator.step.Step;
 import dev.starling.internal.simulator.tcp.TcpNode;
 import dev.starling.internal.simulator.tcp.TcpStack;
@@ -9,12 +10,15 @@ import dev.starling.internal.simulator.time.HostClock;
 import dev.starling.internal.simulator.time.SimProcess;
 import dev.starling.sim.SimulatedHost;
 import java.util.Arrays;
+import java.util.function.BiConsumer;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A simulated host with an IP address and its open ports. Most hosts have one or two sockets, so the table is a small
  * array.
  */
+@SuppressWarnings("exports") // A module sees only those of the named types that it uses.
 public final class SimHost implements AddressOwner, TcpNode {
     private static final int FIRST_EPHEMERAL = 32_768;
     private static final int EPHEMERAL = 28_232;
@@ -44,6 +48,12 @@ public final class SimHost implements AddressOwner, TcpNode {
 
     /** The public handle, with the disk and the state of faults. It is created on first use. */
     public @Nullable SimulatedHost handle;
+
+    /** Receives each packet's step and transport once the host has a handle. */
+    public @Nullable BiConsumer<Step, String> packetListener;
+
+    /** Returns the time until a DNS response under the handle's faults, once the host has a handle. */
+    public @Nullable ToLongFunction<DnsaddrOutput.Lookup> dnsLatencyNs;
 
     /** See {@link SimulatedHost#spawnOnFirstPacket}. */
     public @Nullable Runnable onFirstPacket;
@@ -92,8 +102,8 @@ public final class SimHost implements AddressOwner, TcpNode {
 
     /** Reports that this host is sending or receiving a packet. */
     void report(Step step, String transport) {
-        if (handle != null) {
-            handle.reportPacket(step, transport);
+        if (packetListener != null) {
+            packetListener.accept(step, transport);
         }
     }
 

@@ -13,12 +13,9 @@ import dev.starling.internal.simulator.time.OutputStack;
 import dev.starling.internal.simulator.time.SimEvent;
 import dev.starling.internal.simulator.time.SimProcess;
 import dev.starling.internal.simulator.time.VirtualTime;
-import dev.starling.sim.Carrier;
 import dev.starling.sim.LinkModel;
-import dev.starling.sim.NatConfig;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.Rule;
-import dev.starling.sim.SimNames;
 import dev.starling.sim.SimulatedWorld;
 import dev.starling.sim.TcpModel;
 import java.time.Duration;
@@ -53,7 +50,7 @@ public final class Simulator {
     static final int SEGMENT = 64;
     static final int LOST = 80;
 
-    private final SimNames names = new SimNames();
+    private final DnsTable names = new DnsTable();
     private final SimTextServers texts = new SimTextServers();
     private final EventQueue queue = new EventQueue();
     private final TraceHash trace = new TraceHash();
@@ -289,7 +286,7 @@ public final class Simulator {
      */
     public <C, E> SimNode<C, E> add(
             Machine<DatagramInput<C>, DatagramOutput<E>> machine, NatKind nat, Consumer<? super E> events) {
-        return add(machine, nat.natConfigs(), events);
+        return add(machine, NatConfig.of(nat), events);
     }
 
     /**
@@ -425,7 +422,7 @@ public final class Simulator {
     }
 
     /** Returns the simulated DNS. */
-    public SimNames dns() {
+    public DnsTable dns() {
         return names;
     }
 

@@ -2,7 +2,6 @@ package dev.starling.internal.simulator;
 
 import dev.starling.core.IpAddress;
 import dev.starling.internal.simulator.random.RandomStreams;
-import dev.starling.sim.NatConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -43,7 +42,7 @@ public final class Topology {
     }
 
     /** Creates a host behind its own NATs and behind a carrier NAT. */
-    public SimHost behind(NetworkSite carrier, List<NatConfig> configs) {
+    SimHost behind(NetworkSite carrier, List<NatConfig> configs) {
         NetworkSite outer = carrier;
         for (int i = configs.size() - 1; i > 0; i--) {
             outer = site(configs.get(i), outer, true);

@@ -3,6 +3,7 @@ package dev.starling.internal.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.encoding.Multiaddr;
+import dev.starling.internal.host.spi.InternalWorld;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
@@ -141,7 +142,7 @@ class HostFaultsTest {
 
     @Test
     void a_slow_name_server_delays_a_dial() {
-        world.dns().address("server.test", world.node(server).host.ip);
+        world.dns().address("server.test", SimulatorAccess.node(world, server).host.ip);
         laptop.delayDns(SECOND.multipliedBy(3), MINUTE);
         client.connect(Multiaddr.parse("/dns4/server.test/tcp/4001/p2p/" + server.peerId()), MINUTE);
         assertThat(world.elapsed().toSeconds()).isEqualTo(3);
@@ -154,7 +155,7 @@ class HostFaultsTest {
         List<Peer> opened = new ArrayList<>();
         host.spawn("main", () -> {
             opened.add(world.peer(options -> options.listen("/ip4/0.0.0.0/tcp/4001")));
-            world.newLinkDriver().close();
+            InternalWorld.of(world).newLinkDriver().close();
         });
         world.run(SECOND);
         assertThat(world.host(opened.getFirst())).isSameAs(host);

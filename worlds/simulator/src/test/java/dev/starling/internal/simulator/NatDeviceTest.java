@@ -4,10 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
-import dev.starling.sim.NatConfig;
-import dev.starling.sim.NatConfig.Allocation;
-import dev.starling.sim.NatConfig.Filtering;
-import dev.starling.sim.NatConfig.Mapping;
+import dev.starling.internal.simulator.NatConfig.Allocation;
+import dev.starling.internal.simulator.NatConfig.Filtering;
+import dev.starling.internal.simulator.NatConfig.Mapping;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -92,7 +91,7 @@ class NatDeviceTest {
     @Test
     void where_inbound_packets_do_not_refresh_only_outbound_ones_keep_a_flow_alive() {
         NatDevice box = box(NatConfig.LINUX.flowTimeouts(NatConfig.LINUX
-                .lives()
+                .flowTimeouts()
                 .unreplied(Duration.ofSeconds(4))
                 .replied(Duration.ofSeconds(4))
                 .streamAfter(Duration.ZERO)

@@ -86,7 +86,7 @@ class OfficesTest {
             world.sitesPerSubnet(3).peersPerHome(2).natFor(peer -> NatKind.PRC);
             List<SimHost> hosts = new ArrayList<>();
             for (int i = 0; i < 8; i++) {
-                hosts.add(world.node(open(world)).host);
+                hosts.add(SimulatorAccess.node(world, open(world)).host);
             }
             assertThat(hosts.get(0).site).isSameAs(hosts.get(1).site).isNotSameAs(hosts.get(2).site);
             List<String> networks = hosts.stream()

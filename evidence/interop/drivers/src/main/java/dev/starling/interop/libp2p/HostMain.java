@@ -108,7 +108,7 @@ public final class HostMain {
     private void tell(ConnectionEvent event, boolean quiet) {
         if (event
                 instanceof
-                ConnectionEvent.Told(Connection connection, Connection.Identified identified, boolean pushed)) {
+                ConnectionEvent.Identified(Connection connection, Connection.Identified identified, boolean pushed)) {
             told.put(connection.remote(), identified);
             if (pushed) {
                 Lines.report(

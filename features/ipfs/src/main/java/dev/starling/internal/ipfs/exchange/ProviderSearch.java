@@ -9,7 +9,7 @@ import dev.starling.encoding.Multihash;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.host.http.HttpStatusException;
 import dev.starling.internal.host.spi.InternalHost;
-import dev.starling.internal.libp2p.kad.KadNews;
+import dev.starling.libp2p.DhtEvent;
 import dev.starling.libp2p.KadPeer;
 import dev.starling.libp2p.PeerBook;
 import dev.starling.peer.Connection;
@@ -102,7 +102,7 @@ final class ProviderSearch {
         DhtQuery<List<KadPeer>> lookup = table.findProviders(hash);
         lookups.put(hash, lookup);
         lookup.onEvent(news -> {
-            if (news instanceof KadNews.Provider(KadPeer peer)) {
+            if (news instanceof DhtEvent.Provider(KadPeer peer)) {
                 found(peer.id(), () -> table.connectAsync(peer, ProviderDials.TIMEOUT));
             }
         });
@@ -171,7 +171,7 @@ final class ProviderSearch {
         if (record.addresses().isEmpty() && !record.gateways().isEmpty()) {
             return;
         }
-        IpAddress source = router.local() ? IpAddress.LOOPBACK : PeerBook.ANYBODY.orElseThrow();
+        IpAddress source = router.local() ? IpAddress.LOOPBACK : PeerBook.UNKNOWN_SOURCE.orElseThrow();
         found(record.peer(), () -> dials.connect(record.peer(), record.addresses(), source));
     }
 

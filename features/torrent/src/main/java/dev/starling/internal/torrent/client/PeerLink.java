@@ -160,7 +160,7 @@ final class PeerLink implements LinkHandler {
                 continue;
             }
             leaving(next.leaving());
-            link.lend(encrypted(next.buffer()));
+            link.writeWithoutCopy(encrypted(next.buffer()));
             some = true;
         }
         if (some) {

@@ -3,6 +3,7 @@ package dev.starling.internal.torrent.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.internal.host.flow.ByteBudget;
+import dev.starling.internal.host.spi.InternalWorld;
 import dev.starling.peer.protocol.Link;
 import dev.starling.peer.protocol.LinkLoop;
 import dev.starling.sim.SimulatedWorld;
@@ -20,7 +21,7 @@ class PeerLinkEvictionTest {
 
     /** Returns a connection with a backlog, whose link sends nothing by itself. */
     private PeerLink upload(SimulatedWorld world, String name) {
-        LinkLoop loop = world.newLinkDriver().hostLoop();
+        LinkLoop loop = InternalWorld.of(world).newLinkDriver().hostLoop();
         Object link = Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {Link.class, PeerLink.Owner.class},

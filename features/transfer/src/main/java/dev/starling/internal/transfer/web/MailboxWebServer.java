@@ -120,13 +120,13 @@ public final class MailboxWebServer implements AutoCloseable {
                     new WebSocketConnection.Listener() {
                         @Override
                         public void binary(byte[] message) {
-                            visit.said(new String(message, StandardCharsets.UTF_8));
+                            visit.received(new String(message, StandardCharsets.UTF_8));
                             pause(mailboxes.throttleDelay(message.length));
                         }
 
                         @Override
                         public void text(String message) {
-                            visit.said(message);
+                            visit.received(message);
                             pause(mailboxes.throttleDelay(message.getBytes(StandardCharsets.UTF_8).length));
                         }
                     },

@@ -8,6 +8,7 @@ import dev.starling.core.Bytes;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.internal.simulator.Simulator;
+import dev.starling.internal.simulator.SimulatorAccess;
 import dev.starling.internal.webrtc.dtls.Fingerprint;
 import dev.starling.libp2p.PeerBook;
 import dev.starling.net.RealWorld;
@@ -265,7 +266,7 @@ final class TransportsTest {
                 .connectUntrusted(
                         address.peerId().orElseThrow(),
                         List.of(address),
-                        PeerBook.ANYBODY.orElseThrow(),
+                        PeerBook.UNKNOWN_SOURCE.orElseThrow(),
                         SOON,
                         completing(result));
         return client;
@@ -283,7 +284,7 @@ final class TransportsTest {
 
         simulation().crash(server);
         simulation().crash(first);
-        Simulator network = simulation().simulator();
+        Simulator network = SimulatorAccess.simulator(simulation());
         long datagrams = network.sent();
         long bytes = network.sentBytes();
         connectUntrusted(version, address, world.pending());
@@ -300,11 +301,11 @@ final class TransportsTest {
         Multiaddr circuit = Multiaddr.parse(relay.addresses().getFirst() + "/p2p-circuit/p2p/"
                 + world.newIdentity().peerId());
         simulation().crash(relay);
-        long datagrams = simulation().simulator().sent();
+        long datagrams = SimulatorAccess.simulator(simulation()).sent();
         connectUntrusted(1, circuit, world.pending());
         simulation().run(SOON);
 
-        assertThat(simulation().simulator().sent() - datagrams).isEqualTo(2);
+        assertThat(SimulatorAccess.simulator(simulation()).sent() - datagrams).isEqualTo(2);
     }
 
     @Test

@@ -62,9 +62,9 @@ final class MessagePipeline {
         if (tooLong(topic, message)) {
             losses.add(GossipCount.TOO_LONG, topic.name, id);
             drop(id, message, GossipCount.TOO_LONG);
-        } else if (outdated && !message.isFrom(via.id.bytes())) {
+        } else if (outdated && !GossipMessages.isFrom(message, via.id.bytes())) {
             drop(id, message, GossipCount.REPLAYED);
-        } else if (message.isFrom(self)) {
+        } else if (GossipMessages.isFrom(message, self)) {
             drop(id, message, GossipCount.NOT_OURS);
         } else if (!signer.verify(message)) {
             // The id is not marked as seen, because the genuine message with this id may still arrive.
@@ -184,7 +184,7 @@ final class MessagePipeline {
         }
         to.remove(accepted.via());
         others.forEach(to::remove);
-        to.removeIf(peer -> accepted.message().isFrom(peer.id.bytes()));
+        to.removeIf(peer -> GossipMessages.isFrom(accepted.message(), peer.id.bytes()));
         if (!to.isEmpty()) {
             context.count(GossipCount.FORWARDED, to.size());
             context.send(to, Frames.of(accepted.message()), GossipOutput.Weight.MESSAGE);

@@ -47,19 +47,19 @@ public final class MessageSigner {
      */
     public GossipMessage publish(String topic, Bytes data, long epochMs) {
         if (signing == Signing.STRICT_NO_SIGN) {
-            return GossipMessage.unsigned(topic, data);
+            return GossipMessages.unsigned(topic, data);
         }
         seqno = Math.max(seqno + 1, epochMs * MS);
         Bytes written =
                 Bytes.wrap(ByteBuffer.allocate(NUMBER_BYTES).putLong(seqno).array());
         Bytes signature =
                 Bytes.wrap(identity.sign(signedPart(topic, data, self, written).backingArray()));
-        return GossipMessage.signed(topic, data, self, written, signature, key);
+        return GossipMessages.signed(topic, data, self, written, signature, key);
     }
 
     private static Bytes signedPart(String topic, @Nullable Bytes data, Bytes from, Bytes seqno) {
         return Bytes.concat(
-                DOMAIN, GossipMessage.write(topic, data, from, seqno).toBytes());
+                DOMAIN, GossipMessages.write(topic, data, from, seqno).toBytes());
     }
 
     /**

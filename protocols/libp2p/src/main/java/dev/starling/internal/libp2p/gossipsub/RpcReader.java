@@ -49,7 +49,7 @@ final class RpcReader {
                 case 1 -> subscription(in.message());
                 case 2 -> {
                     if (hasRoom(messages.size(), limits.entriesMax())) {
-                        messages = with(messages, GossipMessage.decode(in.bytes(bytes)));
+                        messages = with(messages, GossipMessages.decode(in.bytes(bytes)));
                     }
                 }
                 case 3 -> control(in.message());

@@ -3,6 +3,7 @@ package dev.starling.internal.libp2p.kad;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.libp2p.kad.wire.KadMessage;
+import dev.starling.libp2p.DhtEvent;
 import dev.starling.libp2p.KadPeer;
 import java.util.Collection;
 import java.util.Collections;
@@ -40,7 +41,7 @@ final class AllProvidersTarget implements QueryTarget {
     }
 
     @Override
-    public boolean onResponse(KadPeer from, KadMessage response, Consumer<KadNews> events) {
+    public boolean onResponse(KadPeer from, KadMessage response, Consumer<DhtEvent> events) {
         int remaining = PROVIDERS_PER_NODE_MAX;
         for (KadPeer listed : response.providers()) {
             KadPeer provider = reachable.apply(listed);
@@ -52,22 +53,22 @@ final class AllProvidersTarget implements QueryTarget {
             if (isNew && remaining > 0 && !provider.id().equals(self)) {
                 remaining--;
                 found.merge(provider.id(), provider, AllProvidersTarget::mergeAddresses);
-                events.accept(new KadNews.Provider(provider));
+                events.accept(new DhtEvent.Provider(provider));
             }
         }
         return false;
     }
 
     @Override
-    public KadNews outcome(List<KadPeer> closest, List<KadPeer> storedOn, int queried) {
+    public DhtEvent outcome(List<KadPeer> closest, List<KadPeer> storedOn, int queried) {
         return outcome(found.values(), queried);
     }
 
-    static KadNews outcome(Collection<KadPeer> found, int queried) {
+    static DhtEvent outcome(Collection<KadPeer> found, int queried) {
         return found.isEmpty()
-                ? new KadNews.Failed(
-                        KadNews.Reason.NOT_FOUND, "none of the " + queried + " queried peers knows a provider")
-                : new KadNews.Done(List.copyOf(found), queried);
+                ? new DhtEvent.Failed(
+                        DhtEvent.Reason.NOT_FOUND, "none of the " + queried + " queried peers knows a provider")
+                : new DhtEvent.Done(List.copyOf(found), queried);
     }
 
     static KadPeer mergeAddresses(KadPeer earlier, KadPeer later) {

@@ -2,6 +2,7 @@ package dev.starling.internal.libp2p.kad;
 
 import dev.starling.core.Bytes;
 import dev.starling.internal.libp2p.kad.wire.KadMessage;
+import dev.starling.libp2p.DhtEvent;
 import dev.starling.libp2p.KadPeer;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +24,7 @@ final class ClosestPeersTarget implements QueryTarget {
     }
 
     @Override
-    public boolean onResponse(KadPeer from, KadMessage response, Consumer<KadNews> events) {
+    public boolean onResponse(KadPeer from, KadMessage response, Consumer<DhtEvent> events) {
         return false;
     }
 
@@ -38,13 +39,13 @@ final class ClosestPeersTarget implements QueryTarget {
     }
 
     @Override
-    public KadNews outcome(List<KadPeer> closest, List<KadPeer> storedOn, int queried) {
+    public DhtEvent outcome(List<KadPeer> closest, List<KadPeer> storedOn, int queried) {
         if (store.isEmpty()) {
-            return new KadNews.Done(closest, queried);
+            return new DhtEvent.Done(closest, queried);
         }
         return storedOn.isEmpty()
-                ? new KadNews.Failed(
-                        KadNews.Reason.REFUSED, "none of the " + closest.size() + " closest peers accepted the record")
-                : new KadNews.Done(storedOn, queried);
+                ? new DhtEvent.Failed(
+                        DhtEvent.Reason.REFUSED, "none of the " + closest.size() + " closest peers accepted the record")
+                : new DhtEvent.Done(storedOn, queried);
     }
 }

@@ -3,6 +3,7 @@ package dev.starling.internal.libp2p.kad;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.libp2p.kad.wire.KadMessage;
+import dev.starling.libp2p.DhtEvent;
 import dev.starling.libp2p.KadPeer;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -38,7 +39,7 @@ final class FindPeerTarget implements QueryTarget {
     }
 
     @Override
-    public boolean onResponse(KadPeer from, KadMessage response, Consumer<KadNews> events) {
+    public boolean onResponse(KadPeer from, KadMessage response, Consumer<DhtEvent> events) {
         if (from.id().equals(wanted)) {
             learn(from, events);
             return true;
@@ -50,17 +51,17 @@ final class FindPeerTarget implements QueryTarget {
         return false;
     }
 
-    private void learn(KadPeer peer, Consumer<KadNews> events) {
+    private void learn(KadPeer peer, Consumer<DhtEvent> events) {
         if (addresses.addAll(peer.addresses())) {
-            events.accept(new KadNews.Found(new KadPeer(wanted, List.copyOf(addresses))));
+            events.accept(new DhtEvent.Found(new KadPeer(wanted, List.copyOf(addresses))));
         }
     }
 
     @Override
-    public KadNews outcome(List<KadPeer> closest, List<KadPeer> storedOn, int queried) {
+    public DhtEvent outcome(List<KadPeer> closest, List<KadPeer> storedOn, int queried) {
         return addresses.isEmpty()
-                ? new KadNews.Failed(
-                        KadNews.Reason.NOT_FOUND, "none of the " + queried + " queried peers knows " + wanted)
-                : new KadNews.Done(List.of(new KadPeer(wanted, List.copyOf(addresses))), queried);
+                ? new DhtEvent.Failed(
+                        DhtEvent.Reason.NOT_FOUND, "none of the " + queried + " queried peers knows " + wanted)
+                : new DhtEvent.Done(List.of(new KadPeer(wanted, List.copyOf(addresses))), queried);
     }
 }

@@ -4,6 +4,7 @@ import dev.starling.core.Bytes;
 import dev.starling.internal.libp2p.kad.value.Validators;
 import dev.starling.internal.libp2p.kad.wire.KadMessage;
 import dev.starling.internal.libp2p.kad.wire.KadRecord;
+import dev.starling.libp2p.DhtEvent;
 import dev.starling.libp2p.KadPeer;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,7 +42,7 @@ final class GetValueTarget implements QueryTarget {
     }
 
     @Override
-    public boolean onResponse(KadPeer from, KadMessage response, Consumer<KadNews> events) {
+    public boolean onResponse(KadPeer from, KadMessage response, Consumer<DhtEvent> events) {
         Bytes value = response.record().map(KadRecord::value).orElse(Bytes.EMPTY);
         if (Objects.equals(best, value)) {
             valuesByPeer.put(from, value);
@@ -51,7 +52,7 @@ final class GetValueTarget implements QueryTarget {
             if (best == null || validators.isBetter(key, value, best)) {
                 best = value;
                 agreeing = 1;
-                events.accept(new KadNews.Value(value));
+                events.accept(new DhtEvent.Value(value));
             }
         }
         return agreeing >= quorum;
@@ -81,12 +82,12 @@ final class GetValueTarget implements QueryTarget {
     }
 
     @Override
-    public KadNews outcome(List<KadPeer> closest, List<KadPeer> storedOn, int queried) {
+    public DhtEvent outcome(List<KadPeer> closest, List<KadPeer> storedOn, int queried) {
         if (best != null) {
-            return new KadNews.Done(List.copyOf(valuesByPeer.keySet()), queried);
+            return new DhtEvent.Done(List.copyOf(valuesByPeer.keySet()), queried);
         }
-        return new KadNews.Failed(
-                KadNews.Reason.NOT_FOUND,
+        return new DhtEvent.Failed(
+                DhtEvent.Reason.NOT_FOUND,
                 "none of the " + queried + " queried peers has a "
                         + (rejection == null ? "value for the key" : "valid value for the key: " + rejection));
     }

@@ -2,6 +2,7 @@ package dev.starling.internal.libp2p.kad;
 
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.PeerId;
+import dev.starling.internal.libp2p.kad.wire.KadKey;
 import dev.starling.libp2p.KadPeer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -112,7 +113,7 @@ final class KBucket {
             networks[size] = network;
         }
         peers[size] = peer;
-        keyPrefixes[size] = peer.key().first();
+        keyPrefixes[size] = KadKey.ofPeer(peer).first();
         ids[size] = peer.id().hashCode();
         failures[size] = 0;
         lastSeenNs[size] = nowNs;

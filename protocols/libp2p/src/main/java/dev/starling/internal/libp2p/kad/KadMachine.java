@@ -15,6 +15,7 @@ import dev.starling.internal.libp2p.kad.wire.KadCodec;
 import dev.starling.internal.libp2p.kad.wire.KadKey;
 import dev.starling.internal.libp2p.kad.wire.KadMessage;
 import dev.starling.internal.libp2p.kad.wire.KadRecord;
+import dev.starling.libp2p.DhtEvent;
 import dev.starling.libp2p.KadPeer;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -343,14 +344,14 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
     // ---- queries
 
     private void begin(long number, KadWish command) {
-        Consumer<KadNews> events = event -> env().out(new KadOutput.Tell(number, event));
+        Consumer<DhtEvent> events = event -> env().out(new KadOutput.Tell(number, event));
         size.discardOutdated(table.size());
         try {
             Query query = new Query(context, targetOf(command), events);
             queries.put(number, query);
             query.begin(selfPeer(), List.of());
         } catch (IllegalArgumentException invalid) {
-            events.accept(new KadNews.Failed(KadNews.Reason.INVALID, String.valueOf(invalid.getMessage())));
+            events.accept(new DhtEvent.Failed(DhtEvent.Reason.INVALID, String.valueOf(invalid.getMessage())));
         }
     }
 
@@ -478,7 +479,7 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
 
     private void lookUp(Bytes key, Consumer<List<KadPeer>> then) {
         Query query = new Query(context, new ClosestPeersTarget(key, Optional.empty()), event -> {
-            if (event instanceof KadNews.Done(List<KadPeer> closest, int asked)) {
+            if (event instanceof DhtEvent.Done(List<KadPeer> closest, int asked)) {
                 then.accept(closest);
             }
         });
@@ -504,7 +505,7 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
         }
         try {
             maintenanceQuery = new Query(context, targetOf(command), event -> {
-                if (event instanceof KadNews.Failed && published.contains(command)) {
+                if (event instanceof DhtEvent.Failed && published.contains(command)) {
                     env().out(new KadOutput.Count("kad-not-republished"));
                     publish(command, env().nowNs() + Math.min(config.refreshNs(), config.republishNs()));
                 }

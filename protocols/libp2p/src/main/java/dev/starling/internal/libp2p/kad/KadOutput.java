@@ -1,6 +1,7 @@
 package dev.starling.internal.libp2p.kad;
 
 import dev.starling.internal.libp2p.kad.wire.KadMessage;
+import dev.starling.libp2p.DhtEvent;
 import dev.starling.libp2p.KadPeer;
 
 /** An output of a {@link KadMachine}. */
@@ -18,7 +19,7 @@ public sealed interface KadOutput {
     record NoAnswer(long token, boolean refused) implements KadOutput {}
 
     /** Reports an event of one of the application's queries. */
-    record Tell(long quest, KadNews news) implements KadOutput {}
+    record Tell(long quest, DhtEvent news) implements KadOutput {}
 
     /** Persists a record. The driver restores it with {@link KadInput.Kept} in the next process run. */
     record Keep(Left left) implements KadOutput {}

@@ -3,6 +3,7 @@ package dev.starling.internal.libp2p.kad;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.libp2p.kad.wire.KadMessage;
+import dev.starling.libp2p.DhtEvent;
 import dev.starling.libp2p.KadPeer;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -46,7 +47,7 @@ final class LimitedProvidersTarget implements QueryTarget {
     }
 
     @Override
-    public boolean onResponse(KadPeer from, KadMessage response, Consumer<KadNews> events) {
+    public boolean onResponse(KadPeer from, KadMessage response, Consumer<DhtEvent> events) {
         for (KadPeer named : response.providers()) {
             if (!named.is(self) && !found.containsKey(named.id())) {
                 KadPeer provider = reachable.apply(named);
@@ -75,15 +76,15 @@ final class LimitedProvidersTarget implements QueryTarget {
         return Optional.empty();
     }
 
-    private void accept(KadPeer provider, Consumer<KadNews> events) {
+    private void accept(KadPeer provider, Consumer<DhtEvent> events) {
         if (found.size() < wanted) {
             found.put(provider.id(), provider);
-            events.accept(new KadNews.Provider(provider));
+            events.accept(new DhtEvent.Provider(provider));
         }
     }
 
     @Override
-    public void flush(Consumer<KadNews> events) {
+    public void flush(Consumer<DhtEvent> events) {
         Deque<Iterator<KadPeer>> turns = new ArrayDeque<>();
         unconfirmed.values().forEach(named -> turns.add(named.values().iterator()));
         while (found.size() < wanted && !turns.isEmpty()) {
@@ -97,7 +98,7 @@ final class LimitedProvidersTarget implements QueryTarget {
     }
 
     @Override
-    public KadNews outcome(List<KadPeer> closest, List<KadPeer> storedOn, int queried) {
+    public DhtEvent outcome(List<KadPeer> closest, List<KadPeer> storedOn, int queried) {
         return AllProvidersTarget.outcome(found.values(), queried);
     }
 }

@@ -40,7 +40,7 @@ final class LookupStage implements QueryStage, PendingRequests.Callback {
                 config.atOnce(),
                 config.paths(),
                 config.queriesMax(),
-                KadPeer::key,
+                KadKey::ofPeer,
                 (one, other) -> Collections.disjoint(one.addresses(), other.addresses()));
     }
 

@@ -52,7 +52,7 @@ final class NetworkSizeEstimator {
         double products = 0;
         for (int i = 0; i < found.size(); i++) {
             squares += (i + 1.0) * (i + 1);
-            products += (i + 1) * target.distance(found.get(i).key());
+            products += (i + 1) * target.distance(KadKey.ofPeer(found.get(i)));
         }
         add(squares / products - 1);
     }
@@ -87,7 +87,7 @@ final class NetworkSizeEstimator {
         return found.size() >= closest
                 && peers.isPresent()
                 && peers.getAsDouble() > 2 * closest
-                && target.distance(found.getLast().key()) * peers.getAsDouble() < CROWDED * closest;
+                && target.distance(KadKey.ofPeer(found.getLast())) * peers.getAsDouble() < CROWDED * closest;
     }
 
     /** Returns the prefix length of the region around a key that is expected to contain k honest peers. */

@@ -1,7 +1,9 @@
 package dev.starling.internal.libp2p.kad;
 
 import dev.starling.core.Bytes;
+import dev.starling.internal.libp2p.kad.wire.KadKey;
 import dev.starling.internal.libp2p.kad.wire.KadMessage;
+import dev.starling.libp2p.DhtEvent;
 import dev.starling.libp2p.KadPeer;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -26,7 +28,7 @@ final class Query {
 
     private final QueryContext context;
     private final QueryTarget target;
-    private final Consumer<KadNews> events;
+    private final Consumer<DhtEvent> events;
     private final LookupStage main;
     private final List<QueryStage> stages = new ArrayList<>();
     private long deadlineNs;
@@ -38,7 +40,7 @@ final class Query {
 
     private boolean searched;
 
-    Query(QueryContext context, QueryTarget target, Consumer<KadNews> events) {
+    Query(QueryContext context, QueryTarget target, Consumer<DhtEvent> events) {
         this.context = context;
         this.target = target;
         this.events = events;
@@ -47,13 +49,13 @@ final class Query {
 
     private boolean onResponse(KadPeer from, KadMessage response, int depth) {
         if (depth >= 0) {
-            emit(new KadNews.Heard(from, depth));
+            emit(new DhtEvent.Responded(from, depth));
         }
         enough |= target.onResponse(from, response, this::emit);
         return enough;
     }
 
-    private void emit(KadNews event) {
+    private void emit(DhtEvent event) {
         if (!finished) {
             events.accept(event);
         }
@@ -73,11 +75,11 @@ final class Query {
             store(List.of());
         } else if (known.isEmpty()) {
             target.flush(this::emit);
-            KadNews outcome = target.outcome(List.of(), List.of(), 0);
+            DhtEvent outcome = target.outcome(List.of(), List.of(), 0);
             end(
-                    outcome instanceof KadNews.Failed
-                            ? new KadNews.Failed(
-                                    KadNews.Reason.ALONE,
+                    outcome instanceof DhtEvent.Failed
+                            ? new DhtEvent.Failed(
+                                    DhtEvent.Reason.ALONE,
                                     "the DHT routing table is empty: no other node is known; give the peer a bootstrap"
                                             + " address of a DHT node")
                             : outcome);
@@ -145,7 +147,7 @@ final class Query {
             search[0] = LookupStage.of(context, near, () -> {
                 queried += search[0].queried();
                 search[0].closest().stream()
-                        .filter(peer -> peer.key().commonBits(main.target()) >= bits)
+                        .filter(peer -> KadKey.ofPeer(peer).commonBits(main.target()) >= bits)
                         .forEach(region::add);
                 if (--left[0] == 0) {
                     queryRegion(closest, region);
@@ -196,7 +198,7 @@ final class Query {
         round[0].begin();
     }
 
-    private void end(KadNews outcome) {
+    private void end(DhtEvent outcome) {
         if (!finished) {
             emit(outcome);
             finished = true;

@@ -1,6 +1,7 @@
 package dev.starling.internal.libp2p.kad;
 
 import dev.starling.internal.libp2p.kad.wire.KadMessage;
+import dev.starling.libp2p.DhtEvent;
 import dev.starling.libp2p.KadPeer;
 import java.util.List;
 import java.util.Optional;
@@ -17,10 +18,10 @@ interface QueryTarget {
      * @param events receives the results that can be reported immediately
      * @return true if the query has enough results and can stop
      */
-    boolean onResponse(KadPeer from, KadMessage response, Consumer<KadNews> events);
+    boolean onResponse(KadPeer from, KadMessage response, Consumer<DhtEvent> events);
 
     /** The search has ended: reports the results that were held back. Called once, before {@link #outcome}. */
-    default void flush(Consumer<KadNews> events) {}
+    default void flush(Consumer<DhtEvent> events) {}
 
     /**
      * Returns whether each further peer around the key should receive the request. If not, knowing those peers is
@@ -49,5 +50,5 @@ interface QueryTarget {
      * @param storedOn the peers that accepted the record
      * @param queried the number of peers queried
      */
-    KadNews outcome(List<KadPeer> closest, List<KadPeer> storedOn, int queried);
+    DhtEvent outcome(List<KadPeer> closest, List<KadPeer> storedOn, int queried);
 }

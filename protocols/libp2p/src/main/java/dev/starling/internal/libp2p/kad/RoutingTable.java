@@ -62,10 +62,10 @@ final class RoutingTable {
      * @return whether the peer was newly inserted
      */
     boolean onSeen(KadPeer peer, Optional<IpAddress> observedIp, long nowNs) {
-        if (peer.key().equals(self)) {
+        if (KadKey.ofPeer(peer).equals(self)) {
             return false;
         }
-        KBucket bucket = bucket(peer.key());
+        KBucket bucket = bucket(KadKey.ofPeer(peer));
         int index = bucket.find(peer.id());
         if (index >= 0) {
             bucket.markSeen(index, nowNs);
@@ -86,7 +86,7 @@ final class RoutingTable {
 
     /** Updates a peer's addresses from the peer's own report. Reports by other nodes never change an existing entry. */
     void updateAddresses(KadPeer peer) {
-        KBucket bucket = bucket(peer.key());
+        KBucket bucket = bucket(KadKey.ofPeer(peer));
         int index = bucket.find(peer.id());
         if (index >= 0) {
             bucket.updateAddresses(index, peer);
@@ -100,7 +100,7 @@ final class RoutingTable {
 
     /** Returns whether the peer is not in the table yet and would be inserted if it responded. */
     boolean wouldAdmit(KadPeer peer, Optional<IpAddress> observedIp) {
-        KBucket bucket = bucket(peer.key());
+        KBucket bucket = bucket(KadKey.ofPeer(peer));
         return (bucket.size() < closest || bucket.firstFailing() >= 0)
                 && bucket.find(peer.id()) < 0
                 && isWithinDiversityLimits(bucket, network(observedIp));
@@ -140,7 +140,7 @@ final class RoutingTable {
      * @return whether the peer was evicted
      */
     boolean onFailure(KadPeer peer) {
-        KBucket bucket = bucket(peer.key());
+        KBucket bucket = bucket(KadKey.ofPeer(peer));
         bucket.removeReplacement(peer);
         int index = bucket.find(peer.id());
         // A failure at addresses from another node does not show that the addresses in the table are stale.
@@ -164,7 +164,7 @@ final class RoutingTable {
 
     /** Removes a peer that is no longer a DHT server. */
     void remove(KadPeer peer) {
-        KBucket bucket = bucket(peer.key());
+        KBucket bucket = bucket(KadKey.ofPeer(peer));
         bucket.removeReplacement(peer);
         int index = bucket.find(peer.id());
         if (index >= 0) {
@@ -234,7 +234,7 @@ final class RoutingTable {
 
     private static boolean isNearer(KadKey to, long distance, KadPeer peer, long otherDistance, KadPeer other) {
         int order = Long.compareUnsigned(distance, otherDistance);
-        return order == 0 ? to.compareDistance(peer.key(), other.key()) < 0 : order < 0;
+        return order == 0 ? to.compareDistance(KadKey.ofPeer(peer), KadKey.ofPeer(other)) < 0 : order < 0;
     }
 
     /** Returns all peers, farthest bucket first. */
@@ -280,7 +280,7 @@ final class RoutingTable {
      */
     void onSelfLookup(List<KadPeer> found, long nowNs) {
         if (found.size() >= closest) {
-            int whole = self.commonBits(found.getLast().key()) + 1;
+            int whole = self.commonBits(KadKey.ofPeer(found.getLast())) + 1;
             for (int i = whole; i < buckets.size(); i++) {
                 buckets.get(i).refreshedNs = nowNs;
             }

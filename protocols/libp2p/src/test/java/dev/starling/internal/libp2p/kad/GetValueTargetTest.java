@@ -8,6 +8,7 @@ import dev.starling.internal.libp2p.kad.value.IpnsName;
 import dev.starling.internal.libp2p.kad.value.IpnsRecord;
 import dev.starling.internal.libp2p.kad.value.Validators;
 import dev.starling.internal.libp2p.kad.wire.KadMessage;
+import dev.starling.libp2p.DhtEvent;
 import dev.starling.libp2p.KadPeer;
 import java.time.Instant;
 import java.util.List;
@@ -28,7 +29,7 @@ class GetValueTargetTest {
                 .isFalse();
 
         assertThat(target.outcome(List.of(), List.of(), 1))
-                .isInstanceOf(KadNews.Failed.class)
+                .isInstanceOf(DhtEvent.Failed.class)
                 .asString()
                 .contains("NOT_FOUND", "expired at 2030-01-02T00:00:00Z", "clock says 2030-01-04T00:00:00Z");
     }

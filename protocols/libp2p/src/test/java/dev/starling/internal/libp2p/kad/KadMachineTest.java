@@ -14,6 +14,7 @@ import dev.starling.internal.libp2p.kad.value.IpnsName;
 import dev.starling.internal.libp2p.kad.value.IpnsRecord;
 import dev.starling.internal.libp2p.kad.wire.KadKey;
 import dev.starling.internal.libp2p.kad.wire.KadMessage;
+import dev.starling.libp2p.DhtEvent;
 import dev.starling.libp2p.KadPeer;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -46,7 +47,7 @@ final class KadMachineTest {
         return town.all().stream()
                 .filter(one -> !one.dead)
                 .map(one -> one.peer)
-                .sorted(Comparator.comparing(KadPeer::key, KadKey.of(key)::compareDistance))
+                .sorted(Comparator.comparing(KadKey::ofPeer, KadKey.of(key)::compareDistance))
                 .limit(20)
                 .toList();
     }
@@ -61,7 +62,7 @@ final class KadMachineTest {
             one.wants(new KadWish.FindPeer(wanted.id()));
             assertThat(one.after(5))
                     .isInstanceOfSatisfying(
-                            KadNews.Done.class,
+                            DhtEvent.Done.class,
                             done -> assertThat(done.peers().getFirst().addresses())
                                     .isEqualTo(wanted.addresses()));
         }
@@ -75,8 +76,8 @@ final class KadMachineTest {
         one.wants(new KadWish.FindPeer(Town.id(99_999)));
         assertThat(one.after(10))
                 .isInstanceOfSatisfying(
-                        KadNews.Failed.class,
-                        failed -> assertThat(failed.reason()).isEqualTo(KadNews.Reason.NOT_FOUND));
+                        DhtEvent.Failed.class,
+                        failed -> assertThat(failed.reason()).isEqualTo(DhtEvent.Reason.NOT_FOUND));
     }
 
     @Test
@@ -86,8 +87,8 @@ final class KadMachineTest {
         assertThat(alone.news)
                 .singleElement()
                 .isInstanceOfSatisfying(
-                        KadNews.Failed.class,
-                        failed -> assertThat(failed.reason()).isEqualTo(KadNews.Reason.ALONE));
+                        DhtEvent.Failed.class,
+                        failed -> assertThat(failed.reason()).isEqualTo(DhtEvent.Reason.ALONE));
         assertThat(alone.machine.deadlineNs()).isEqualTo(Env.NEVER);
     }
 
@@ -97,20 +98,20 @@ final class KadMachineTest {
         town.run(60);
         Town.Citizen provider = town.citizen(1);
         provider.wants(new KadWish.Provide(CONTENT));
-        KadNews done = provider.after(5);
+        DhtEvent done = provider.after(5);
         List<KadPeer> closest = closest(CONTENT);
         assertThat(done)
                 .isInstanceOfSatisfying(
-                        KadNews.Done.class,
+                        DhtEvent.Done.class,
                         kept -> assertThat(kept.peers())
                                 .hasSizeGreaterThanOrEqualTo(19)
                                 .allMatch(peer -> closest.contains(peer) || peer.equals(closest.getLast())));
         Town.Citizen other = town.citizen(77);
         other.wants(new KadWish.FindProviders(CONTENT, 1));
-        assertThat(other.after(5)).isInstanceOf(KadNews.Done.class);
+        assertThat(other.after(5)).isInstanceOf(DhtEvent.Done.class);
         assertThat(other.news)
-                .filteredOn(news -> news instanceof KadNews.Provider)
-                .containsExactly(new KadNews.Provider(provider.peer));
+                .filteredOn(news -> news instanceof DhtEvent.Provider)
+                .containsExactly(new DhtEvent.Provider(provider.peer));
     }
 
     @Test
@@ -131,7 +132,7 @@ final class KadMachineTest {
                 .findFirst()
                 .orElseThrow();
         other.wants(new KadWish.FindProviders(CONTENT, 1));
-        assertThat(other.after(60)).isInstanceOf(KadNews.Done.class);
+        assertThat(other.after(60)).isInstanceOf(DhtEvent.Done.class);
     }
 
     @Test
@@ -145,7 +146,7 @@ final class KadMachineTest {
         town.run(49 * HOUR);
         Town.Citizen other = town.citizen(77);
         other.wants(new KadWish.FindProviders(CONTENT, 1));
-        assertThat(other.after(60)).isInstanceOf(KadNews.Failed.class);
+        assertThat(other.after(60)).isInstanceOf(DhtEvent.Failed.class);
     }
 
     @Test
@@ -170,13 +171,13 @@ final class KadMachineTest {
         Town.Citizen reader = town.citizen(50);
         reader.wants(new KadWish.Get(key, 20));
         town.run(10);
-        assertThat(reader.news).contains(new KadNews.Value(Bytes.utf8("b")));
+        assertThat(reader.news).contains(new DhtEvent.Value(Bytes.utf8("b")));
         Town.Citizen next = town.citizen(60);
         next.wants(new KadWish.Get(key, 5));
         town.run(10);
         assertThat(next.news)
-                .filteredOn(news -> news instanceof KadNews.Value)
-                .containsExactly(new KadNews.Value(Bytes.utf8("b")));
+                .filteredOn(news -> news instanceof DhtEvent.Value)
+                .containsExactly(new DhtEvent.Value(Bytes.utf8("b")));
     }
 
     @Test
@@ -185,8 +186,8 @@ final class KadMachineTest {
         town.run(60);
         Town.Citizen one = town.citizen(1);
         one.wants(new KadWish.Put(Bytes.utf8("/nobody/x"), Bytes.utf8("a")));
-        assertThat(one.news).singleElement().isInstanceOfSatisfying(KadNews.Failed.class, failed -> {
-            assertThat(failed.reason()).isEqualTo(KadNews.Reason.INVALID);
+        assertThat(one.news).singleElement().isInstanceOfSatisfying(DhtEvent.Failed.class, failed -> {
+            assertThat(failed.reason()).isEqualTo(DhtEvent.Reason.INVALID);
             assertThat(failed.text()).contains("/nobody/");
         });
         Town.Citizen other = town.citizen(2);
@@ -215,13 +216,13 @@ final class KadMachineTest {
         reader.wants(new KadWish.Get(key, 5));
         town.run(5);
         Bytes value = reader.news.stream()
-                .flatMap(news -> news instanceof KadNews.Value(Bytes found) ? java.util.stream.Stream.of(found) : null)
+                .flatMap(news -> news instanceof DhtEvent.Value(Bytes found) ? java.util.stream.Stream.of(found) : null)
                 .reduce((first, second) -> second)
                 .orElseThrow();
         assertThat(IpnsRecord.open(site.peerId(), value).value()).isEqualTo("/ipfs/version-2");
         town.run(2 * HOUR);
         reader.wants(new KadWish.Get(key, 5));
-        assertThat(reader.after(10)).isInstanceOf(KadNews.Failed.class);
+        assertThat(reader.after(10)).isInstanceOf(DhtEvent.Failed.class);
     }
 
     @Test
@@ -235,7 +236,7 @@ final class KadMachineTest {
         for (int i = 1; i < PEERS; i += 6) {
             town.citizen(i)
                     .wants(new KadWish.FindPeer(town.citizen(PEERS - i).peer.id()));
-            found += town.citizen(i).after(30) instanceof KadNews.Done ? 1 : 0;
+            found += town.citizen(i).after(30) instanceof DhtEvent.Done ? 1 : 0;
         }
         assertThat(found).isEqualTo(PEERS / 6);
     }
@@ -250,7 +251,7 @@ final class KadMachineTest {
         int asked = one.asked.size();
         town.run(5);
         assertThat(one.asked).hasSize(asked);
-        assertThat(one.news).noneMatch(news -> news instanceof KadNews.Done || news instanceof KadNews.Failed);
+        assertThat(one.news).noneMatch(news -> news instanceof DhtEvent.Done || news instanceof DhtEvent.Failed);
     }
 
     @Test
@@ -276,12 +277,12 @@ final class KadMachineTest {
         again.give(new KadInput.Kept(left));
         assertThat(again.machine.kept()).isEqualTo(2);
         again.wants(new KadWish.FindProviders(CONTENT, 1));
-        assertThat(again.news).contains(new KadNews.Provider(new KadPeer(provider.peer.id(), List.of())));
-        assertThat(((KadNews.Provider) again.news.getFirst()).peer().addresses())
+        assertThat(again.news).contains(new DhtEvent.Provider(new KadPeer(provider.peer.id(), List.of())));
+        assertThat(((DhtEvent.Provider) again.news.getFirst()).peer().addresses())
                 .as("they may have changed since")
                 .isEmpty();
         again.wants(new KadWish.Get(key, 1));
-        assertThat(again.news).contains(new KadNews.Value(Bytes.utf8("a value")));
+        assertThat(again.news).contains(new DhtEvent.Value(Bytes.utf8("a value")));
 
         Town.Citizen late = new Town(6, CALM).run(49 * HOUR).settle(1).citizen(0);
         late.give(new KadInput.Kept(left));
@@ -344,7 +345,7 @@ final class KadMachineTest {
         SplittableRandom random = new SplittableRandom(10);
         List<KadPeer> others = new ArrayList<>();
         for (int i = 1; i <= 30; i++) {
-            Bytes id = NetworkSizeEstimator.idNear(one.peer.key(), i <= 25 ? 10 : 9, random);
+            Bytes id = NetworkSizeEstimator.idNear(KadKey.ofPeer(one.peer), i <= 25 ? 10 : 9, random);
             others.add(small.settle(PeerId.of(id), IpAddress.ofIpv4(0x0c000001 + (i << 8))).peer);
         }
         one.give(new KadInput.Known(others));

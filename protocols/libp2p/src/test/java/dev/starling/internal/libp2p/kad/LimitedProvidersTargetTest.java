@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
 import dev.starling.internal.libp2p.kad.wire.KadMessage;
+import dev.starling.libp2p.DhtEvent;
 import dev.starling.libp2p.KadPeer;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 final class LimitedProvidersTargetTest {
     private static final Bytes KEY = Bytes.utf8("content");
 
-    private final List<KadNews> news = new ArrayList<>();
+    private final List<DhtEvent> news = new ArrayList<>();
 
     private static KadPeer peer(long number) {
         return new KadPeer(Town.id(number), List.of());
@@ -41,13 +42,13 @@ final class LimitedProvidersTargetTest {
         assertThat(answers(aim, 2, 7)).isFalse();
         assertThat(answers(aim, 3, 7)).isTrue();
         aim.flush(news::add);
-        assertThat(news).containsExactly(new KadNews.Provider(peer(7)));
+        assertThat(news).containsExactly(new DhtEvent.Provider(peer(7)));
     }
 
     @Test
     void a_record_in_the_local_store_ends_the_search_at_once() {
         assertThat(answers(aim(1), 0, 7)).isTrue();
-        assertThat(news).containsExactly(new KadNews.Provider(peer(7)));
+        assertThat(news).containsExactly(new DhtEvent.Provider(peer(7)));
     }
 
     @Test
@@ -57,7 +58,7 @@ final class LimitedProvidersTargetTest {
         answers(aim, 2, 7);
         aim.flush(news::add);
         assertThat(aim.outcome(List.of(), List.of(), 2))
-                .isEqualTo(new KadNews.Done(List.of(peer(100), peer(7), peer(101)), 2));
+                .isEqualTo(new DhtEvent.Done(List.of(peer(100), peer(7), peer(101)), 2));
         assertThat(news).hasSize(3);
     }
 }

@@ -156,7 +156,7 @@ final class LookupTest {
                 10,
                 3,
                 256,
-                KadPeer::key,
+                KadKey::ofPeer,
                 (one, other) -> !one.addresses().equals(other.addresses()));
         lookup.begin(List.of(wrong, teller));
         assertThat(lookup.next()).hasSize(2);

@@ -7,6 +7,7 @@ import dev.starling.core.Bytes;
 import dev.starling.core.IpAddress;
 import dev.starling.internal.libp2p.kad.wire.KadKey;
 import dev.starling.internal.libp2p.kad.wire.KadMessage;
+import dev.starling.libp2p.DhtEvent;
 import dev.starling.libp2p.KadPeer;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,8 +52,8 @@ final class LyingMembersTest {
 
     private void findsTheProvider(Town.Citizen seeker) {
         seeker.wants(new KadWish.FindProviders(KEY));
-        KadNews.Done done = (KadNews.Done) seeker.after(10);
-        assertThat(seeker.news).contains(new KadNews.Provider(provider.peer));
+        DhtEvent.Done done = (DhtEvent.Done) seeker.after(10);
+        assertThat(seeker.news).contains(new DhtEvent.Provider(provider.peer));
         assertThat(done.peers())
                 .hasSizeLessThan(1000)
                 .anyMatch(peer -> peer.addresses().containsAll(provider.peer.addresses()));

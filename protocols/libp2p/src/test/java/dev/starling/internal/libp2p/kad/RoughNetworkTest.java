@@ -8,6 +8,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.identity.Identity;
 import dev.starling.internal.libp2p.kad.value.IpnsName;
 import dev.starling.internal.libp2p.kad.value.IpnsRecord;
+import dev.starling.libp2p.DhtEvent;
 import dev.starling.libp2p.KadPeer;
 import java.time.Instant;
 import java.util.List;
@@ -26,9 +27,9 @@ final class RoughNetworkTest {
 
     private static List<KadPeer> done(Town.Citizen who, KadWish wish) {
         who.wants(wish);
-        KadNews last = who.after(30);
-        assertThat(last).isInstanceOf(KadNews.Done.class);
-        return ((KadNews.Done) last).peers();
+        DhtEvent last = who.after(30);
+        assertThat(last).isInstanceOf(DhtEvent.Done.class);
+        return ((DhtEvent.Done) last).peers();
     }
 
     @Test
@@ -76,7 +77,7 @@ final class RoughNetworkTest {
         town.run(1);
         assertThat(one.machine.known()).containsExactly(other.peer);
         one.wants(new KadWish.Get(KEY, 1));
-        assertThat(one.news).contains(new KadNews.Value(Bytes.utf8("b")));
+        assertThat(one.news).contains(new DhtEvent.Value(Bytes.utf8("b")));
     }
 
     @Test
@@ -121,8 +122,8 @@ final class RoughNetworkTest {
     void a_key_that_nobody_would_take_is_refused_at_once() {
         one.wants(new KadWish.Provide(Bytes.wrap(new byte[81])));
         assertThat(one.news)
-                .containsExactly(new KadNews.Failed(
-                        KadNews.Reason.INVALID, "the key must have 1 to 80 bytes, not 81; use a hash of it"));
+                .containsExactly(new DhtEvent.Failed(
+                        DhtEvent.Reason.INVALID, "the key must have 1 to 80 bytes, not 81; use a hash of it"));
     }
 
     @Test

@@ -32,7 +32,7 @@ final class RoutingTableTest {
     private static List<KadPeer> far(int count) {
         return IntStream.iterate(0, i -> i + 1)
                 .mapToObj(RoutingTableTest::peer)
-                .filter(peer -> peer.key().commonBits(SELF) == 0)
+                .filter(peer -> KadKey.ofPeer(peer).commonBits(SELF) == 0)
                 .limit(count)
                 .toList();
     }
@@ -79,7 +79,8 @@ final class RoutingTableTest {
     void five_hundred_peers_of_one_network_get_two_places_in_a_bucket_and_ten_in_all() {
         IntStream.range(0, 500).forEach(i -> table.onSeen(peer(i), from(7), i));
         assertThat(table.size()).isLessThanOrEqualTo(10);
-        assertThat(table.closest(SELF, 100).stream().filter(peer -> peer.key().commonBits(SELF) == 0))
+        assertThat(table.closest(SELF, 100).stream()
+                        .filter(peer -> KadKey.ofPeer(peer).commonBits(SELF) == 0))
                 .hasSize(2);
         // Places that are given up are free again.
         List<KadPeer> first = table.closest(SELF, 100);
@@ -93,10 +94,10 @@ final class RoutingTableTest {
         IntStream.range(0, 3000).forEach(i -> table.onSeen(peer(i), from(i), i));
         List<KadPeer> known = table.peers();
         for (int i = 5000; i < 5050; i++) {
-            KadKey target = peer(i).key();
+            KadKey target = KadKey.ofPeer(peer(i));
             assertThat(table.closest(target, 20))
                     .isEqualTo(known.stream()
-                            .sorted(Comparator.comparing(KadPeer::key, target::compareDistance))
+                            .sorted(Comparator.comparing(KadKey::ofPeer, target::compareDistance))
                             .limit(20)
                             .toList());
         }
@@ -113,7 +114,7 @@ final class RoutingTableTest {
         IntStream.range(0, 3000).forEach(i -> table.onSeen(peer(i), from(i), i));
         List<KadPeer> nearest = table.closest(SELF, 20);
         table.onSelfLookup(nearest, 50);
-        int whole = SELF.commonBits(nearest.getLast().key());
+        int whole = SELF.commonBits(KadKey.ofPeer(nearest.getLast()));
         assertThat(table.takeStaleBuckets(10, 60))
                 .isEqualTo(IntStream.rangeClosed(0, whole).boxed().toList());
         // Fewer than are wanted may be all that have answered.

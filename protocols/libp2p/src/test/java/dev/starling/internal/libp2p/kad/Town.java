@@ -12,6 +12,7 @@ import dev.starling.internal.core.crypto.Hashes;
 import dev.starling.internal.libp2p.kad.value.Validators;
 import dev.starling.internal.libp2p.kad.wire.KadCodec;
 import dev.starling.internal.libp2p.kad.wire.KadMessage;
+import dev.starling.libp2p.DhtEvent;
 import dev.starling.libp2p.KadPeer;
 import dev.starling.libp2p.Validator;
 import java.util.ArrayList;
@@ -101,7 +102,7 @@ final class Town {
         final KadPeer peer;
         final KadMachine machine;
         final IpAddress ip;
-        final List<KadNews> news = new ArrayList<>();
+        final List<DhtEvent> news = new ArrayList<>();
         final List<String> counts = new ArrayList<>();
         final List<KadMessage> asked = new ArrayList<>();
         final List<Left> left = new ArrayList<>();
@@ -144,7 +145,7 @@ final class Town {
         }
 
         /** The last news of what it wanted last, after so long. */
-        KadNews after(long seconds) {
+        DhtEvent after(long seconds) {
             run(seconds);
             return news.getLast();
         }
@@ -156,7 +157,7 @@ final class Town {
                 case KadOutput.Answer(long token, KadMessage answer) ->
                     answered(token, Optional.of(says.apply(answer)), false);
                 case KadOutput.NoAnswer(long token, boolean refused) -> answered(token, Optional.empty(), refused);
-                case KadOutput.Tell(long quest, KadNews told) -> news.add(told);
+                case KadOutput.Tell(long quest, DhtEvent told) -> news.add(told);
                 case KadOutput.Keep(Left something) -> left.add(something);
                 case KadOutput.Count(String name) -> counts.add(name);
             }

@@ -19,6 +19,7 @@ import dev.starling.filesharing.transfer.SharedFiles;
 import dev.starling.filesharing.transfer.SourceConnector;
 import dev.starling.filesharing.transfer.UploadHandler;
 import dev.starling.internal.host.runner.ByteLink;
+import dev.starling.internal.host.spi.InternalWorld;
 import dev.starling.overlay.live.TrafficCounter;
 import dev.starling.sim.SimulatedWorld;
 import java.nio.ByteBuffer;
@@ -221,7 +222,8 @@ class LiveServentsTest {
     @Test
     void whoever_connects_and_says_nothing_is_given_up() {
         List<String> ends = Collections.synchronizedList(new ArrayList<>());
-        world.newLinkDriver()
+        InternalWorld.of(world)
+                .newLinkDriver()
                 .dial(
                         Multiaddr.of(ultrapeer.address(), "tcp"),
                         link -> ByteLink.begin(link, new Silent(ends)),

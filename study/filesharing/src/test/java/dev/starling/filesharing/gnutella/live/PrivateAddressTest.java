@@ -23,6 +23,7 @@ import dev.starling.filesharing.transfer.SharedFiles;
 import dev.starling.internal.core.headers.HeadReader;
 import dev.starling.internal.host.runner.ByteLink;
 import dev.starling.internal.host.runner.TimedDial;
+import dev.starling.internal.host.spi.InternalWorld;
 import dev.starling.overlay.live.TrafficCounter;
 import dev.starling.peer.Peer;
 import dev.starling.peer.protocol.LinkAcceptor;
@@ -122,7 +123,10 @@ class PrivateAddressTest {
 
     private void listen(SimulatedHost host, int port, LinkAcceptor acceptor) {
         host.spawn(
-                "listener", () -> world.newLinkDriver().listen(Multiaddr.parse("/ip4/0.0.0.0/tcp/" + port), acceptor));
+                "listener",
+                () -> InternalWorld.of(world)
+                        .newLinkDriver()
+                        .listen(Multiaddr.parse("/ip4/0.0.0.0/tcp/" + port), acceptor));
     }
 
     private void start(SimulatedHost host, SimulatedHost bootstrap) {

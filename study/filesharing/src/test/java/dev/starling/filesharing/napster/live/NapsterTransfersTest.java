@@ -13,6 +13,7 @@ import dev.starling.filesharing.transfer.FoundFile;
 import dev.starling.filesharing.transfer.MemoryShare;
 import dev.starling.filesharing.transfer.SharedFiles;
 import dev.starling.internal.host.runner.ByteLink;
+import dev.starling.internal.host.spi.InternalWorld;
 import dev.starling.overlay.live.TrafficCounter;
 import dev.starling.sim.SimulatedWorld;
 import java.nio.ByteBuffer;
@@ -101,7 +102,8 @@ class NapsterTransfersTest {
         byte[] text = ("nobody " + "f".repeat(NapsterCodec.TEXT_BYTES_MAX - 7)).getBytes(StandardCharsets.UTF_8);
         ByteBuffer ask = ByteBuffer.allocate(4 + text.length).order(ByteOrder.LITTLE_ENDIAN);
         ask.putShort((short) text.length).putShort((short) 203).put(text);
-        world.newLinkDriver()
+        InternalWorld.of(world)
+                .newLinkDriver()
                 .dial(
                         Multiaddr.of(hub.address(), "tcp"),
                         link -> {

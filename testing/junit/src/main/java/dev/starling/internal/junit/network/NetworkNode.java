@@ -8,6 +8,7 @@ import dev.starling.identity.Identity;
 import dev.starling.internal.core.util.Nanos;
 import dev.starling.internal.host.spi.InternalPeer;
 import dev.starling.internal.libp2p.kad.wire.KadKey;
+import dev.starling.internal.simulator.SimulatorAccess;
 import dev.starling.ipfs.Ipfs;
 import dev.starling.ipfs.IpfsOptions;
 import dev.starling.ipfs.Source;
@@ -77,7 +78,7 @@ final class NetworkNode {
     }
 
     KadKey key() {
-        return peer.key();
+        return KadKey.ofPeer(peer);
     }
 
     Behaviour behaviour() {
@@ -128,9 +129,12 @@ final class NetworkNode {
             }
         });
         EXTENSIONS.forEach(InternalPeer.of(opened).protocolHost()::withdraw);
-        LinkModel link = world.simulator().links();
+        LinkModel link = SimulatorAccess.simulator(world).links();
         link = link.bandwidth(UPLINK_BITS_PER_SECOND, link.queueBytes());
-        world.simulator().link(world.node(opened), behaviour == Behaviour.SLOW ? link.latency(SLOW_LATENCY) : link);
+        SimulatorAccess.simulator(world)
+                .link(
+                        SimulatorAccess.node(world, opened),
+                        behaviour == Behaviour.SLOW ? link.latency(SLOW_LATENCY) : link);
         ipfs = Ipfs.on(opened, IpfsOptions.defaults().withoutDht());
         return ipfs;
     }

@@ -4,6 +4,7 @@ import dev.starling.core.Bytes;
 import dev.starling.encoding.Cid;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.internal.libp2p.kad.wire.KadKey;
+import dev.starling.internal.simulator.SimulatorAccess;
 import dev.starling.ipfs.Source;
 import dev.starling.libp2p.KadPeer;
 import dev.starling.sim.SimulatedWorld;
@@ -28,7 +29,7 @@ public final class Population {
     /** Creates one node for each behaviour in the list. */
     public Population(SimulatedWorld world, List<Behaviour> behaviours, double fullRelays) {
         this.world = world;
-        random = world.simulator().random("public network", 0);
+        random = SimulatorAccess.simulator(world).random("public network", 0);
         for (Behaviour behaviour : behaviours) {
             boolean quic = behaviour == Behaviour.BOOTSTRAP || random.nextDouble() < QUIC_FRACTION;
             nodes.add(
@@ -49,7 +50,9 @@ public final class Population {
     /** A table does not depend on the order in which the nodes start. */
     private List<NetworkNode> routingTable(NetworkNode node) {
         return keyspace.routingTable(
-                node, world.simulator().random("routing table", node.key().first()));
+                node,
+                SimulatorAccess.simulator(world)
+                        .random("routing table", node.key().first()));
     }
 
     /** Returns the ids and addresses of the bootstrap nodes. */

@@ -1,5 +1,6 @@
 package dev.starling.internal.junit.scope;
 
+import dev.starling.internal.simulator.SimulatorAccess;
 import dev.starling.internal.simulator.handler.SimHandler;
 import dev.starling.internal.simulator.time.ExecutionContext;
 import dev.starling.sim.SimulatedWorld;
@@ -115,16 +116,17 @@ public final class RunScope {
         String initializing = caller.initializingClass();
         return initializing == null
                 ? generators.computeIfAbsent(
-                        node() + " " + caller.site(), key -> world.simulator().random(key, 0))
+                        node() + " " + caller.site(),
+                        key -> SimulatorAccess.simulator(world).random(key, 0))
                 : generators.computeIfAbsent(initializing, key -> new SplittableRandom(key.hashCode()));
     }
 
     /** Ends a busy loop that waits for the clock, which would otherwise never end. */
     public void countClockRead(Caller caller) {
-        if (lastReadAtNs != world.simulator().nowNs()
-                || lastReadAtStep != world.simulator().steps()) {
-            lastReadAtNs = world.simulator().nowNs();
-            lastReadAtStep = world.simulator().steps();
+        if (lastReadAtNs != SimulatorAccess.simulator(world).nowNs()
+                || lastReadAtStep != SimulatorAccess.simulator(world).steps()) {
+            lastReadAtNs = SimulatorAccess.simulator(world).nowNs();
+            lastReadAtStep = SimulatorAccess.simulator(world).steps();
             clockReads = 0;
         }
         if (++clockReads == CLOCK_READS_MAX) {

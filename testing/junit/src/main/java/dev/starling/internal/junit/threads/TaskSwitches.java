@@ -2,6 +2,7 @@ package dev.starling.internal.junit.threads;
 
 import dev.starling.internal.junit.scope.RunScope;
 import dev.starling.internal.simulator.Simulator;
+import dev.starling.internal.simulator.SimulatorAccess;
 import dev.starling.internal.simulator.handler.SimHandler;
 import dev.starling.internal.simulator.step.Step;
 import dev.starling.internal.simulator.time.SimProcess;
@@ -56,7 +57,7 @@ public final class TaskSwitches {
             return;
         }
         if (hasOverdueWork.getAsBoolean() && switchLocation() != null) {
-            Simulator simulator = scope.world().simulator();
+            Simulator simulator = SimulatorAccess.simulator(scope.world());
             simulator.at(simulator.nowNs(), overdueWork);
             tasks.self().awaitUninterruptibly(() -> false, YIELD_PAUSE, Thread.State.RUNNABLE);
         }
@@ -82,7 +83,7 @@ public final class TaskSwitches {
     }
 
     private void beginCounting() {
-        long event = scope.world().simulator().steps();
+        long event = SimulatorAccess.simulator(scope.world()).steps();
         if (event != countedEvent) {
             countedEvent = event;
             spins = 0;

@@ -42,7 +42,7 @@ final class SimTextConnection implements LinkHandler, TextServer.Visitor {
         SimTextConnection connection = new SimTextConnection(link);
         TextServer.Visit visit =
                 server.apply(link.remoteAddress().endpoint().orElseThrow().ip()).enter(connection);
-        connection.deliverTo(visit::said, reason -> visit.left());
+        connection.deliverTo(visit::received, reason -> visit.left());
         return connection;
     }
 

@@ -51,7 +51,7 @@ public final class SimTextServers {
         private final Handler handler;
         private TextServer.Visit visit = new TextServer.Visit() {
             @Override
-            public void said(String text) {}
+            public void received(String text) {}
 
             @Override
             public void left() {}
@@ -91,7 +91,7 @@ public final class SimTextServers {
         public void send(String text) {
             later(() -> {
                 if (!over) {
-                    visit.said(text);
+                    visit.received(text);
                 }
             });
         }

@@ -2,7 +2,7 @@ package dev.starling.internal.sockets.discovery;
 
 import dev.starling.encoding.Multiaddr;
 import dev.starling.internal.host.link.Resolving;
-import dev.starling.internal.host.names.TxtRecords;
+import dev.starling.internal.host.link.TxtRecords;
 import dev.starling.internal.host.platform.Uninterruptibly;
 import dev.starling.internal.libp2p.discovery.DnsaddrInput;
 import dev.starling.internal.libp2p.discovery.DnsaddrOutput;

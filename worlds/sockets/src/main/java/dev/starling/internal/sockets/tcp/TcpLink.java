@@ -136,7 +136,7 @@ class TcpLink extends ChannelInboundHandlerAdapter implements DetachableLink {
     }
 
     @Override
-    public final void lend(ByteBuffer data) {
+    public final void writeWithoutCopy(ByteBuffer data) {
         // WebSocket links frame and mask their chunks in place, so they must copy.
         if (ending == null && data.isDirect() && kind() == TcpAddress.Kind.PLAIN) {
             sendQueue.writeUncopied(data);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
-import dev.starling.internal.host.names.TxtRecords;
+import dev.starling.internal.host.link.TxtRecords;
 import dev.starling.internal.libp2p.discovery.DnsaddrConfig;
 import dev.starling.internal.libp2p.discovery.DnsaddrOutput;
 import java.io.IOException;

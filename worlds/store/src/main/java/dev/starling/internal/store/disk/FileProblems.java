@@ -1,6 +1,5 @@
 package dev.starling.internal.store.disk;
 
-import dev.starling.internal.store.state.FileErrors;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A journal in the file {@code journal} of a shelf's folder ({@link JournalFormat}, {@link JournalParity}). Its user changes it from any
+ * A journal in the file {@code journal} of a protocol store's folder ({@link JournalFormat}, {@link JournalParity}). Its user changes it from any
  * thread, and the store's thread writes. Entries stay in memory until they are durable, so a failed write loses none.
  */
 final class FileJournal implements Journal {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class FolderState implements AutoCloseable {
     private static final String PEERS = "peers";
     private static final String PACKETS = "packets";
-    private static final String SHELVES = "shelves";
+    private static final String PROTOCOL_STORES = "shelves";
 
     private final DiskFolder folder;
     private volatile @Nullable FolderLock lock;
@@ -127,7 +127,7 @@ public final class FolderState implements AutoCloseable {
 
     /** A folder of an earlier release has no record of its peer id, so only its other files show that a peer has used it. */
     private boolean hasState() {
-        return Stream.of(PEERS, PeerStoreFile.NAME, PACKETS, SHELVES)
+        return Stream.of(PEERS, PeerStoreFile.NAME, PACKETS, PROTOCOL_STORES)
                 .anyMatch(name -> Files.exists(folder.root().resolve(name)));
     }
 
@@ -167,7 +167,7 @@ public final class FolderState implements AutoCloseable {
             FolderStore opened = new FolderStore(
                     "starling-store-" + folder.root().getFileName(),
                     writer,
-                    name -> folder.resolve(SHELVES).resolve(name),
+                    name -> folder.resolve(PROTOCOL_STORES).resolve(name),
                     settings,
                     storeWarnings,
                     StoreRuntime.of(folder.root()),

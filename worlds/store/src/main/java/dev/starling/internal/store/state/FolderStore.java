@@ -25,11 +25,11 @@ import org.jspecify.annotations.Nullable;
  * store's thread commits them in groups: after 64 packets or 50 ms, or immediately when a caller waits for durability.
  */
 public final class FolderStore implements InternalStore {
-    private static final Pattern SHELF = Pattern.compile("[a-z0-9-]{1,32}");
+    private static final Pattern STORE_NAME = Pattern.compile("[a-z0-9-]{1,32}");
 
     private final StateWriter writer;
-    private final Function<String, LogFolder> shelfFolders;
-    private final Map<String, FolderProtocolStore> shelves = new ConcurrentHashMap<>();
+    private final Function<String, LogFolder> storeFolders;
+    private final Map<String, FolderProtocolStore> protocolStores = new ConcurrentHashMap<>();
     private final Set<String> unused = ConcurrentHashMap.newKeySet();
     private final StoreSettings settings;
     private final Consumer<? super String> warnings;
@@ -47,7 +47,7 @@ public final class FolderStore implements InternalStore {
     private PeersFile.@Nullable Content peers;
     private @Nullable Bytes book;
     private @Nullable String bookProblem;
-    private boolean shelfChanged;
+    private boolean protocolStoreChanged;
     private long oldestChangeNs;
     private boolean lost;
     private long dropped;
@@ -62,20 +62,20 @@ public final class FolderStore implements InternalStore {
      * Starts the thread, which loads the state.
      *
      * @param name the thread's name
-     * @param shelfFolders returns the folder of a protocol's store
+     * @param storeFolders returns the folder of a protocol's store
      * @param warnings receives the warnings of the {@link StateWriter} on the store's thread
      * @param onClose runs when the store is closed
      */
     FolderStore(
             String name,
             StateWriter writer,
-            Function<String, LogFolder> shelfFolders,
+            Function<String, LogFolder> storeFolders,
             StoreSettings settings,
             Consumer<? super String> warnings,
             StoreRuntime runtime,
             Runnable onClose) {
         this.writer = writer;
-        this.shelfFolders = shelfFolders;
+        this.storeFolders = storeFolders;
         this.settings = settings;
         this.warnings = warnings;
         this.runtime = runtime;
@@ -109,7 +109,7 @@ public final class FolderStore implements InternalStore {
 
     private <T> void register(RetriedRead<T> read, LateLoad<T> receiver) {
         if (read.deliverTo((stored, merged) -> receiver.merge(stored, () -> queueMerge(merged)))) {
-            shelfChanged();
+            protocolStoreChanged();
         }
     }
 
@@ -121,7 +121,7 @@ public final class FolderStore implements InternalStore {
         } finally {
             lock.unlock();
         }
-        shelfChanged();
+        protocolStoreChanged();
     }
 
     @Override
@@ -203,53 +203,53 @@ public final class FolderStore implements InternalStore {
 
     @Override
     public InternalProtocolStore protocolStore(String name) {
-        if (!SHELF.matcher(name).matches()) {
+        if (!STORE_NAME.matcher(name).matches()) {
             throw new IllegalArgumentException(
                     "a store's name must be 1 to 32 lower-case letters, digits and dashes, such as kad, not \"" + name
                             + '"');
         }
-        return shelves.compute(name, (key, present) -> {
+        return protocolStores.compute(name, (key, present) -> {
             unused.remove(key);
             if (present != null) {
                 return present;
             }
-            FolderProtocolStore shelf = new FolderProtocolStore(shelfFolders.apply(key), this::shelfChanged);
-            shelf.read(warnings);
-            writer.add(shelf);
-            return shelf;
+            FolderProtocolStore store = new FolderProtocolStore(storeFolders.apply(key), this::protocolStoreChanged);
+            store.read(warnings);
+            writer.add(store);
+            return store;
         });
     }
 
     @Override
     public void releaseProtocolStore(String name) {
-        shelves.computeIfPresent(name, (key, shelf) -> {
+        protocolStores.computeIfPresent(name, (key, store) -> {
             unused.add(key);
-            return shelf;
+            return store;
         });
-        shelfChanged();
+        protocolStoreChanged();
     }
 
     /**
      * Closes the protocol stores that are unused and fully written, to free their memory and files. Called on the
      * store's thread.
      */
-    private void releaseShelves() {
+    private void releaseProtocolStores() {
         for (String name : unused) {
-            shelves.computeIfPresent(name, (key, shelf) -> {
-                if (shelf.isWaiting() || !unused.remove(key)) {
-                    return shelf;
+            protocolStores.computeIfPresent(name, (key, store) -> {
+                if (store.isWaiting() || !unused.remove(key)) {
+                    return store;
                 }
-                writer.remove(shelf);
-                shelf.release(warnings);
+                writer.remove(store);
+                store.release(warnings);
                 return null;
             });
         }
     }
 
-    private void shelfChanged() {
+    private void protocolStoreChanged() {
         lock.lock();
         try {
-            shelfChanged = true;
+            protocolStoreChanged = true;
             workAvailable.signal();
         } finally {
             lock.unlock();
@@ -330,7 +330,7 @@ public final class FolderStore implements InternalStore {
                     if (!late.isEmpty() && !group.last()) {
                         laterLoads.thenAccept(receiver -> receiver.accept(late));
                     }
-                    releaseShelves();
+                    releaseProtocolStores();
                     status = writer.status(group.dropped());
                 } catch (RuntimeException | Error broken) {
                     usable = reportBug(broken);
@@ -384,7 +384,7 @@ public final class FolderStore implements InternalStore {
             peers = null;
             book = null;
             bookProblem = null;
-            shelfChanged = false;
+            protocolStoreChanged = false;
             lost = false;
             return group;
         } finally {
@@ -402,7 +402,7 @@ public final class FolderStore implements InternalStore {
         if (peers != null
                 || book != null
                 || bookProblem != null
-                || shelfChanged
+                || protocolStoreChanged
                 || changes.size() >= settings.commitPackets()) {
             return 0;
         }

@@ -2,6 +2,7 @@ package dev.starling.internal.store.state;
 
 import dev.starling.internal.host.errno.Errno;
 import dev.starling.internal.host.platform.Platform;
+import dev.starling.internal.store.disk.FileErrors;
 import java.io.IOException;
 
 /** The category of a file system error, with advice for the user. */

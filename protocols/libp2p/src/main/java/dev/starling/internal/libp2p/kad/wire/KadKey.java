@@ -2,6 +2,7 @@ package dev.starling.internal.libp2p.kad.wire;
 
 import dev.starling.core.Bytes;
 import dev.starling.internal.core.crypto.Hashes;
+import dev.starling.libp2p.KadPeer;
 
 /**
  * A point in the Kademlia key space: the SHA-256 hash of a record key or a peer id. The distance between two points is
@@ -18,6 +19,11 @@ public record KadKey(long first, long second, long third, long fourth) {
     /** Returns the point for the given record key or peer id bytes. */
     public static KadKey of(Bytes key) {
         return ofHash(Hashes.sha256(key.backingArray()));
+    }
+
+    /** Returns a peer's point, which is computed only once for each instance. */
+    public static KadKey ofPeer(KadPeer peer) {
+        return KadPeerAccess.key(peer);
     }
 
     /** Returns the point for an already computed SHA-256 hash. */

@@ -10,12 +10,12 @@ import java.util.function.Consumer;
  * back on the same host, behind the same NATs. Instances are immutable; use them only on the threads of their
  * simulation.
  */
-public final class Absent {
+public final class StoppedPeer {
     private final Identity identity;
     private final Consumer<PeerOptions> options;
     private final SimHost host;
 
-    Absent(Identity identity, Consumer<PeerOptions> options, SimHost host) {
+    StoppedPeer(Identity identity, Consumer<PeerOptions> options, SimHost host) {
         this.identity = identity;
         this.options = options;
         this.host = host;

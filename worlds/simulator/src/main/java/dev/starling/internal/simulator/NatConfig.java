@@ -1,7 +1,10 @@
-package dev.starling.sim;
+package dev.starling.internal.simulator;
 
 import dev.starling.config.ImmutableSettings;
+import dev.starling.sim.NatKind;
+import dev.starling.sim.PortMappingSupport;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,62 +12,6 @@ import org.jspecify.annotations.Nullable;
  * copy. {@link NatKind} has presets for common NATs. Instances and all nested types are immutable and thread-safe.
  */
 public final class NatConfig extends ImmutableSettings<NatConfig> {
-    /** A home router's support for port mapping requests. */
-    public static final class Doors extends ImmutableSettings<Doors> {
-        /** The way in which a router responds to port mapping requests. */
-        public enum Manner {
-            /** The router grants the mapping. */
-            GRANTS,
-            /** The router refuses the request. */
-            REFUSES,
-            /** The router reports success but forwards nothing. */
-            LIES,
-            /**
-             * The router grants the mapping but reports a private external address, as if it were behind another NAT.
-             */
-            PRIVATE
-        }
-
-        /** A typical router, which supports both protocols and grants leases of up to one day. */
-        public static final Doors GRANTED = new Doors();
-
-        private Manner manner = Manner.GRANTS;
-        private boolean pcp = true;
-        private Duration leaseMax = Duration.ofDays(1);
-
-        private Doors() {}
-
-        /** Returns how the router responds. */
-        public Manner manner() {
-            return manner;
-        }
-
-        /** Returns a copy with another way of responding. */
-        public Doors responseMode(Manner value) {
-            return with(copy -> copy.manner = value);
-        }
-
-        /** Returns whether it supports PCP in addition to NAT-PMP. */
-        public boolean pcp() {
-            return pcp;
-        }
-
-        /** Returns the longest lease that it grants. */
-        public Duration leaseMax() {
-            return leaseMax;
-        }
-
-        /** Returns a copy with another maximum lease. */
-        public Doors leaseMax(Duration value) {
-            return with(copy -> copy.leaseMax = value);
-        }
-
-        /** Returns a copy that supports only NAT-PMP. */
-        public Doors withoutPcp() {
-            return with(copy -> copy.pcp = false);
-        }
-    }
-
     /** The mapping behaviour, which determines the flows of an internal endpoint that share an external port. */
     public enum Mapping {
         /** All flows share one mapping. */
@@ -143,8 +90,8 @@ public final class NatConfig extends ImmutableSettings<NatConfig> {
     }
 
     /** The flow timeouts. */
-    public static final class Lives extends ImmutableSettings<Lives> {
-        private static final Lives DEFAULT = new Lives();
+    public static final class FlowTimeouts extends ImmutableSettings<FlowTimeouts> {
+        private static final FlowTimeouts DEFAULT = new FlowTimeouts();
 
         private Duration unreplied = Duration.ofSeconds(30);
         private Duration replied = Duration.ofSeconds(120);
@@ -152,7 +99,7 @@ public final class NatConfig extends ImmutableSettings<NatConfig> {
         private boolean refreshInbound = true;
         private Duration absolute = Duration.ZERO;
 
-        private Lives() {}
+        private FlowTimeouts() {}
 
         /** Returns the idle timeout of a flow that has no reply or is younger than {@code streamAfter}. */
         public Duration unreplied() {
@@ -160,7 +107,7 @@ public final class NatConfig extends ImmutableSettings<NatConfig> {
         }
 
         /** Returns a copy with another value for {@link #unreplied()}. */
-        public Lives unreplied(Duration value) {
+        public FlowTimeouts unreplied(Duration value) {
             return with(copy -> copy.unreplied = value);
         }
 
@@ -170,7 +117,7 @@ public final class NatConfig extends ImmutableSettings<NatConfig> {
         }
 
         /** Returns a copy with another value for {@link #replied()}. */
-        public Lives replied(Duration value) {
+        public FlowTimeouts replied(Duration value) {
             return with(copy -> copy.replied = value);
         }
 
@@ -180,7 +127,7 @@ public final class NatConfig extends ImmutableSettings<NatConfig> {
         }
 
         /** Returns a copy with another value for {@link #streamAfter()}. */
-        public Lives streamAfter(Duration value) {
+        public FlowTimeouts streamAfter(Duration value) {
             return with(copy -> copy.streamAfter = value);
         }
 
@@ -190,7 +137,7 @@ public final class NatConfig extends ImmutableSettings<NatConfig> {
         }
 
         /** Returns a copy with another value for {@link #refreshInbound()}. */
-        public Lives refreshInbound(boolean value) {
+        public FlowTimeouts refreshInbound(boolean value) {
             return with(copy -> copy.refreshInbound = value);
         }
 
@@ -200,7 +147,7 @@ public final class NatConfig extends ImmutableSettings<NatConfig> {
         }
 
         /** Returns a copy with another value for {@link #absolute()}. */
-        public Lives absolute(Duration value) {
+        public FlowTimeouts absolute(Duration value) {
             return with(copy -> copy.absolute = value);
         }
     }
@@ -267,11 +214,15 @@ public final class NatConfig extends ImmutableSettings<NatConfig> {
     public static final NatConfig LINUX = new NatConfig();
 
     /** The Linux timeouts for unanswered and established TCP connections (RFC 5382 requires 4 min and 2 h 4 min). */
-    private static final Lives TCP_LIVES = NatConfig.LINUX
-            .lives()
+    private static final FlowTimeouts TCP_TIMEOUTS = NatConfig.LINUX
+            .flowTimeouts()
             .unreplied(Duration.ofMinutes(2))
             .replied(Duration.ofDays(5))
             .streamAfter(Duration.ZERO);
+
+    private static final int PORT_MIN = 1024;
+    private static final int PORT_MAX = 65_535;
+    private static final int BLOCK_PORTS = 2048;
 
     private boolean translate = true;
     private Mapping mapping = Mapping.ENDPOINT_INDEPENDENT;
@@ -279,15 +230,40 @@ public final class NatConfig extends ImmutableSettings<NatConfig> {
     private Allocation allocation = new Allocation.Preserve();
     private boolean overload = false;
     private Pool pool = new Pool(1, true);
-    private Lives lives = Lives.DEFAULT;
+    private FlowTimeouts flowTimeouts = FlowTimeouts.DEFAULT;
     private Limits limits = Limits.DEFAULT;
     private Hairpin hairpin = Hairpin.NONE;
     private boolean hairpinFilters = false;
     private boolean inboundCollision = false;
     private boolean blockUdp = false;
-    private @Nullable Doors doors;
+    private @Nullable PortMappingSupport portMapping;
 
     private NatConfig() {}
+
+    /** Returns the NATs of a preset between a host and the internet, innermost first. */
+    public static List<NatConfig> of(NatKind kind) {
+        NatConfig prc = LINUX;
+        NatConfig sym =
+                prc.mapping(Mapping.ADDRESS_AND_PORT_DEPENDENT).allocation(new Allocation.Random(PORT_MIN, PORT_MAX));
+        NatConfig full = prc.filtering(Filtering.ENDPOINT_INDEPENDENT).hairpin(Hairpin.EXTERNAL);
+        return switch (kind) {
+            case OPEN -> List.of();
+            case FULL -> List.of(full);
+            case ARC -> List.of(prc.filtering(Filtering.ADDRESS_DEPENDENT));
+            case PRC -> List.of(prc);
+            case PRCH -> List.of(prc.hairpin(Hairpin.EXTERNAL));
+            case PRCR -> List.of(prc.allocation(new Allocation.Random(PORT_MIN, PORT_MAX)));
+            case CGNEIM -> List.of(prc.allocation(new Allocation.Block(20_480, BLOCK_PORTS)));
+            case SYM -> List.of(sym);
+            case SYMBLK -> List.of(sym.allocation(new Allocation.Block(20_480, BLOCK_PORTS)));
+            case SYMSEQ -> List.of(sym.allocation(new Allocation.Sequential(1, 20_000, 21_999, 0)));
+            case ADM -> List.of(prc.mapping(Mapping.ADDRESS_DEPENDENT).allocation(new Allocation.Random(4000, 63_999)));
+            case FW -> List.of(prc.withoutTranslation());
+            case PRC_PRC -> List.of(prc, prc);
+            case PRC_SYM -> List.of(prc, sym);
+            case BLOCKED -> List.of(prc.withoutUdp());
+        };
+    }
 
     /** Returns whether the device translates addresses; if not, it is a stateful firewall. */
     public boolean translate() {
@@ -354,13 +330,13 @@ public final class NatConfig extends ImmutableSettings<NatConfig> {
     }
 
     /** Returns the flow timeouts. */
-    public Lives lives() {
-        return lives;
+    public FlowTimeouts flowTimeouts() {
+        return flowTimeouts;
     }
 
     /** Returns a copy with other flow timeouts. */
-    public NatConfig flowTimeouts(Lives value) {
-        return with(copy -> copy.lives = value);
+    public NatConfig flowTimeouts(FlowTimeouts value) {
+        return with(copy -> copy.flowTimeouts = value);
     }
 
     /** Returns the table limits. */
@@ -412,18 +388,18 @@ public final class NatConfig extends ImmutableSettings<NatConfig> {
     }
 
     /** Returns the support for NAT-PMP and PCP port mapping requests, or null for no support. */
-    public @Nullable Doors doors() {
-        return doors;
+    public @Nullable PortMappingSupport portMapping() {
+        return portMapping;
     }
 
     /** Returns a copy with the given support for port mapping requests, or with no support for null. */
-    public NatConfig portMapping(@Nullable Doors value) {
-        return with(copy -> copy.doors = value);
+    public NatConfig portMapping(@Nullable PortMappingSupport value) {
+        return with(copy -> copy.portMapping = value);
     }
 
-    /** Returns a copy with other flow timeouts. See {@link Lives} for their meaning. */
+    /** Returns a copy with other flow timeouts. See {@link FlowTimeouts} for their meaning. */
     public NatConfig timeouts(Duration unreplied, Duration replied, Duration absolute) {
-        return flowTimeouts(lives.unreplied(unreplied).replied(replied).absolute(absolute));
+        return flowTimeouts(flowTimeouts.unreplied(unreplied).replied(replied).absolute(absolute));
     }
 
     /**
@@ -449,7 +425,7 @@ public final class NatConfig extends ImmutableSettings<NatConfig> {
      */
     public NatConfig forTcp() {
         return with(copy -> {
-            copy.lives = TCP_LIVES;
+            copy.flowTimeouts = TCP_TIMEOUTS;
             copy.blockUdp = false;
         });
     }

@@ -1,10 +1,14 @@
-package dev.starling.internal.host;
+package dev.starling.internal.host.peer;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
+import dev.starling.internal.host.Addresses;
+import dev.starling.internal.host.DefaultPending;
+import dev.starling.internal.host.ObservedDriver;
+import dev.starling.internal.host.WorldDriver;
 import dev.starling.internal.host.groups.SrpHost;
 import dev.starling.internal.host.libp2p.HostOptions;
 import dev.starling.internal.host.libp2p.Libp2pHost;
@@ -19,10 +23,10 @@ import dev.starling.internal.host.serving.Linger;
 import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.host.spi.InternalPeer;
 import dev.starling.internal.host.spi.PeerSettings;
-import dev.starling.internal.srp.ClusterKeys;
 import dev.starling.peer.Connection;
 import dev.starling.peer.ConnectionEvent;
 import dev.starling.peer.DrainReport;
+import dev.starling.peer.GroupKeys;
 import dev.starling.peer.Message;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -178,7 +182,7 @@ final class DefaultPeer implements InternalPeer {
     }
 
     @Override
-    public PeerGroup joinGroup(ClusterKeys keys) {
+    public PeerGroup joinGroup(GroupKeys keys) {
         return srp().cluster(keys);
     }
 

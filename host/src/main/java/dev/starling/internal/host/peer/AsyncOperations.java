@@ -1,5 +1,7 @@
-package dev.starling.internal.host;
+package dev.starling.internal.host.peer;
 
+import dev.starling.internal.host.DefaultPending;
+import dev.starling.internal.host.WorldDriver;
 import dev.starling.internal.host.serving.InFlight;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;

@@ -1,4 +1,4 @@
-package dev.starling.internal.host;
+package dev.starling.internal.host.peer;
 
 import dev.starling.identity.Identity;
 import dev.starling.internal.core.crypto.startup.DeferredBouncyCastle;

@@ -1,4 +1,4 @@
-package dev.starling.sim;
+package dev.starling.internal.simulator;
 
 import dev.starling.core.IpAddress;
 import dev.starling.internal.core.util.Nanos;
@@ -14,12 +14,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/**
- * The DNS of a simulated world: a table of records that all hosts query. Names that are not in the table do not exist.
- * Get it from {@link SimulatedWorld#dns()}. Each setter returns this object. This class is not thread-safe; use it
- * only on the threads of its simulation.
- */
-public final class SimNames {
+/** The records that all hosts of a simulation query. {@link dev.starling.sim.SimulatedDns} documents the setters. */
+@SuppressWarnings("exports") // A module sees only those of the named types that it uses.
+public final class DnsTable {
     private static final long PROMPT_NS = Nanos.SECOND;
     private static final long KEPT_NS = Nanos.MINUTE;
 
@@ -29,57 +26,38 @@ public final class SimNames {
     private final Set<String> silent = new HashSet<>();
     private long latencyNs = Duration.ofMillis(20).toNanos();
     private Duration txtTtl = Duration.ofMinutes(1);
-    private long asked;
+    private long queries;
 
-    public SimNames() {}
-
-    /** Sets the A and AAAA records of a name, replacing earlier ones. */
-    public SimNames address(String name, IpAddress... ips) {
+    public void address(String name, IpAddress... ips) {
         addresses.put(key(name), List.copyOf(Arrays.asList(ips)));
-        return this;
     }
 
-    /**
-     * Sets the TXT records of a name, replacing earlier ones. For example, {@code _dnsaddr.example} can have the record
-     * {@code dnsaddr=/ip4/…}.
-     */
-    public SimNames txtRecords(String name, String... records) {
+    public void txtRecords(String name, String... records) {
         texts.put(key(name), List.copyOf(Arrays.asList(records)));
-        return this;
     }
 
-    /**
-     * Sets the time to live of all TXT records. The default is one minute.
-     *
-     * @throws IllegalArgumentException if it is negative
-     */
-    public SimNames txtTtl(Duration value) {
+    public void txtTtl(Duration value) {
         if (value.isNegative()) {
             throw new IllegalArgumentException("the TTL must be zero or positive, not " + value);
         }
         txtTtl = value;
-        return this;
     }
 
-    public Duration txtTtl() {
+    Duration txtTtl() {
         return txtTtl;
     }
 
-    /** Makes queries for a name go unanswered, so that they time out. */
-    public SimNames dropQueries(String name) {
+    public void dropQueries(String name) {
         silent.add(key(name));
-        return this;
     }
 
-    /** Sets the time from a query to its response. The default is 20 ms. A response above 1 s is cached for a minute. */
-    public SimNames latency(Duration value) {
+    public void latency(Duration value) {
         latencyNs = value.toNanos();
-        return this;
     }
 
     /** Returns the number of queries so far. */
     public long queryCount() {
-        return asked;
+        return queries;
     }
 
     /** Returns the time until the response. As in the real resolver, a slow response also serves later queries. */
@@ -92,16 +70,16 @@ public final class SimNames {
                 0, slowResponses.merge(lookup.kind() + " " + key(lookup.name()), nowNs + latencyNs, Math::min) - nowNs);
     }
 
-    public void count() {
-        asked++;
+    void count() {
+        queries++;
     }
 
-    public boolean answers(String name) {
+    boolean answers(String name) {
         return !silent.contains(key(name));
     }
 
     /** Returns the response to a query. */
-    public DnsaddrInput answer(DnsaddrOutput.Lookup lookup) {
+    DnsaddrInput answer(DnsaddrOutput.Lookup lookup) {
         String name = key(lookup.name());
         if (lookup.kind() == DnsaddrOutput.Kind.TXT) {
             List<String> found = texts.getOrDefault(name, List.of());

@@ -7,7 +7,7 @@ import java.util.Optional;
  * A UDP socket outside libp2p, such as that of the Stream Relay Protocol, for which the host can request a port
  * mapping. Its methods may be called from any thread, including the host's event loop, and must not block.
  */
-public interface DatagramDoor {
+public interface MappableSocket {
     /** Returns the address to which the socket is bound. */
     Endpoint local();
 

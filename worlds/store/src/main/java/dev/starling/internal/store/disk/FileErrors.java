@@ -1,4 +1,4 @@
-package dev.starling.internal.store.state;
+package dev.starling.internal.store.disk;
 
 import dev.starling.internal.host.errno.Errno;
 import java.io.IOException;

@@ -1,29 +1,27 @@
-package dev.starling.internal.libp2p.kad;
+package dev.starling.libp2p;
 
 import dev.starling.core.Bytes;
-import dev.starling.libp2p.KadPeer;
 import java.util.List;
 
 /**
- * A query event, which reports the progress or the result of a {@link KadWish}. The last event is {@link Done} or
- * {@link Failed}.
+ * The progress or the result of a DHT query. The last event is {@link Done} or {@link Failed}. Events are immutable and thread-safe.
  */
-public sealed interface KadNews {
+public sealed interface DhtEvent {
     /**
      * A peer has responded.
      *
      * @param depth the number of hops that led to the peer
      */
-    record Heard(KadPeer peer, int depth) implements KadNews {}
+    record Responded(KadPeer peer, int depth) implements DhtEvent {}
 
     /** Addresses of the requested peer were found. More may follow. */
-    record Found(KadPeer peer) implements KadNews {}
+    record Found(KadPeer peer) implements DhtEvent {}
 
     /** A provider was found. It has no addresses if they have expired. */
-    record Provider(KadPeer peer) implements KadNews {}
+    record Provider(KadPeer peer) implements DhtEvent {}
 
     /** The best value found so far. */
-    record Value(Bytes value) implements KadNews {}
+    record Value(Bytes value) implements DhtEvent {}
 
     /**
      * The query has succeeded.
@@ -32,10 +30,10 @@ public sealed interface KadNews {
      *     were found or that hold a value
      * @param asked the number of peers queried
      */
-    record Done(List<KadPeer> peers, int asked) implements KadNews {}
+    record Done(List<KadPeer> peers, int asked) implements DhtEvent {}
 
     /** The query has failed. */
-    record Failed(Reason reason, String text) implements KadNews {}
+    record Failed(Reason reason, String text) implements DhtEvent {}
 
     /** The reason why a query failed. */
     enum Reason {

@@ -1,4 +1,4 @@
-package dev.starling.internal.host;
+package dev.starling.internal.host.peer;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
@@ -15,10 +15,10 @@ import dev.starling.internal.host.serving.InFlight;
 import dev.starling.internal.host.serving.Linger;
 import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.host.spi.InternalPeer;
-import dev.starling.internal.srp.ClusterKeys;
 import dev.starling.peer.Connection;
 import dev.starling.peer.ConnectionEvent;
 import dev.starling.peer.DrainReport;
+import dev.starling.peer.GroupKeys;
 import dev.starling.peer.Message;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerGroup;
@@ -241,7 +241,7 @@ final class TracedPeer implements InternalPeer {
     }
 
     @Override
-    public PeerGroup joinGroup(ClusterKeys keys) {
+    public PeerGroup joinGroup(GroupKeys keys) {
         return peer.joinGroup(keys);
     }
 

@@ -8,12 +8,12 @@ import java.util.random.RandomGenerator;
  * A probability distribution of durations, such as the sessions and absences of {@link Churn}. All implementations are
  * immutable and thread-safe.
  */
-public sealed interface Lasting {
+public sealed interface DurationDistribution {
     /** Draws a non-negative duration in nanoseconds. */
     long draw(RandomGenerator random);
 
     /** A constant duration. */
-    record Fixed(Duration time) implements Lasting {
+    record Fixed(Duration time) implements DurationDistribution {
         @Override
         public long draw(RandomGenerator random) {
             return time.toNanos();
@@ -21,7 +21,7 @@ public sealed interface Lasting {
     }
 
     /** The exponential distribution, which is memoryless: the time elapsed says nothing about the time remaining. */
-    record Exponential(Duration mean) implements Lasting {
+    record Exponential(Duration mean) implements DurationDistribution {
         @Override
         public long draw(RandomGenerator random) {
             return (long) (mean.toNanos() * Distributions.exponential(random));
@@ -35,7 +35,7 @@ public sealed interface Lasting {
      * @param scale the duration below which 63 % of the draws fall
      * @param shape the shape parameter, such as 0.5
      */
-    record Weibull(Duration scale, double shape) implements Lasting {
+    record Weibull(Duration scale, double shape) implements DurationDistribution {
         @Override
         public long draw(RandomGenerator random) {
             return (long) (scale.toNanos() * StrictMath.pow(Distributions.exponential(random), 1 / shape));
@@ -48,7 +48,7 @@ public sealed interface Lasting {
      * @param median the duration below which half of the draws fall
      * @param sigma the standard deviation of the logarithm
      */
-    record LogNormal(Duration median, double sigma) implements Lasting {
+    record LogNormal(Duration median, double sigma) implements DurationDistribution {
         @Override
         public long draw(RandomGenerator random) {
             return (long) (median.toNanos() * StrictMath.exp(sigma * Distributions.gaussian(random)));

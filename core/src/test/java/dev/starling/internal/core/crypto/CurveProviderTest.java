@@ -1,11 +1,10 @@
-package dev.starling.identity;
+package dev.starling.internal.core.crypto;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.starling.internal.core.crypto.Ed25519;
-import dev.starling.internal.core.crypto.X25519;
+import dev.starling.identity.CurveProvider;
 import java.security.Security;
 import java.util.Arrays;
 import java.util.SplittableRandom;
@@ -16,9 +15,9 @@ import org.junit.jupiter.api.Test;
 class CurveProviderTest {
     private final SplittableRandom random = new SplittableRandom(1);
 
-    private static CurveProvider conscrypt() {
+    private static NativeCurves conscrypt() {
         assumeTrue(Conscrypt.isAvailable(), "Conscrypt has no library for this machine");
-        return new CurveProvider(Conscrypt.newProvider());
+        return new NativeCurves(Conscrypt.newProvider());
     }
 
     private byte[] drawn(int length) {
@@ -29,7 +28,7 @@ class CurveProviderTest {
 
     @Test
     void any_32_bytes_give_the_same_secret_and_a_point_of_small_order_none() {
-        CurveProvider fast = conscrypt();
+        NativeCurves fast = conscrypt();
         for (int i = 0; i < 100; i++) {
             byte[] secret = drawn(32);
             byte[] other = drawn(32);
@@ -44,7 +43,7 @@ class CurveProviderTest {
 
     @Test
     void a_signature_is_confirmed_until_a_bit_of_it_of_its_key_or_of_its_message_changes() {
-        CurveProvider fast = conscrypt();
+        NativeCurves fast = conscrypt();
         for (int i = 0; i < 300; i++) {
             byte[] seed = drawn(32);
             byte[] message = drawn(1 + i);

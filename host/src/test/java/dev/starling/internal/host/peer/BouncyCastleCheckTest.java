@@ -1,4 +1,4 @@
-package dev.starling.internal.host;
+package dev.starling.internal.host.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.starling.internal.host.names;
+package dev.starling.internal.host.link;
 
 import java.time.Duration;
 import java.util.List;

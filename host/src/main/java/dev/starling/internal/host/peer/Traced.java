@@ -1,4 +1,4 @@
-package dev.starling.internal.host;
+package dev.starling.internal.host.peer;
 
 import dev.starling.core.Span;
 import dev.starling.core.SpanRecord;

@@ -1,6 +1,5 @@
-package dev.starling.internal.host.http;
+package dev.starling.internal.host.link;
 
-import dev.starling.internal.host.link.WebQuestion;
 import dev.starling.peer.PeerException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -10,7 +9,7 @@ import java.time.Duration;
 /** Performs HTTP requests within the caller's timeout. */
 public interface TimedFetcher {
     /**
-     * Performs a request like {@link dev.starling.internal.host.link.LinkDriver#fetch(WebQuestion)}.
+     * Performs a request like {@link LinkDriver#fetch(WebQuestion)}.
      *
      * @param timeout the time for which the server may be silent
      */

@@ -1,6 +1,7 @@
-package dev.starling.internal.host;
+package dev.starling.internal.host.peer;
 
 import dev.starling.identity.Identity;
+import dev.starling.internal.host.WorldDriver;
 import dev.starling.internal.host.groups.SrpHost;
 import dev.starling.internal.host.spi.PeerSettings;
 import dev.starling.peer.Peer;
