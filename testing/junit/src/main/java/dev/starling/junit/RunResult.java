@@ -9,7 +9,7 @@ import java.util.Set;
  * The outcome of one run.
  *
  * @param faultsBeganMs the time to which the starts of the faults are relative
- * @param nodes the nodes with their NATs, for people
+ * @param nodes a human-readable list of the nodes with their NATs
  * @param trace a hash of the run's events and of the test's own log lines. If a replay has passed, it ends at the original failure.
  * @param skipped whether a JUnit assumption has ended the run
  */

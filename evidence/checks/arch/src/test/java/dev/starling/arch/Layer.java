@@ -20,7 +20,7 @@ enum Layer {
     PROTOCOLS("""
             libp2p internal.nat internal.srp internal.libp2p internal.quic
             document internal.documents
-            transfer.Code transfer.Hints internal.transfer.wormhole
+            transfer.Code transfer.Hints transfer.TransitAddress internal.transfer.wormhole
             internal.ipfs.bitswap internal.ipfs.exchange.ProviderRecord internal.ipfs.ipld internal.ipfs.unixfs
             internal.torrent
             internal.webrtc.datachannel internal.webrtc.dtls internal.webrtc.ice internal.webrtc.sctp internal.webrtc.sdp
