@@ -33,8 +33,6 @@ import java.util.function.Consumer;
  * handler on the calling thread.
  */
 public final class CausalOrder implements Consumer<Message> {
-    private static final int WAITING_MAX = 256;
-    private static final int REMEMBERED_MAX = 16_384;
 
     private final Consumer<Message> handler;
     private final int waitingMax;
@@ -52,11 +50,6 @@ public final class CausalOrder implements Consumer<Message> {
         this.handler = handler;
         this.waitingMax = waitingMax;
         this.rememberedMax = rememberedMax;
-    }
-
-    /** Returns a buffer for {@code handler} that holds at most 256 messages and remembers 16,384 ids. */
-    public static CausalOrder of(Consumer<Message> handler) {
-        return of(handler, WAITING_MAX, REMEMBERED_MAX);
     }
 
     /**

@@ -16,9 +16,8 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The part of {@link MainJob} that is the same for all transports. It cannot declare that sealed interface, whose
- * permitted types are released. */
-abstract class AbstractJob<M extends JobMember> {
+/** The part of {@link MainJob} that is the same for all transports. */
+abstract sealed class AbstractJob<M extends JobMember> implements MainJob permits SrpJob, StreamJob {
     static final Duration PING_TIMEOUT = Duration.ofSeconds(5);
 
     final World world;
@@ -46,12 +45,6 @@ abstract class AbstractJob<M extends JobMember> {
         net = new JobNetwork(world, watch);
         random = new SplittableRandom(settings.seed());
     }
-
-    abstract Optional<Duration> ping(int from, int to);
-
-    abstract MainJob.Delivery deliver(int from, String text);
-
-    abstract MainJob.Picture picture();
 
     /** Establishes the planned links that are missing, and reopens their bank channels. */
     abstract void restoreLinks();
@@ -87,6 +80,7 @@ abstract class AbstractJob<M extends JobMember> {
         return topology.edges(peers, random);
     }
 
+    @Override
     public void pingAround() {
         List<Integer> numbers = List.copyOf(members.keySet());
         int first = numbers.getFirst();
@@ -108,10 +102,12 @@ abstract class AbstractJob<M extends JobMember> {
         return member;
     }
 
+    @Override
     public int publish(int from, String text) {
         return deliver(from, text).received();
     }
 
+    @Override
     public Optional<SnapshotResult> snapshot(int initiator) {
         BankPeer bank = member(initiator).bank;
         if (!snapshots) {
@@ -127,30 +123,37 @@ abstract class AbstractJob<M extends JobMember> {
         return members.values().stream().map(member -> member.bank).toList();
     }
 
+    @Override
     public Optional<String> whyNoSnapshot() {
         return snapshots ? Optional.empty() : Optional.of(JobErrors.noSnapshot(settings, channelsMax));
     }
 
+    @Override
     public List<String> cuts() {
         return net.cuts().describe();
     }
 
+    @Override
     public List<Integer> numbers() {
         return List.copyOf(members.keySet());
     }
 
+    @Override
     public SortedMap<String, Long> counters(int number) {
         return member(number).peer.status().counters();
     }
 
+    @Override
     public TraceStore traces() {
         return traces.store();
     }
 
+    @Override
     public List<String> problems(MainJob.Summary summary) {
         return counts.problems(summary);
     }
 
+    @Override
     public void kill(int number) {
         M member = member(number);
         members.remove(number);
@@ -160,6 +163,7 @@ abstract class AbstractJob<M extends JobMember> {
         net.left(number);
     }
 
+    @Override
     public void cut(int one, int other) {
         M first = member(one);
         M second = member(other);
@@ -167,6 +171,7 @@ abstract class AbstractJob<M extends JobMember> {
         sever(first, second);
     }
 
+    @Override
     public void partition(List<List<Integer>> parts) {
         parts.forEach(part -> part.forEach(this::member));
         net.cuts().partition(parts);

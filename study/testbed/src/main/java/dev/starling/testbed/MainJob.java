@@ -15,7 +15,7 @@ import java.util.SortedMap;
  * publishes. The same code runs on real sockets and in the simulator, and commands can change the network while it
  * runs.
  */
-public sealed interface MainJob extends AutoCloseable permits SrpJob, StreamJob {
+public sealed interface MainJob extends AutoCloseable permits AbstractJob {
     /** The transport between the peers. */
     enum Transport {
         /** The Stream Relay Protocol, with two bootstrap nodes. */

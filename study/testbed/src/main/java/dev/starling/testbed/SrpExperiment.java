@@ -104,28 +104,6 @@ public final class SrpExperiment {
                     1);
         }
 
-        /** Returns a copy with these numbers of peers per router and routers per /24. */
-        public Settings crowded(int inHome, int inNetwork) {
-            return new Settings(
-                    peers,
-                    natHard,
-                    subscribers,
-                    loss,
-                    latencyMin,
-                    latencyMax,
-                    churnPerMin,
-                    fanout,
-                    extras,
-                    antiEntropy,
-                    firstSync,
-                    gaps,
-                    messages,
-                    warmUp,
-                    duration,
-                    inHome,
-                    inNetwork);
-        }
-
         public Settings {
             range("peers", peers, 2, 100_000);
             share("nat-hard", natHard);

@@ -33,7 +33,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * NATs. A symmetric NAT requires an introduction by a third peer, so behind NATs a random topology is left to the
  * protocol, whose introductions are random too.
  */
-public final class SrpJob extends AbstractJob<SrpJob.Member> implements MainJob {
+public final class SrpJob extends AbstractJob<SrpJob.Member> {
     private static final int SEEDS = 2;
     private static final Duration STEP = Duration.ofMillis(50);
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);

@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * The main job over libp2p streams. Each message uses its own stream; a PING is answered by a PONG, after which both
  * sides close. A published message is flooded: each peer forwards it once to every connected peer.
  */
-public final class StreamJob extends AbstractJob<StreamJob.Member> implements MainJob {
+public final class StreamJob extends AbstractJob<StreamJob.Member> {
     private static final String PING = "/starling/testbed/ping/1.0.0";
     private static final String MESSAGE = "/starling/testbed/message/1.0.0";
     private static final int MESSAGE_BYTES_MAX = 64 << 10;

@@ -35,11 +35,6 @@ public final class HeadReader {
         this.charset = charset;
     }
 
-    /** Returns whether part of a header block has been read. */
-    public boolean begun() {
-        return bytesRead > 0;
-    }
-
     /**
      * Consumes bytes up to the end of the next header block, and none beyond it.
      *

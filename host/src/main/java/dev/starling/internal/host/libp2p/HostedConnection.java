@@ -123,10 +123,6 @@ final class HostedConnection implements InternalConnection, LinkHandler {
         return link.loop();
     }
 
-    Link link() {
-        return link;
-    }
-
     @Override
     public SortedMap<String, Long> counters() {
         return link instanceof SecuredLink secured ? secured.counters() : Collections.emptySortedMap();

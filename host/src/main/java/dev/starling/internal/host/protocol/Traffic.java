@@ -185,11 +185,6 @@ public final class Traffic {
         return unansweredBytes;
     }
 
-    /** Returns the event loop's time by which even a slow uplink has sent what was written. Received data says nothing about that. */
-    public long backlogEndNs() {
-        return backlogEndNs;
-    }
-
     /**
      * Returns whether a probe is overdue, so that another connection should be preferred. May be called from any
      * thread.

@@ -62,12 +62,6 @@ public final class QuicConfig {
         return this;
     }
 
-    /** Sets the limit for MTU discovery. */
-    public QuicConfig datagramBytesMax(int value) {
-        datagramBytesMax = Math.clamp(value, SEND_BYTES_MIN, SEND_BYTES_MAX);
-        return this;
-    }
-
     /** Sets the number of connections from which clients are refused. */
     public QuicConfig connectionsMax(int value) {
         connectionsMax = value;

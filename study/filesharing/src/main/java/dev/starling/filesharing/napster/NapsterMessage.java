@@ -77,12 +77,7 @@ public sealed interface NapsterMessage {
      *
      * @param link the requesting user's link speed class, as in {@link Login}
      */
-    record UploadAsked(String nick, String file, int link) implements NapsterMessage {
-        /** Creates a request from a user whose link speed is unknown. */
-        public UploadAsked(String nick, String file) {
-            this(nick, file, 0);
-        }
-    }
+    record UploadAsked(String nick, String file, int link) implements NapsterMessage {}
 
     /** Type 608: the client accepts an upload request. */
     record UploadAccepted(String nick, String file) implements NapsterMessage {}

@@ -55,11 +55,6 @@ public final class NapsterServer
         this.addressOf = addressOf;
     }
 
-    /** Returns the number of logged-in users. */
-    public int users() {
-        return index.users();
-    }
-
     /** Returns the number of indexed files. */
     public int files() {
         return index.files();

@@ -70,11 +70,6 @@ public final class TokenBank {
         return balance;
     }
 
-    /** Returns the number of duplicate transfers that were ignored. */
-    public long repeated() {
-        return repeated;
-    }
-
     /** Returns the encoded state for a snapshot. */
     public Bytes state() {
         return new BankState(balance, clock, accounts).bytes();

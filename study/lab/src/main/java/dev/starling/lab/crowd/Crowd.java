@@ -312,11 +312,6 @@ public final class Crowd<M, C, E> {
         return toDead;
     }
 
-    /** Returns the number of messages and timers that machines have handled, which determines the run time. */
-    public long handled() {
-        return handled;
-    }
-
     /** The single environment that all machines use in turn. */
     private final class SharedEnv implements Env<OverlayOutput<M, E>> {
         private int peer;

@@ -9,7 +9,4 @@ import java.time.Duration;
  * @param loss the datagram loss rate; 0 on real sockets, where it is unknown
  * @param latencyMin the minimum one-way latency; zero on real sockets
  */
-public record Conditions(String topology, double loss, Duration latencyMin, Duration latencyMax) {
-    /** The conditions reported for real sockets. */
-    public static final Conditions UNKNOWN = new Conditions("", 0, Duration.ZERO, Duration.ZERO);
-}
+public record Conditions(String topology, double loss, Duration latencyMin, Duration latencyMax) {}

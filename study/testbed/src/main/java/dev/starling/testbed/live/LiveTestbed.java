@@ -173,14 +173,6 @@ public final class LiveTestbed {
         return overview;
     }
 
-    /**
-     * Queues a command. The future completes when the command has finished. Commands that control time run immediately,
-     * even while another command is in progress.
-     */
-    public CompletableFuture<ControlAnswer> submit(Control control) {
-        return ask(control, true);
-    }
-
     /** Queues a command in the text form of {@link ControlText}. An invalid line yields an error result. */
     public CompletableFuture<ControlAnswer> submit(String line) {
         return ask(line, true);

@@ -24,17 +24,6 @@ public record Overview(
         Map<String, Long> drops,
         MainJob.Summary summary,
         Conditions conditions) {
-    /** Creates an overview with unknown conditions. */
-    public Overview(
-            long timeNs,
-            Clock clock,
-            List<MainJob.Row> peers,
-            List<Topology.Edge> links,
-            List<String> cut,
-            Map<String, Long> drops,
-            MainJob.Summary summary) {
-        this(timeNs, clock, peers, links, cut, drops, summary, Conditions.UNKNOWN);
-    }
 
     /**
      * The state of the clock.

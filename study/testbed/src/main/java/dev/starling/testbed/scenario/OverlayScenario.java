@@ -45,31 +45,7 @@ public record OverlayScenario(
      * @param see the explanation shown after it
      * @param press the label of the button that triggers it; if empty, the command line is used
      */
-    public record Event(int round, String line, OverlayControl control, String say, String see, String press) {
-        /** Creates an event without a button label. */
-        public Event(int round, String line, OverlayControl control, String say, String see) {
-            this(round, line, control, say, see, "");
-        }
-
-        /** Creates an event without captions. */
-        public Event(int round, String line, OverlayControl control) {
-            this(round, line, control, "", "");
-        }
-    }
-
-    /** Creates a scenario that is not a lesson. */
-    public OverlayScenario(
-            String name,
-            String about,
-            boolean simulated,
-            OverlayKind overlay,
-            int peers,
-            long seed,
-            int rounds,
-            List<Event> events,
-            SortedMap<String, String> checks) {
-        this(name, about, simulated, false, overlay, peers, seed, rounds, events, checks);
-    }
+    public record Event(int round, String line, OverlayControl control, String say, String see, String press) {}
 
     /** Checks the bounds. */
     public OverlayScenario {

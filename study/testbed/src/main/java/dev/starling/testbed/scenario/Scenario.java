@@ -37,25 +37,6 @@ public record Scenario(
         Duration lasts,
         SortedMap<String, String> checks,
         boolean lesson) {
-    /** Creates a scenario that is not a lesson. */
-    public Scenario(
-            String name,
-            String about,
-            boolean simulated,
-            MainJob.Transport transport,
-            int peers,
-            Topology topology,
-            long seed,
-            Duration patience,
-            boolean whole,
-            Links links,
-            List<Event> events,
-            Duration lasts,
-            SortedMap<String, String> checks) {
-        this(
-                name, about, simulated, transport, peers, topology, seed, patience, whole, links, events, lasts, checks,
-                false);
-    }
 
     /**
      * The link conditions of the simulated world.
@@ -94,16 +75,6 @@ public record Scenario(
             if (!show.isEmpty() && !VIEWS.contains(show)) {
                 throw new IllegalArgumentException("there is no view \"" + show + "\"; the views are " + VIEWS);
             }
-        }
-
-        /** Creates an event without a button label or view. */
-        public Event(Duration at, Control control, Map<String, String> expect, String say, String see) {
-            this(at, control, expect, say, see, "", "");
-        }
-
-        /** Creates an event without captions. */
-        public Event(Duration at, Control control, Map<String, String> expect) {
-            this(at, control, expect, "", "");
         }
     }
 

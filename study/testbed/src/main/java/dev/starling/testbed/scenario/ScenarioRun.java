@@ -29,12 +29,7 @@ public final class ScenarioRun {
      * @param met whether the result was as expected; without expectations, it only has to succeed
      * @param unmet a description of the unmet expectations, or an empty string
      */
-    public record Step(Duration at, String command, ControlAnswer answer, boolean met, String unmet) {
-        /** Creates a step without a detailed description of its expectations. */
-        public Step(Duration at, String command, ControlAnswer answer, boolean met) {
-            this(at, command, answer, met, met ? "" : "not as expected");
-        }
-    }
+    public record Step(Duration at, String command, ControlAnswer answer, boolean met, String unmet) {}
 
     /**
      * The result of a run.

@@ -57,10 +57,6 @@ final class SegmentNetwork implements TcpNetwork {
         return parameters;
     }
 
-    TcpModel hosts() {
-        return model;
-    }
-
     void hosts(TcpModel value) {
         model = value;
         parameters = parametersOf(value);

@@ -118,15 +118,6 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
         return host.site.outermost().number;
     }
 
-    /** Returns the number of datagrams from this node that were lost for any reason. */
-    public long drops() {
-        long sum = 0;
-        for (int count : drops) {
-            sum += count;
-        }
-        return sum;
-    }
-
     /** Returns the number of datagrams from this node that were lost for the given reason. */
     public long drops(Drop reason) {
         return drops.length == 0 ? 0 : drops[reason.ordinal()];

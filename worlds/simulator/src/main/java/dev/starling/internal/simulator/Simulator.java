@@ -230,11 +230,6 @@ public final class Simulator {
         wire.hosts(model);
     }
 
-    /** Returns the TCP parameters. */
-    public TcpModel tcp() {
-        return wire.hosts();
-    }
-
     /**
      * Returns the number of TCP segments or flights lost so far for the given reason. All except resets are
      * retransmitted.
@@ -402,18 +397,6 @@ public final class Simulator {
                     "node " + node.number + " is not behind a NAT; this operation needs a node that has one");
         }
         return nat.mapPort(new Endpoint(node.host.ip, port), externalPort, after(lease));
-    }
-
-    /**
-     * Returns the number of UDP mappings in the NATs in front of a node, including expired ones that have not been
-     * removed yet.
-     */
-    public int natMappings(SimNode<?, ?> node) {
-        int count = 0;
-        for (NetworkSite site = node.host.site; site != null; site = site.outer) {
-            count += site.nat == null ? 0 : site.nat.mappings();
-        }
-        return count;
     }
 
     /** Returns the simulated text servers. */

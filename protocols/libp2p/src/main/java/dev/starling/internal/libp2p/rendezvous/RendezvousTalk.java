@@ -31,11 +31,6 @@ public final class RendezvousTalk implements Machine<LayerInput, LayerOutput<Boo
                 .count();
     }
 
-    /** Creates the client side, which sends the request, passes the response up and closes the stream. */
-    public static RendezvousTalk asking(RendezvousMessage request) {
-        return pipelining(List.of(request));
-    }
-
     /**
      * Creates a client side that sends one or more requests at once, passes their responses up in the same order, and closes the stream.
      * rust-libp2p reads only the first request of a stream.

@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
 
 /**
  * Measures the idle timeout of NAT mappings once (RFC 5780 §4.6). Each of several sockets exchanges datagrams with a
@@ -167,10 +166,5 @@ public final class LifetimeMachine implements Machine<DatagramInput<Void>, Datag
     @Override
     public long deadlineNs() {
         return finished || opening > 0 ? Env.NEVER : Math.min(transactions.nextNs(), waitNs());
-    }
-
-    /** Returns the number of dropped datagrams, by reason. */
-    public SortedMap<String, Long> counters() {
-        return transactions.counters();
     }
 }

@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -332,10 +331,5 @@ public final class NatCheckMachine implements Machine<DatagramInput<Void>, Datag
         return finished
                 ? Env.NEVER
                 : Math.min(transactions.nextNs(), Math.min(settled ? Env.NEVER : settleNs, nextHairpinNs));
-    }
-
-    /** Returns the number of dropped datagrams, by reason. */
-    public SortedMap<String, Long> counters() {
-        return transactions.counters();
     }
 }

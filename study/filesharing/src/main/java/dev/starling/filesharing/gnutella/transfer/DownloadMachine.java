@@ -29,14 +29,6 @@ public final class DownloadMachine implements Machine<TransferInput, TransferOut
     private boolean finished;
 
     /**
-     * Creates a download with an empty {@code Host} header. Strict servers refuse such requests, so prefer the other
-     * constructor.
-     */
-    public DownloadMachine(long index, String name, long size, long offset, String userAgent) {
-        this("", index, name, size, offset, userAgent);
-    }
-
-    /**
      * Creates a download.
      *
      * @param host the server as {@code address:port}, which HTTP/1.1 requires in each request

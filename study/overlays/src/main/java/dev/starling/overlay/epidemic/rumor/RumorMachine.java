@@ -65,11 +65,6 @@ public final class RumorMachine
         nextCycleNs = config.variant() == Variant.PULL ? firstCycleNs : Env.NEVER;
     }
 
-    /** Returns the number of invalid messages received. */
-    public int rejected() {
-        return rejected;
-    }
-
     @Override
     public long deadlineNs() {
         return nextCycleNs;

@@ -4,7 +4,6 @@ import dev.starling.core.Env;
 import dev.starling.core.Machine;
 import dev.starling.internal.core.overlay.OverlayInput;
 import dev.starling.internal.core.overlay.OverlayOutput;
-import dev.starling.overlay.epidemic.View;
 import dev.starling.overlay.membership.MembershipCommand;
 import dev.starling.overlay.membership.MembershipEvent;
 import dev.starling.overlay.membership.cyclon.CyclonMessage.Join;
@@ -49,11 +48,6 @@ public final class CyclonMachine
     /** Returns a copy of the peers in the view. */
     public int[] known() {
         return view.peers();
-    }
-
-    /** Returns a live view from which random peers can be drawn. */
-    public View view() {
-        return random -> view.size() == 0 ? View.NOBODY : view.peer(random.nextInt(view.size()));
     }
 
     @Override

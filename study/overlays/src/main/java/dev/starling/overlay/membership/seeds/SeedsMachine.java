@@ -5,7 +5,6 @@ import dev.starling.core.Machine;
 import dev.starling.internal.core.overlay.OverlayInput;
 import dev.starling.internal.core.overlay.OverlayOutput;
 import dev.starling.overlay.epidemic.Neighbours;
-import dev.starling.overlay.epidemic.View;
 import dev.starling.overlay.membership.MembershipCommand;
 import dev.starling.overlay.membership.MembershipEvent;
 import dev.starling.overlay.membership.seeds.SeedsMessage.Members;
@@ -49,11 +48,6 @@ public final class SeedsMachine
     /** Returns a copy of the view. A seed's view is a sample of its registered members. */
     public int[] known() {
         return view.clone();
-    }
-
-    /** Returns a live view from which random peers can be drawn. */
-    public View view() {
-        return random -> view.length == 0 ? View.NOBODY : view[random.nextInt(view.length)];
     }
 
     @Override

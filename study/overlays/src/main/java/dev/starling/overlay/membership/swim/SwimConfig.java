@@ -143,23 +143,6 @@ public record SwimConfig(
                 guard);
     }
 
-    /** Returns a copy with the given retransmission multiplier and number of updates per message. */
-    public SwimConfig spread(int times, int perMessage) {
-        return new SwimConfig(
-                periodNs,
-                timeoutNs,
-                helpers,
-                roundRobin,
-                times,
-                perMessage,
-                queueMax,
-                membersMax,
-                suspicion,
-                suspicionFactor,
-                revisitPeriods,
-                lifeguard);
-    }
-
     /** Returns the timeout of a fully confirmed suspicion in a group of the given size. */
     long suspicionMinNs(int members) {
         return (long) (suspicionFactor * Math.max(1, StrictMath.log10(members)) * periodNs);

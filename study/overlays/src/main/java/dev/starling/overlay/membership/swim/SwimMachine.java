@@ -4,7 +4,6 @@ import dev.starling.core.Env;
 import dev.starling.core.Machine;
 import dev.starling.internal.core.overlay.OverlayInput;
 import dev.starling.internal.core.overlay.OverlayOutput;
-import dev.starling.overlay.epidemic.View;
 import dev.starling.overlay.membership.MembershipCommand;
 import dev.starling.overlay.membership.MembershipEvent;
 import dev.starling.overlay.membership.swim.SwimMessage.Ack;
@@ -74,11 +73,6 @@ public final class SwimMachine
     /** Returns the number of members that are alive or suspected, including this one. */
     public int living() {
         return dissemination.members.living();
-    }
-
-    /** Returns a live view from which random remote members that are not dead can be drawn. */
-    public View view() {
-        return random -> dissemination.members.draw(random, self);
     }
 
     @Override

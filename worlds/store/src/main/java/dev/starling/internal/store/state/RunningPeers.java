@@ -32,8 +32,6 @@ import java.util.function.Supplier;
  */
 public final class RunningPeers {
     private static final int ANSWER_BYTES_MAX = 4 << 20;
-
-    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
     private static final String SUFFIX = ".sock";
 
@@ -116,11 +114,6 @@ public final class RunningPeers {
         } catch (IOException left) {
             // The next query finds the socket dead and deletes it.
         }
-    }
-
-    /** Returns the responses of {@link #queryStatus(Duration)} with a timeout of five seconds. */
-    public List<String> queryStatus() {
-        return queryStatus(DEFAULT_TIMEOUT).answers();
     }
 
     /**

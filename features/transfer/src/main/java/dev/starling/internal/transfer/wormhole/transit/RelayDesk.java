@@ -42,11 +42,6 @@ public final class RelayDesk {
 
     public RelayDesk() {}
 
-    /** Returns the number of unpaired connections. */
-    public int waiting() {
-        return lines.size() + tokens.size();
-    }
-
     /** Consumes data from an unpaired connection, and returns the resulting actions. */
     public List<Answer> received(long connection, ByteBuffer data) {
         if (tokens.containsKey(connection)) {
