@@ -80,7 +80,9 @@ class GroupSimulationTest {
     }
 
     /** Messages expire during both periods. The longer one also outlasts many renewals of each membership. */
-    @SimulationTest(seeds = 2)
+    @SimulationTest(
+            seeds = 2,
+            regressions = "20270108089,slow-tasks:member1@5109+8224=681,partition:member2+seed/member1@31239+8000")
     void members_that_come_and_go_hear_each_other_again_and_all_caches_expire(Simulation simulation) {
         Variety variety = new Variety(simulation);
         GroupKeys keys = variety.chooses("strict") ? KEYS.strict() : KEYS;

@@ -213,6 +213,13 @@ final class Publisher {
         }
     }
 
+    /** Resumes sending if it had stopped because every connected peer was silent. */
+    void heard() {
+        if (nextNs == Env.NEVER) {
+            wake();
+        }
+    }
+
     void tick() {
         if (context.now() < nextNs) {
             return;

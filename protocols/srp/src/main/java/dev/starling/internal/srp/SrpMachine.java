@@ -340,6 +340,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         if (sender != null && sender.direct()) {
             sender.received++;
             pingHandler.alive(sender, context.now());
+            publisher.heard();
         }
         dispatch(socket, from, sender, packet);
     }
