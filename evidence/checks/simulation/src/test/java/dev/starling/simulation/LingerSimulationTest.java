@@ -9,6 +9,7 @@ import dev.starling.junit.Node;
 import dev.starling.junit.Simulation;
 import dev.starling.junit.SimulationTest;
 import dev.starling.peer.Peer;
+import dev.starling.peer.PeerException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 
 @Tag("large")
 class LingerSimulationTest {
-    /** The texts whose writer has closed without a warning. */
+    /** The texts whose writer has closed without a warning or an exception. */
     private final List<String> promised = new ArrayList<>();
 
     private Predicate<String> arrived = text -> false;
@@ -24,7 +25,9 @@ class LingerSimulationTest {
     private boolean done;
 
     /** The other nodes get no faults, because the crash of a holder may lose what it has confirmed. */
-    @SimulationTest(seeds = 4, regressions = "10,kill:writer@13132+54")
+    @SimulationTest(
+            seeds = 4,
+            regressions = {"10,kill:writer@13132+54", "20270108005,outage:writer@32323+100"})
     void what_a_close_does_not_log_arrives(Simulation simulation) {
         SharedData data = new Variety(simulation).oneOf("data", List.of(SharedData.values()));
         simulation.seedNode().excludeFaults(FaultKind.values());
@@ -50,6 +53,9 @@ class LingerSimulationTest {
             String text = "<" + written++ + ">";
             try (Peer peer = node.openPeer(options -> options.protocol(SharedData.logLosses(losses::add)))) {
                 data.write(peer, text);
+            } catch (PeerException e) {
+                assertThat(e.subcode()).contains("incomplete");
+                losses.add(e.toString());
             }
             node.log("wrote " + text + " " + losses);
             if (losses.isEmpty()) {
