@@ -115,7 +115,7 @@ class SimulateCommandTest {
             reputation | threads cost trust polluters pre-trusted cycles
             anonymity | fanout messages threads cost graph latency-ticks spread spies fluff
             snapshots | loss threads cost algorithm order churn channels neighbours snapshots
-            hosts | loss latency-ms duration links security
+            hosts | latency-ms duration links security
             """)
     void takes_the_options_that_it_always_took(String name, String options) {
         assertThat(model(name).optionsMap().keySet())

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.core.Bytes;
 import dev.starling.internal.host.flow.ByteBudget;
+import dev.starling.peer.protocol.ProtocolHost;
+import dev.starling.sim.SimulatedWorld;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -42,8 +44,14 @@ class PieceReceiverTest {
             sender.write(TransferFraming.PIECE, Integer.parseInt(parts[0]), new byte[Integer.parseInt(parts[1])]);
         }
         sender.write(TransferFraming.END, new byte[0]);
-        new PieceReceiver(null, new PieceExchange(null), store, new TransferOptions())
-                .receive(pipe, new Offered.Files("film", false, listing.bytes(), 1, "", true));
+        try (SimulatedWorld world = SimulatedWorld.seeded(1)) {
+            new PieceReceiver(
+                            ProtocolHost.of(world.peer(options -> {})),
+                            new PieceExchange(null),
+                            store,
+                            new TransferOptions())
+                    .receive(pipe, new Offered.Files("film", false, listing.bytes(), 1, "", true));
+        }
     }
 
     @Test
