@@ -315,7 +315,7 @@ public final class PeerSettings implements PeerOptions {
     /**
      * Returns the endpoint to which the main SRP socket should be bound.
      *
-     * @throws PeerException with {@code BAD_ADDRESS} if the configured address is not a UDP endpoint
+     * @throws dev.starling.peer.PeerException with {@code BAD_ADDRESS} if the configured address is not a UDP endpoint
      */
     public Endpoint listenEndpoint() {
         return listensForDatagrams ? Addresses.parseUdp(listen) : defaultSrpEndpoint(bootstrap, seeds);

@@ -11,7 +11,7 @@ public interface StagedUpdate {
     /**
      * Adds an update in format 1. The insertions of each client must be added in the order of their clocks.
      *
-     * @throws MalformedUpdate if the part is invalid
+     * @throws dev.starling.document.MalformedUpdate if the part is invalid
      * @throws DocumentFull if the insertions alone would exceed the document's memory limit
      */
     void add(byte[] part);
@@ -31,7 +31,7 @@ public interface StagedUpdate {
     /**
      * Applies all parts as one transaction, or none of them. This object is empty afterwards.
      *
-     * @throws MalformedUpdate if a dependency is missing
+     * @throws dev.starling.document.MalformedUpdate if a dependency is missing
      * @throws DocumentFull if the document would grow beyond its memory limit
      */
     void commit(@Nullable Object origin);
