@@ -211,7 +211,7 @@ public final class Topic implements AutoCloseable {
             return there.await(timeout).orElse(false);
         } finally {
             synchronized (lock) {
-                awaited.removeIf(one -> one.there == there);
+                awaited.removeIf(one -> one.there.equals(there));
             }
         }
     }

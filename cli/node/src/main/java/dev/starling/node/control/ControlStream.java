@@ -312,7 +312,7 @@ public final class ControlStream implements Stream {
         if (closing.compareAndSet(false, true)) {
             writeClosed.set(true);
             closeRead();
-            var unused = channel.inBackground(() -> {
+            var _ = channel.inBackground(() -> {
                 try {
                     channel.send(Message.of(CLOSE));
                 } finally {

@@ -27,7 +27,7 @@ class StreamBridgeTest {
 
     @Test
     void the_stream_of_a_killed_client_is_reset(@TempDir Path folder) throws Exception {
-        try (ControlSocket unused = listen(folder)) {
+        try (ControlSocket _ = listen(folder)) {
             sendTwoChunks(folder).close();
 
             assertThat(ending.get(30, SECONDS)).isEqualTo("reset");
@@ -36,7 +36,7 @@ class StreamBridgeTest {
 
     @Test
     void the_data_of_a_client_that_closed_its_stream_is_still_delivered(@TempDir Path folder) throws Exception {
-        try (ControlSocket unused = listen(folder)) {
+        try (ControlSocket _ = listen(folder)) {
             try (ControlChannel client = sendTwoChunks(folder)) {
                 client.send(Message.of(ControlStream.CLOSE));
             }

@@ -284,9 +284,7 @@ public final class SrpHost {
                 });
             }
             run().command(new SrpCommand.Restore(state));
-            if (store != null) {
-                store.onLaterLoad(this::restoreLate);
-            }
+            store.onLaterLoad(this::restoreLate);
             persister.mergeLatePeers(run()::command, this::onLoop);
         }
         for (Endpoint endpoint : options.bootstrapEndpoints()) {

@@ -11,7 +11,6 @@ public final class TokenBank {
     private final SortedMap<Bytes, Long> clock = new TreeMap<>();
     private final SortedMap<Bytes, BankState.Account> accounts = new TreeMap<>();
     private long balance;
-    private long repeated;
 
     /**
      * Creates a bank.
@@ -44,7 +43,6 @@ public final class TokenBank {
         Transfer transfer = Transfer.read(payload);
         BankState.Account account = accounts.getOrDefault(from, BankState.NONE);
         if (account.has(transfer.number())) {
-            repeated++;
             return;
         }
         accounts.put(from, account.withReceived(transfer));

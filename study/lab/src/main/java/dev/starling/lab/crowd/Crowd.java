@@ -60,7 +60,6 @@ public final class Crowd<M, C, E> {
     private long sent;
     private long lost;
     private long toDead;
-    private long handled;
 
     /**
      * Creates a network at tick 0.
@@ -211,7 +210,6 @@ public final class Crowd<M, C, E> {
                 env.peer = to;
                 machine.handle(arrived(entries.from(i), message), env);
             }
-            handled++;
             arm(to, machine);
         }
     }

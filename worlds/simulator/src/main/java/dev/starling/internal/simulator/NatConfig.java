@@ -94,7 +94,7 @@ public final class NatConfig extends ImmutableSettings<NatConfig> {
         private static final FlowTimeouts DEFAULT = new FlowTimeouts();
 
         private Duration unreplied = Duration.ofSeconds(30);
-        private Duration replied = Duration.ofSeconds(120);
+        private Duration replied = Duration.ofMinutes(2);
         private Duration streamAfter = Duration.ofSeconds(2);
         private boolean refreshInbound = true;
         private Duration absolute = Duration.ZERO;

@@ -73,6 +73,7 @@ public final class GossipMessages {
     }
 
     static boolean isFrom(GossipMessage message, Bytes peer) {
-        return peer.equals(message.from());
+        Bytes from = message.from();
+        return from != null && from.equals(peer);
     }
 }

@@ -51,8 +51,6 @@ public final class RumorMachine
     /** The stored rumors in arrival order. */
     private final List<StoredRumor> known = new ArrayList<>(1);
 
-    private int rejected;
-
     /**
      * Creates a site without rumors.
      *
@@ -87,7 +85,6 @@ public final class RumorMachine
         switch (message) {
             case RumorMessage.Rumor rumor -> {
                 if (rumor.hops() < 1) {
-                    rejected++;
                     return;
                 }
                 boolean needed = learn(rumor.item(), rumor.hops(), env)

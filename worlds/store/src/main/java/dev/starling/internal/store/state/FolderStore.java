@@ -55,7 +55,6 @@ public final class FolderStore implements InternalStore {
     /** False after a bug. Accessed only by the store's thread. */
     private boolean usable = true;
 
-    private volatile boolean loadFailed;
     private volatile StoreStatus status = StoreStatus.NEW;
 
     /**
@@ -304,7 +303,6 @@ public final class FolderStore implements InternalStore {
     private void open() {
         try {
             SrpState state = writer.open(runtime.nowNs());
-            loadFailed = !writer.isLoaded();
             opened.complete(state);
         } catch (RuntimeException | Error broken) {
             usable = reportBug(broken);
