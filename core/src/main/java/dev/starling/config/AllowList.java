@@ -84,7 +84,7 @@ public final class AllowList {
 
     private boolean covers(Subnet inner) {
         return networks.stream()
-                .anyMatch(outer -> outer.prefixBits() <= inner.prefixBits() && outer.contains(inner.own()));
+                .anyMatch(outer -> outer.prefixBits() <= inner.prefixBits() && outer.contains(inner.address()));
     }
 
     /** Returns the peer ids in the list. */

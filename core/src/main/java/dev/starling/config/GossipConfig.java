@@ -19,7 +19,7 @@ public final class GossipConfig extends ImmutableSettings<GossipConfig> {
     private Limits limits = Limits.DEFAULT;
     private Signing signing = Signing.STRICT_SIGN;
     private boolean floodPublish = true;
-    private boolean exchange = true;
+    private boolean peerExchange = true;
     private boolean testExtension = false;
 
     private GossipConfig() {}
@@ -95,13 +95,13 @@ public final class GossipConfig extends ImmutableSettings<GossipConfig> {
     }
 
     /** Returns whether a PRUNE lists other peers in the topic (peer exchange). */
-    public boolean exchange() {
-        return exchange;
+    public boolean peerExchange() {
+        return peerExchange;
     }
 
-    /** Returns a copy with another value for {@link #exchange()}. */
-    public GossipConfig exchange(boolean value) {
-        return with(copy -> copy.exchange = value);
+    /** Returns a copy with another value for {@link #peerExchange()}. */
+    public GossipConfig peerExchange(boolean value) {
+        return with(copy -> copy.peerExchange = value);
     }
 
     /** Returns whether the test extension is enabled. */
@@ -119,14 +119,14 @@ public final class GossipConfig extends ImmutableSettings<GossipConfig> {
         /** A target of 6 peers with bounds of 4 and 12, and one heartbeat per second. */
         public static final Mesh DEFAULT = new Mesh();
 
-        private int wanted = 6;
-        private int low = 4;
-        private int high = 12;
-        private int best = 4;
-        private int outbound = 2;
+        private int degree = 6;
+        private int degreeLow = 4;
+        private int degreeHigh = 12;
+        private int degreeScore = 4;
+        private int degreeOut = 2;
         private long heartbeatNs = SECOND;
         private long firstHeartbeatNs = 100 * MS;
-        private long fanoutNs = MINUTE;
+        private long fanoutTtlNs = MINUTE;
         private int opportunisticGraftTicks = 60;
         private int opportunisticGraftPeers = 2;
 
@@ -134,11 +134,18 @@ public final class GossipConfig extends ImmutableSettings<GossipConfig> {
 
         @Override
         protected void validate() {
-            if (low < 1 || wanted < low || high < wanted || best > wanted || outbound > wanted / 2 || heartbeatNs < 1) {
+            if (degreeLow < 1
+                    || degree < degreeLow
+                    || degreeHigh < degree
+                    || degreeScore > degree
+                    || degreeOut > degree / 2
+                    || heartbeatNs < 1) {
                 throw new IllegalArgumentException(
-                        "invalid mesh parameters: they must satisfy 1 <= low <= wanted <= high, best <="
-                                + " wanted, outbound <= wanted / 2 and heartbeatNs > 0, but they are low " + low
-                                + ", wanted " + wanted + ", high " + high + ", best " + best + ", outbound " + outbound
+                        "invalid mesh parameters: they must satisfy 1 <= degreeLow <= degree <= degreeHigh, degreeScore <="
+                                + " degree, degreeOut <= degree / 2 and heartbeatNs > 0, but they are degreeLow "
+                                + degreeLow
+                                + ", degree " + degree + ", degreeHigh " + degreeHigh + ", degreeScore " + degreeScore
+                                + ", degreeOut " + degreeOut
                                 + ", heartbeatNs " + heartbeatNs);
             }
             if (opportunisticGraftTicks < 1 || opportunisticGraftPeers < 0) {
@@ -149,44 +156,44 @@ public final class GossipConfig extends ImmutableSettings<GossipConfig> {
         }
 
         /** Returns the target number of mesh peers (D). */
-        public int wanted() {
-            return wanted;
+        public int degree() {
+            return degree;
         }
 
         /** Returns the size below which the heartbeat grafts more peers (D_lo). */
-        public int low() {
-            return low;
+        public int degreeLow() {
+            return degreeLow;
         }
 
         /** Returns the size above which the heartbeat prunes peers (D_hi). */
-        public int high() {
-            return high;
+        public int degreeHigh() {
+            return degreeHigh;
         }
 
         /** Returns the number of peers retained by score when pruning; the rest are chosen at random (D_score). */
-        public int best() {
-            return best;
+        public int degreeScore() {
+            return degreeScore;
         }
 
         /**
          * Returns the minimum number of mesh peers that we have dialed, and that an attacker therefore has not chosen
          * (D_out).
          */
-        public int outbound() {
-            return outbound;
+        public int degreeOut() {
+            return degreeOut;
         }
 
         /**
-         * Returns a copy with other values for {@link #wanted()}, {@link #low()}, {@link #high()}, {@link #best()} and
-         * {@link #outbound()}.
+         * Returns a copy with other values for {@link #degree()}, {@link #degreeLow()}, {@link #degreeHigh()}, {@link #degreeScore()} and
+         * {@link #degreeOut()}.
          */
-        public Mesh degrees(int wanted, int low, int high, int best, int outbound) {
+        public Mesh degrees(int degree, int degreeLow, int degreeHigh, int degreeScore, int degreeOut) {
             return with(copy -> {
-                copy.wanted = wanted;
-                copy.low = low;
-                copy.high = high;
-                copy.best = best;
-                copy.outbound = outbound;
+                copy.degree = degree;
+                copy.degreeLow = degreeLow;
+                copy.degreeHigh = degreeHigh;
+                copy.degreeScore = degreeScore;
+                copy.degreeOut = degreeOut;
             });
         }
 
@@ -211,13 +218,13 @@ public final class GossipConfig extends ImmutableSettings<GossipConfig> {
         }
 
         /** Returns the TTL of the fanout set of a topic that we publish to without having joined it. */
-        public long fanoutNs() {
-            return fanoutNs;
+        public long fanoutTtlNs() {
+            return fanoutTtlNs;
         }
 
-        /** Returns a copy with another value for {@link #fanoutNs()}. */
-        public Mesh fanoutNs(long value) {
-            return with(copy -> copy.fanoutNs = value);
+        /** Returns a copy with another value for {@link #fanoutTtlNs()}. */
+        public Mesh fanoutTtlNs(long value) {
+            return with(copy -> copy.fanoutTtlNs = value);
         }
 
         /** Returns the number of heartbeats between two rounds of opportunistic grafting. */
@@ -244,13 +251,13 @@ public final class GossipConfig extends ImmutableSettings<GossipConfig> {
          * Returns a copy with the given target size. The other degrees are derived from it in the same proportions as
          * the defaults.
          */
-        public Mesh wanted(int value) {
+        public Mesh degree(int value) {
             return with(copy -> {
-                copy.wanted = value;
-                copy.low = Math.max(1, value * 2 / 3);
-                copy.high = 2 * value;
-                copy.best = value * 2 / 3;
-                copy.outbound = value / 3;
+                copy.degree = value;
+                copy.degreeLow = Math.max(1, value * 2 / 3);
+                copy.degreeHigh = 2 * value;
+                copy.degreeScore = value * 2 / 3;
+                copy.degreeOut = value / 3;
             });
         }
     }
@@ -260,105 +267,106 @@ public final class GossipConfig extends ImmutableSettings<GossipConfig> {
         /** Gossip about the last 3 seconds, sent to 6 peers or to a quarter of the non-mesh peers. */
         public static final Gossip DEFAULT = new Gossip();
 
-        private int peers = 6;
-        private double share = 0.25;
-        private int windows = 5;
-        private int told = 3;
-        private long seenNs = 2 * MINUTE;
-        private long promiseNs = 3 * SECOND;
-        private int answers = 3;
-        private int announceBytes = 4096;
+        private int degreeLazy = 6;
+        private double factor = 0.25;
+        private int historyLength = 5;
+        private int historyGossip = 3;
+        private long seenTtlNs = 2 * MINUTE;
+        private long iwantFollowupNs = 3 * SECOND;
+        private int retransmissionsMax = 3;
+        private int idontwantThresholdBytes = 4096;
 
         private Gossip() {}
 
         @Override
         protected void validate() {
-            if (told < 0 || windows < told || windows < 1 || share < 0 || share > 1) {
-                throw new IllegalArgumentException("invalid gossip parameters: they must satisfy 0 <= told <="
-                        + " windows, windows >= 1 and 0 <= share <= 1, but they are told " + told + ", windows "
-                        + windows + ", share " + share);
+            if (historyGossip < 0 || historyLength < historyGossip || historyLength < 1 || factor < 0 || factor > 1) {
+                throw new IllegalArgumentException("invalid gossip parameters: they must satisfy 0 <= historyGossip <="
+                        + " historyLength, historyLength >= 1 and 0 <= factor <= 1, but they are historyGossip "
+                        + historyGossip + ", historyLength "
+                        + historyLength + ", factor " + factor);
             }
         }
 
         /** Returns the minimum number of non-mesh peers that receive IHAVE at each heartbeat (D_lazy). */
-        public int peers() {
-            return peers;
+        public int degreeLazy() {
+            return degreeLazy;
         }
 
-        /** Returns a copy with another value for {@link #peers()}. */
-        public Gossip peers(int value) {
-            return with(copy -> copy.peers = value);
+        /** Returns a copy with another value for {@link #degreeLazy()}. */
+        public Gossip degreeLazy(int value) {
+            return with(copy -> copy.degreeLazy = value);
         }
 
         /** Returns the fraction of non-mesh peers that receive IHAVE, if that is more (gossip factor). */
-        public double share() {
-            return share;
+        public double factor() {
+            return factor;
         }
 
-        /** Returns a copy with another value for {@link #share()}. */
-        public Gossip share(double value) {
-            return with(copy -> copy.share = value);
+        /** Returns a copy with another value for {@link #factor()}. */
+        public Gossip factor(double value) {
+            return with(copy -> copy.factor = value);
         }
 
         /** Returns the number of heartbeats for which messages are cached (mcache_len). */
-        public int windows() {
-            return windows;
+        public int historyLength() {
+            return historyLength;
         }
 
         /** Returns the number of those windows that IHAVE covers (mcache_gossip). */
-        public int told() {
-            return told;
+        public int historyGossip() {
+            return historyGossip;
         }
 
-        /** Returns a copy with other values for {@link #windows()} and {@link #told()}. */
-        public Gossip history(int windows, int told) {
+        /** Returns a copy with other values for {@link #historyLength()} and {@link #historyGossip()}. */
+        public Gossip history(int historyLength, int historyGossip) {
             return with(copy -> {
-                copy.windows = windows;
-                copy.told = told;
+                copy.historyLength = historyLength;
+                copy.historyGossip = historyGossip;
             });
         }
 
         /** Returns the TTL of the seen cache; it lasts minutes, so that messages do not loop. */
-        public long seenNs() {
-            return seenNs;
+        public long seenTtlNs() {
+            return seenTtlNs;
         }
 
-        /** Returns a copy with another value for {@link #seenNs()}. */
-        public Gossip seenNs(long value) {
-            return with(copy -> copy.seenNs = value);
+        /** Returns a copy with another value for {@link #seenTtlNs()}. */
+        public Gossip seenTtlNs(long value) {
+            return with(copy -> copy.seenTtlNs = value);
         }
 
         /** Returns the time within which a peer must deliver a message that it has advertised and we have requested. */
-        public long promiseNs() {
-            return promiseNs;
+        public long iwantFollowupNs() {
+            return iwantFollowupNs;
         }
 
-        /** Returns a copy with another value for {@link #promiseNs()}. */
-        public Gossip promiseNs(long value) {
-            return with(copy -> copy.promiseNs = value);
+        /** Returns a copy with another value for {@link #iwantFollowupNs()}. */
+        public Gossip iwantFollowupNs(long value) {
+            return with(copy -> copy.iwantFollowupNs = value);
         }
 
         /** Returns the maximum number of times that one peer receives one message in response to IWANT. */
-        public int answers() {
-            return answers;
+        public int retransmissionsMax() {
+            return retransmissionsMax;
         }
 
-        /** Returns a copy with another value for {@link #answers()}. */
-        public Gossip answers(int value) {
-            return with(copy -> copy.answers = value);
+        /** Returns a copy with another value for {@link #retransmissionsMax()}. */
+        public Gossip retransmissionsMax(int value) {
+            return with(copy -> copy.retransmissionsMax = value);
         }
 
         /**
          * Returns the message size from which mesh peers immediately receive IDONTWANT. rust-libp2p uses 1,000,
          * js-libp2p 512 and jvm-libp2p 16 KiB. Below this size, a duplicate costs little more than the IDONTWANT.
          */
-        public int announceBytes() {
-            return announceBytes;
+        public int idontwantThresholdBytes() {
+            return idontwantThresholdBytes;
         }
 
-        /** Returns a copy with another value for {@link #announceBytes()}. */
-        public Gossip announceBytes(int value) {
-            return with(copy -> copy.announceBytes = value);
+        /** Returns a copy with another value for {@link #idontwantThresholdBytes()}. */
+        public Gossip idontwantThresholdBytes(int value) {
+            return with(copy -> copy.idontwantThresholdBytes = value);
         }
     }
 
@@ -367,9 +375,9 @@ public final class GossipConfig extends ImmutableSettings<GossipConfig> {
         private static final BackOff DEFAULT = new BackOff();
 
         private long pruneNs = MINUTE;
-        private long leaveNs = 10 * SECOND;
+        private long unsubscribeNs = 10 * SECOND;
         private long maxNs = 60 * MINUTE;
-        private long floodNs = 10 * SECOND;
+        private long graftFloodNs = 10 * SECOND;
 
         private BackOff() {}
 
@@ -384,13 +392,13 @@ public final class GossipConfig extends ImmutableSettings<GossipConfig> {
         }
 
         /** Returns the backoff after a PRUNE that was sent because its sender left the topic. */
-        public long leaveNs() {
-            return leaveNs;
+        public long unsubscribeNs() {
+            return unsubscribeNs;
         }
 
-        /** Returns a copy with another value for {@link #leaveNs()}. */
-        public BackOff leaveNs(long value) {
-            return with(copy -> copy.leaveNs = value);
+        /** Returns a copy with another value for {@link #unsubscribeNs()}. */
+        public BackOff unsubscribeNs(long value) {
+            return with(copy -> copy.unsubscribeNs = value);
         }
 
         /** Returns the longest backoff that a remote peer can request (GHSA-gc42-3jg7-rxr2). */
@@ -404,13 +412,13 @@ public final class GossipConfig extends ImmutableSettings<GossipConfig> {
         }
 
         /** Returns the period after a PRUNE in which a GRAFT is penalized twice. */
-        public long floodNs() {
-            return floodNs;
+        public long graftFloodNs() {
+            return graftFloodNs;
         }
 
-        /** Returns a copy with another value for {@link #floodNs()}. */
-        public BackOff floodNs(long value) {
-            return with(copy -> copy.floodNs = value);
+        /** Returns a copy with another value for {@link #graftFloodNs()}. */
+        public BackOff graftFloodNs(long value) {
+            return with(copy -> copy.graftFloodNs = value);
         }
     }
 
@@ -427,10 +435,10 @@ public final class GossipConfig extends ImmutableSettings<GossipConfig> {
         private int idBytesMax = 1024;
         private int ihaveMax = 10;
         private int idontwantMax = 512;
-        private int exchangedMax = 16;
+        private int prunePeersMax = 16;
         private int recordBytesMax = 8 << 10;
         private int topicBytesMax = 1024;
-        private int topicsOfPeer = 1000;
+        private int topicsPerPeer = 1000;
         private int neighbours = 4096;
         private int seenMax = 200_000;
         private long cacheBytesMax = 16L << 20;
@@ -532,13 +540,13 @@ public final class GossipConfig extends ImmutableSettings<GossipConfig> {
         }
 
         /** Returns the maximum number of peers listed in a PRUNE. */
-        public int exchangedMax() {
-            return exchangedMax;
+        public int prunePeersMax() {
+            return prunePeersMax;
         }
 
-        /** Returns a copy with another value for {@link #exchangedMax()}. */
-        public Limits exchangedMax(int value) {
-            return with(copy -> copy.exchangedMax = value);
+        /** Returns a copy with another value for {@link #prunePeersMax()}. */
+        public Limits prunePeersMax(int value) {
+            return with(copy -> copy.prunePeersMax = value);
         }
 
         /** Returns the maximum size of such a peer's signed record. */
@@ -562,13 +570,13 @@ public final class GossipConfig extends ImmutableSettings<GossipConfig> {
         }
 
         /** Returns the number of subscriptions per peer beyond which only those to joined topics are accepted. */
-        public int topicsOfPeer() {
-            return topicsOfPeer;
+        public int topicsPerPeer() {
+            return topicsPerPeer;
         }
 
-        /** Returns a copy with another value for {@link #topicsOfPeer()}. */
-        public Limits topicsOfPeer(int value) {
-            return with(copy -> copy.topicsOfPeer = value);
+        /** Returns a copy with another value for {@link #topicsPerPeer()}. */
+        public Limits topicsPerPeer(int value) {
+            return with(copy -> copy.topicsPerPeer = value);
         }
 
         /** Returns the maximum number of concurrent peers. */

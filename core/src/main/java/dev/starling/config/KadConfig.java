@@ -8,9 +8,9 @@ public final class KadConfig extends ImmutableSettings<KadConfig> {
     /** The configuration for the public network. */
     public static final KadConfig DEFAULT = new KadConfig();
 
-    private int closest = 20;
+    private int bucketSize = 20;
     private Table table = Table.DEFAULT;
-    private Search search = Search.DEFAULT;
+    private Lookup lookup = Lookup.DEFAULT;
     private Store store = Store.DEFAULT;
     private long refreshNs = 600 * SECOND;
     private long republishNs = 22 * HOUR;
@@ -19,10 +19,10 @@ public final class KadConfig extends ImmutableSettings<KadConfig> {
 
     @Override
     protected void validate() {
-        if (closest < 1 || closest > 64 || refreshNs < 1 || republishNs < 1) {
+        if (bucketSize < 1 || bucketSize > 64 || refreshNs < 1 || republishNs < 1) {
             throw new IllegalArgumentException(
                     "invalid DHT configuration: the bucket size must be 1 to 64, and the refresh"
-                            + " and republish intervals must be positive, but they are closest " + closest
+                            + " and republish intervals must be positive, but they are bucketSize " + bucketSize
                             + ", refreshNs " + refreshNs + ", republishNs " + republishNs);
         }
     }
@@ -31,13 +31,13 @@ public final class KadConfig extends ImmutableSettings<KadConfig> {
      * Returns the replication parameter k: the size of a bucket, the number of peers in a response, and the number of
      * peers that store a record. All implementations use 20.
      */
-    public int closest() {
-        return closest;
+    public int bucketSize() {
+        return bucketSize;
     }
 
-    /** Returns a copy with another value for {@link #closest()}. */
-    public KadConfig closest(int value) {
-        return with(copy -> copy.closest = value);
+    /** Returns a copy with another value for {@link #bucketSize()}. */
+    public KadConfig bucketSize(int value) {
+        return with(copy -> copy.bucketSize = value);
     }
 
     /** Returns the admission rules of the routing table. */
@@ -51,13 +51,13 @@ public final class KadConfig extends ImmutableSettings<KadConfig> {
     }
 
     /** Returns the lookup parameters. */
-    public Search search() {
-        return search;
+    public Lookup lookup() {
+        return lookup;
     }
 
     /** Returns a copy with the given lookup parameters. */
-    public KadConfig search(Search value) {
-        return with(copy -> copy.search = value);
+    public KadConfig lookup(Lookup value) {
+        return with(copy -> copy.lookup = value);
     }
 
     /** Returns the limits for records that are stored for other peers. */
@@ -90,49 +90,54 @@ public final class KadConfig extends ImmutableSettings<KadConfig> {
     public static final class Table extends ImmutableSettings<Table> {
         private static final Table DEFAULT = new Table();
 
-        private int spares = 8;
-        private int networkInBucket = 2;
-        private int networkInAll = 10;
-        private int failures = 3;
+        private int replacementsMax = 8;
+        private int bucketPeersPerNetwork = 2;
+        private int tablePeersPerNetwork = 10;
+        private int failuresMax = 3;
 
         private Table() {}
 
         @Override
         protected void validate() {
-            if (spares < 0 || networkInBucket < 1 || networkInAll < networkInBucket || failures < 1) {
+            if (replacementsMax < 0
+                    || bucketPeersPerNetwork < 1
+                    || tablePeersPerNetwork < bucketPeersPerNetwork
+                    || failuresMax < 1) {
                 throw new IllegalArgumentException(
-                        "invalid routing table parameters: they must satisfy spares >= 0, 1 <="
-                                + " networkInBucket <= networkInAll and failures >= 1, but they are spares " + spares
-                                + ", networkInBucket " + networkInBucket + ", networkInAll " + networkInAll
-                                + ", failures " + failures);
+                        "invalid routing table parameters: they must satisfy replacementsMax >= 0, 1 <="
+                                + " bucketPeersPerNetwork <= tablePeersPerNetwork and failuresMax >= 1, but they are replacementsMax "
+                                + replacementsMax
+                                + ", bucketPeersPerNetwork " + bucketPeersPerNetwork + ", tablePeersPerNetwork "
+                                + tablePeersPerNetwork
+                                + ", failuresMax " + failuresMax);
             }
         }
 
         /** Returns the size of each bucket's replacement cache. */
-        public int spares() {
-            return spares;
+        public int replacementsMax() {
+            return replacementsMax;
         }
 
-        /** Returns a copy with another value for {@link #spares()}. */
-        public Table spares(int value) {
-            return with(copy -> copy.spares = value);
+        /** Returns a copy with another value for {@link #replacementsMax()}. */
+        public Table replacementsMax(int value) {
+            return with(copy -> copy.replacementsMax = value);
         }
 
         /** Returns the maximum number of peers from one /24 (IPv6: /64) in a bucket; 2 as in discv5. */
-        public int networkInBucket() {
-            return networkInBucket;
+        public int bucketPeersPerNetwork() {
+            return bucketPeersPerNetwork;
         }
 
         /** Returns the same limit for the whole table; 10 as in discv5. */
-        public int networkInAll() {
-            return networkInAll;
+        public int tablePeersPerNetwork() {
+            return tablePeersPerNetwork;
         }
 
-        /** Returns a copy with other values for {@link #networkInBucket()} and {@link #networkInAll()}. */
-        public Table peersPerNetwork(int networkInBucket, int networkInAll) {
+        /** Returns a copy with other values for {@link #bucketPeersPerNetwork()} and {@link #tablePeersPerNetwork()}. */
+        public Table peersPerNetwork(int bucketPeersPerNetwork, int tablePeersPerNetwork) {
             return with(copy -> {
-                copy.networkInBucket = networkInBucket;
-                copy.networkInAll = networkInAll;
+                copy.bucketPeersPerNetwork = bucketPeersPerNetwork;
+                copy.tablePeersPerNetwork = tablePeersPerNetwork;
             });
         }
 
@@ -140,55 +145,61 @@ public final class KadConfig extends ImmutableSettings<KadConfig> {
          * Returns the number of consecutive failed requests after which a peer is evicted. One failure suffices if a
          * replacement is available.
          */
-        public int failures() {
-            return failures;
+        public int failuresMax() {
+            return failuresMax;
         }
 
-        /** Returns a copy with another value for {@link #failures()}. */
-        public Table failures(int value) {
-            return with(copy -> copy.failures = value);
+        /** Returns a copy with another value for {@link #failuresMax()}. */
+        public Table failuresMax(int value) {
+            return with(copy -> copy.failuresMax = value);
         }
     }
 
     /** The lookup parameters. */
-    public static final class Search extends ImmutableSettings<Search> {
-        private static final Search DEFAULT = new Search();
+    public static final class Lookup extends ImmutableSettings<Lookup> {
+        private static final Lookup DEFAULT = new Lookup();
 
-        private int atOnce = 10;
-        private int paths = 3;
-        private long patienceNs = 3 * SECOND / 2;
+        private int alpha = 10;
+        private int disjointPaths = 3;
+        private long slowRequestNs = 3 * SECOND / 2;
         private long timeoutNs = 60 * SECOND;
         private int queriesMax = 256;
         private int regionMax = 100;
 
-        private Search() {}
+        private Lookup() {}
 
         @Override
         protected void validate() {
-            if (atOnce < paths || paths < 1 || patienceNs < 1 || timeoutNs < 1 || queriesMax < 1 || regionMax < 0) {
+            if (alpha < disjointPaths
+                    || disjointPaths < 1
+                    || slowRequestNs < 1
+                    || timeoutNs < 1
+                    || queriesMax < 1
+                    || regionMax < 0) {
                 throw new IllegalArgumentException(
-                        "invalid lookup parameters: they must satisfy 1 <= paths <= atOnce, queriesMax >= 1 and"
-                                + " regionMax >= 0, and both times must be positive, but they are paths " + paths
-                                + ", atOnce " + atOnce + ", queriesMax " + queriesMax + ", regionMax " + regionMax
-                                + ", patienceNs " + patienceNs + ", timeoutNs " + timeoutNs);
+                        "invalid lookup parameters: they must satisfy 1 <= disjointPaths <= alpha, queriesMax >= 1 and"
+                                + " regionMax >= 0, and both times must be positive, but they are disjointPaths "
+                                + disjointPaths
+                                + ", alpha " + alpha + ", queriesMax " + queriesMax + ", regionMax " + regionMax
+                                + ", slowRequestNs " + slowRequestNs + ", timeoutNs " + timeoutNs);
             }
         }
 
         /** Returns the concurrency parameter alpha; 10 (kad-dht, "alpha"). */
-        public int atOnce() {
-            return atOnce;
+        public int alpha() {
+            return alpha;
         }
 
         /** Returns the number of disjoint paths of a lookup (S/Kademlia). */
-        public int paths() {
-            return paths;
+        public int disjointPaths() {
+            return disjointPaths;
         }
 
-        /** Returns a copy with other values for {@link #atOnce()} and {@link #paths()}. */
-        public Search concurrency(int atOnce, int paths) {
+        /** Returns a copy with other values for {@link #alpha()} and {@link #disjointPaths()}. */
+        public Lookup concurrency(int alpha, int disjointPaths) {
             return with(copy -> {
-                copy.atOnce = atOnce;
-                copy.paths = paths;
+                copy.alpha = alpha;
+                copy.disjointPaths = disjointPaths;
             });
         }
 
@@ -196,13 +207,13 @@ public final class KadConfig extends ImmutableSettings<KadConfig> {
          * Returns the time after which a request counts as slow. Its response is still accepted, but it no longer
          * occupies a concurrency slot.
          */
-        public long patienceNs() {
-            return patienceNs;
+        public long slowRequestNs() {
+            return slowRequestNs;
         }
 
-        /** Returns a copy with another value for {@link #patienceNs()}. */
-        public Search patienceNs(long value) {
-            return with(copy -> copy.patienceNs = value);
+        /** Returns a copy with another value for {@link #slowRequestNs()}. */
+        public Lookup slowRequestNs(long value) {
+            return with(copy -> copy.slowRequestNs = value);
         }
 
         /** Returns the time after which a lookup ends with the results that it has. */
@@ -211,7 +222,7 @@ public final class KadConfig extends ImmutableSettings<KadConfig> {
         }
 
         /** Returns a copy with another value for {@link #timeoutNs()}. */
-        public Search timeoutNs(long value) {
+        public Lookup timeoutNs(long value) {
             return with(copy -> copy.timeoutNs = value);
         }
 
@@ -221,7 +232,7 @@ public final class KadConfig extends ImmutableSettings<KadConfig> {
         }
 
         /** Returns a copy with another value for {@link #queriesMax()}. */
-        public Search queriesMax(int value) {
+        public Lookup queriesMax(int value) {
             return with(copy -> copy.queriesMax = value);
         }
 
@@ -234,7 +245,7 @@ public final class KadConfig extends ImmutableSettings<KadConfig> {
         }
 
         /** Returns a copy with another value for {@link #regionMax()}. */
-        public Search regionMax(int value) {
+        public Lookup regionMax(int value) {
             return with(copy -> copy.regionMax = value);
         }
     }
@@ -243,55 +254,55 @@ public final class KadConfig extends ImmutableSettings<KadConfig> {
     public static final class Store extends ImmutableSettings<Store> {
         private static final Store DEFAULT = new Store();
 
-        private long lifeNs = 48 * HOUR;
-        private long addressesNs = 24 * HOUR;
+        private long recordTtlNs = 48 * HOUR;
+        private long addressTtlNs = 24 * HOUR;
         private int valueBytesMax = 16 << 20;
-        private int valuesOfSender = 256;
+        private int valuesPerSender = 256;
         private int providersMax = 100_000;
-        private int providersOfSender = 10_000;
-        private int providersOfKey = 100;
+        private int providersPerSender = 10_000;
+        private int providersPerKey = 100;
 
         private Store() {}
 
         @Override
         protected void validate() {
-            if (lifeNs < 1
-                    || addressesNs < 1
+            if (recordTtlNs < 1
+                    || addressTtlNs < 1
                     || valueBytesMax < 0
-                    || valuesOfSender < 0
+                    || valuesPerSender < 0
                     || providersMax < 0
-                    || providersOfSender < 0
-                    || providersOfKey < 1) {
+                    || providersPerSender < 0
+                    || providersPerKey < 1) {
                 throw new IllegalArgumentException(
-                        "invalid DHT storage limits: the TTLs and providersOfKey must be positive,"
-                                + " and the other limits must not be negative, but they are lifeNs " + lifeNs
-                                + ", addressesNs " + addressesNs + ", providersOfKey " + providersOfKey
-                                + ", valueBytesMax " + valueBytesMax + ", valuesOfSender " + valuesOfSender
-                                + ", providersMax " + providersMax + ", providersOfSender " + providersOfSender);
+                        "invalid DHT storage limits: the TTLs and providersPerKey must be positive,"
+                                + " and the other limits must not be negative, but they are recordTtlNs " + recordTtlNs
+                                + ", addressTtlNs " + addressTtlNs + ", providersPerKey " + providersPerKey
+                                + ", valueBytesMax " + valueBytesMax + ", valuesPerSender " + valuesPerSender
+                                + ", providersMax " + providersMax + ", providersPerSender " + providersPerSender);
             }
         }
 
         /** Returns the TTL of a record; 48 h (kad-dht). */
-        public long lifeNs() {
-            return lifeNs;
+        public long recordTtlNs() {
+            return recordTtlNs;
         }
 
-        /** Returns a copy with another value for {@link #lifeNs()}. */
-        public Store lifeNs(long value) {
-            return with(copy -> copy.lifeNs = value);
+        /** Returns a copy with another value for {@link #recordTtlNs()}. */
+        public Store recordTtlNs(long value) {
+            return with(copy -> copy.recordTtlNs = value);
         }
 
         /**
          * Returns the time after a provider's last announcement for which responses include its addresses; 24 h (IPFS,
          * "Provider Addresses TTL").
          */
-        public long addressesNs() {
-            return addressesNs;
+        public long addressTtlNs() {
+            return addressTtlNs;
         }
 
-        /** Returns a copy with another value for {@link #addressesNs()}. */
-        public Store addressesNs(long value) {
-            return with(copy -> copy.addressesNs = value);
+        /** Returns a copy with another value for {@link #addressTtlNs()}. */
+        public Store addressTtlNs(long value) {
+            return with(copy -> copy.addressTtlNs = value);
         }
 
         /** Returns the maximum total size of values and their keys. */
@@ -305,13 +316,13 @@ public final class KadConfig extends ImmutableSettings<KadConfig> {
         }
 
         /** Returns the maximum number of values from one peer. */
-        public int valuesOfSender() {
-            return valuesOfSender;
+        public int valuesPerSender() {
+            return valuesPerSender;
         }
 
-        /** Returns a copy with another value for {@link #valuesOfSender()}. */
-        public Store valuesOfSender(int value) {
-            return with(copy -> copy.valuesOfSender = value);
+        /** Returns a copy with another value for {@link #valuesPerSender()}. */
+        public Store valuesPerSender(int value) {
+            return with(copy -> copy.valuesPerSender = value);
         }
 
         /** Returns the maximum total number of provider records, each of which pairs a peer with a key. */
@@ -325,28 +336,28 @@ public final class KadConfig extends ImmutableSettings<KadConfig> {
         }
 
         /** Returns the maximum number of provider records from one peer. */
-        public int providersOfSender() {
-            return providersOfSender;
+        public int providersPerSender() {
+            return providersPerSender;
         }
 
-        /** Returns a copy with another value for {@link #providersOfSender()}. */
-        public Store providersOfSender(int value) {
-            return with(copy -> copy.providersOfSender = value);
+        /** Returns a copy with another value for {@link #providersPerSender()}. */
+        public Store providersPerSender(int value) {
+            return with(copy -> copy.providersPerSender = value);
         }
 
         /** Returns the maximum number of provider records for one key. */
-        public int providersOfKey() {
-            return providersOfKey;
+        public int providersPerKey() {
+            return providersPerKey;
         }
 
-        /** Returns a copy with another value for {@link #providersOfKey()}. */
-        public Store providersOfKey(int value) {
-            return with(copy -> copy.providersOfKey = value);
+        /** Returns a copy with another value for {@link #providersPerKey()}. */
+        public Store providersPerKey(int value) {
+            return with(copy -> copy.providersPerKey = value);
         }
     }
 
     /** Returns a copy with the given refresh and republish intervals, in nanoseconds. */
-    public KadConfig every(long refresh, long republish) {
+    public KadConfig intervalsNs(long refresh, long republish) {
         return with(copy -> {
             copy.refreshNs = refresh;
             copy.republishNs = republish;

@@ -10,9 +10,9 @@ public final class RelayLimits extends ImmutableSettings<RelayLimits> {
 
     private long reservationSeconds = 3600;
     private int reservations = 1024;
-    private int reservationsOfIp = 64;
+    private int reservationsPerIp = 64;
     private int circuits = 1024;
-    private int circuitsOfPeer = 16;
+    private int circuitsPerPeer = 16;
     private CircuitLimit circuit = new CircuitLimit(120, 128 << 10);
     private long bytesPerSecond = 0;
 
@@ -22,15 +22,15 @@ public final class RelayLimits extends ImmutableSettings<RelayLimits> {
     protected void validate() {
         if (reservationSeconds < 60
                 || reservations < 0
-                || reservationsOfIp < 1
+                || reservationsPerIp < 1
                 || circuits < 0
-                || circuitsOfPeer < 1
+                || circuitsPerPeer < 1
                 || bytesPerSecond < 0) {
             throw new IllegalArgumentException(
                     "invalid relay limits: reservations must last at least 60 s, the limits per address and"
                             + " per peer must be at least 1, and no limit may be negative: reservationSeconds "
-                            + reservationSeconds + ", reservations " + reservations + ", reservationsOfIp "
-                            + reservationsOfIp + ", circuits " + circuits + ", circuitsOfPeer " + circuitsOfPeer
+                            + reservationSeconds + ", reservations " + reservations + ", reservationsPerIp "
+                            + reservationsPerIp + ", circuits " + circuits + ", circuitsPerPeer " + circuitsPerPeer
                             + ", bytesPerSecond " + bytesPerSecond);
         }
     }
@@ -56,13 +56,13 @@ public final class RelayLimits extends ImmutableSettings<RelayLimits> {
     }
 
     /** Returns the maximum number of reservations from one IP address, which a whole office may share. */
-    public int reservationsOfIp() {
-        return reservationsOfIp;
+    public int reservationsPerIp() {
+        return reservationsPerIp;
     }
 
-    /** Returns a copy with another value for {@link #reservationsOfIp()}. */
-    public RelayLimits reservationsOfIp(int value) {
-        return with(copy -> copy.reservationsOfIp = value);
+    /** Returns a copy with another value for {@link #reservationsPerIp()}. */
+    public RelayLimits reservationsPerIp(int value) {
+        return with(copy -> copy.reservationsPerIp = value);
     }
 
     /** Returns the maximum number of concurrent circuits. */
@@ -76,13 +76,13 @@ public final class RelayLimits extends ImmutableSettings<RelayLimits> {
     }
 
     /** Returns the maximum number of circuits that begin or end at one peer. */
-    public int circuitsOfPeer() {
-        return circuitsOfPeer;
+    public int circuitsPerPeer() {
+        return circuitsPerPeer;
     }
 
-    /** Returns a copy with another value for {@link #circuitsOfPeer()}. */
-    public RelayLimits circuitsOfPeer(int value) {
-        return with(copy -> copy.circuitsOfPeer = value);
+    /** Returns a copy with another value for {@link #circuitsPerPeer()}. */
+    public RelayLimits circuitsPerPeer(int value) {
+        return with(copy -> copy.circuitsPerPeer = value);
     }
 
     /** Returns the duration and data limits of each circuit. */

@@ -6,25 +6,26 @@ public final class RendezvousLimits extends ImmutableSettings<RendezvousLimits> 
     public static final RendezvousLimits DEFAULT = new RendezvousLimits();
 
     private int registrations = 10_000;
-    private int registrationsOfPeer = 4096;
+    private int registrationsPerPeer = 4096;
     private int nameBytesMax = 255;
-    private long secondsMin = 7200;
-    private long secondsMax = 259_200;
-    private int answerMax = 100;
+    private long ttlSecondsMin = 7200;
+    private long ttlSecondsMax = 259_200;
+    private int responsePeersMax = 100;
 
     private RendezvousLimits() {}
 
     @Override
     protected void validate() {
         if (registrations < 1
-                || registrationsOfPeer < 1
-                || secondsMin < 1
-                || secondsMax < secondsMin
-                || answerMax < 1) {
+                || registrationsPerPeer < 1
+                || ttlSecondsMin < 1
+                || ttlSecondsMax < ttlSecondsMin
+                || responsePeersMax < 1) {
             throw new IllegalArgumentException("invalid rendezvous limits: all counts must be at least 1, and the TTLs"
-                    + " must satisfy 1 <= secondsMin <= secondsMax, but they are registrations " + registrations
-                    + ", registrationsOfPeer " + registrationsOfPeer + ", answerMax " + answerMax + ", secondsMin "
-                    + secondsMin + ", secondsMax " + secondsMax);
+                    + " must satisfy 1 <= ttlSecondsMin <= ttlSecondsMax, but they are registrations " + registrations
+                    + ", registrationsPerPeer " + registrationsPerPeer + ", responsePeersMax " + responsePeersMax
+                    + ", ttlSecondsMin "
+                    + ttlSecondsMin + ", ttlSecondsMax " + ttlSecondsMax);
         }
     }
 
@@ -42,13 +43,13 @@ public final class RendezvousLimits extends ImmutableSettings<RendezvousLimits> 
      * Returns the maximum number of registrations per peer; rust-libp2p allows 32. A peer may also send this many
      * requests in a minute, and eight times as many at once.
      */
-    public int registrationsOfPeer() {
-        return registrationsOfPeer;
+    public int registrationsPerPeer() {
+        return registrationsPerPeer;
     }
 
-    /** Returns a copy with another value for {@link #registrationsOfPeer()}. */
-    public RendezvousLimits registrationsOfPeer(int value) {
-        return with(copy -> copy.registrationsOfPeer = value);
+    /** Returns a copy with another value for {@link #registrationsPerPeer()}. */
+    public RendezvousLimits registrationsPerPeer(int value) {
+        return with(copy -> copy.registrationsPerPeer = value);
     }
 
     /** Returns the maximum size of a namespace; 255 in the specification. */
@@ -62,30 +63,30 @@ public final class RendezvousLimits extends ImmutableSettings<RendezvousLimits> 
     }
 
     /** Returns the minimum TTL, which is also used if a request has no TTL; 2 h. */
-    public long secondsMin() {
-        return secondsMin;
+    public long ttlSecondsMin() {
+        return ttlSecondsMin;
     }
 
     /** Returns the maximum TTL; 72 h. */
-    public long secondsMax() {
-        return secondsMax;
+    public long ttlSecondsMax() {
+        return ttlSecondsMax;
     }
 
-    /** Returns a copy with other values for {@link #secondsMin()} and {@link #secondsMax()}. */
-    public RendezvousLimits ttlSeconds(long secondsMin, long secondsMax) {
+    /** Returns a copy with other values for {@link #ttlSecondsMin()} and {@link #ttlSecondsMax()}. */
+    public RendezvousLimits ttlSeconds(long ttlSecondsMin, long ttlSecondsMax) {
         return with(copy -> {
-            copy.secondsMin = secondsMin;
-            copy.secondsMax = secondsMax;
+            copy.ttlSecondsMin = ttlSecondsMin;
+            copy.ttlSecondsMax = ttlSecondsMax;
         });
     }
 
     /** Returns the maximum number of peers in one response. */
-    public int answerMax() {
-        return answerMax;
+    public int responsePeersMax() {
+        return responsePeersMax;
     }
 
-    /** Returns a copy with another value for {@link #answerMax()}. */
-    public RendezvousLimits answerMax(int value) {
-        return with(copy -> copy.answerMax = value);
+    /** Returns a copy with another value for {@link #responsePeersMax()}. */
+    public RendezvousLimits responsePeersMax(int value) {
+        return with(copy -> copy.responsePeersMax = value);
     }
 }

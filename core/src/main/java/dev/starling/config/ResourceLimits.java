@@ -17,19 +17,19 @@ public final class ResourceLimits extends ImmutableSettings<ResourceLimits> {
             .transients(new Limit(new Count(16, 32, 32), new Count(128, 256, 256), 128 * MIB))
             .peer(new Limit(Count.NONE, new Count(128, 256, 256), 128 * MIB))
             .protocol(new Limit(Count.NONE, new Count(256, 512, 512), 164 * MIB))
-            .protocolOfPeer(new Limit(Count.NONE, new Count(4, 8, 16), 0))
+            .protocolPerPeer(new Limit(Count.NONE, new Count(4, 8, 16), 0))
             .connection(new Limit(Count.NONE, Count.NONE, 0))
             .stream(new Limit(Count.NONE, Count.NONE, 0));
 
     private Limit system = new Limit(new Count(64, 128, 128), new Count(1024, 2048, 2048), 128 * MIB);
     private Limit transients = new Limit(new Count(32, 64, 64), new Count(128, 256, 256), 32 * MIB);
     private Limit peer = new Limit(new Count(8, 8, 8), new Count(256, 512, 512), 64 * MIB);
-    private Limit protocol = new Limit(Count.ANY_NUMBER, new Count(512, 2048, 2048), 64 * MIB);
-    private Limit protocolOfPeer = new Limit(Count.ANY_NUMBER, new Count(64, 128, 256), 16 * MIB);
-    private Limit connection = new Limit(new Count(1, 1, 1), Count.ANY_NUMBER, 32 * MIB);
-    private Limit stream = new Limit(Count.ANY_NUMBER, new Count(1, 1, 1), 16 * MIB);
-    private Map<String, Limit> named =
-            Map.of("/ipfs/ping/1.0.0", new Limit(Count.ANY_NUMBER, new Count(8, 64, 72), MIB));
+    private Limit protocol = new Limit(Count.UNLIMITED, new Count(512, 2048, 2048), 64 * MIB);
+    private Limit protocolPerPeer = new Limit(Count.UNLIMITED, new Count(64, 128, 256), 16 * MIB);
+    private Limit connection = new Limit(new Count(1, 1, 1), Count.UNLIMITED, 32 * MIB);
+    private Limit stream = new Limit(Count.UNLIMITED, new Count(1, 1, 1), 16 * MIB);
+    private Map<String, Limit> protocolPerPeerOverrides =
+            Map.of("/ipfs/ping/1.0.0", new Limit(Count.UNLIMITED, new Count(8, 64, 72), MIB));
 
     private ResourceLimits() {}
 
@@ -74,13 +74,13 @@ public final class ResourceLimits extends ImmutableSettings<ResourceLimits> {
     }
 
     /** Returns the limit for the streams of one protocol with one peer. */
-    public Limit protocolOfPeer() {
-        return protocolOfPeer;
+    public Limit protocolPerPeer() {
+        return protocolPerPeer;
     }
 
     /** Returns a copy with the given default limit for the streams of one protocol with one peer. */
-    public ResourceLimits protocolOfPeer(Limit value) {
-        return with(copy -> copy.protocolOfPeer = value);
+    public ResourceLimits protocolPerPeer(Limit value) {
+        return with(copy -> copy.protocolPerPeer = value);
     }
 
     /** Returns the limit for one connection including its streams. */
@@ -104,12 +104,12 @@ public final class ResourceLimits extends ImmutableSettings<ResourceLimits> {
     }
 
     /**
-     * Returns the overrides of {@link #protocolOfPeer()} by protocol id. Ping has one by default. ping.md asks for at
+     * Returns the overrides of {@link #protocolPerPeer()} by protocol id. Ping has one by default. ping.md asks for at
      * most two streams, but closed streams may still be counted here, and js-libp2p sends its own pings in addition to
      * the application's.
      */
-    public Map<String, Limit> named() {
-        return named;
+    public Map<String, Limit> protocolPerPeerOverrides() {
+        return protocolPerPeerOverrides;
     }
 
     /**
@@ -121,7 +121,7 @@ public final class ResourceLimits extends ImmutableSettings<ResourceLimits> {
      */
     public record Count(int in, int out, int all) {
         /** No limit. */
-        public static final Count ANY_NUMBER = new Count(ANY, ANY, ANY);
+        public static final Count UNLIMITED = new Count(ANY, ANY, ANY);
 
         static final Count NONE = new Count(0, 0, 0);
 
@@ -176,20 +176,20 @@ public final class ResourceLimits extends ImmutableSettings<ResourceLimits> {
                 .transients(DEFAULT.transients.plus(PER_GIB.transients, times))
                 .peer(DEFAULT.peer.plus(PER_GIB.peer, times))
                 .protocol(DEFAULT.protocol.plus(PER_GIB.protocol, times))
-                .protocolOfPeer(DEFAULT.protocolOfPeer.plus(PER_GIB.protocolOfPeer, times))
+                .protocolPerPeer(DEFAULT.protocolPerPeer.plus(PER_GIB.protocolPerPeer, times))
                 .connection(DEFAULT.connection.plus(PER_GIB.connection, times))
                 .stream(DEFAULT.stream.plus(PER_GIB.stream, times));
     }
 
     /** Returns a copy with the given limit for the streams of protocol {@code id} with one peer. */
-    public ResourceLimits protocolOfPeer(String id, Limit value) {
-        Map<String, Limit> changed = new LinkedHashMap<>(named);
+    public ResourceLimits protocolPerPeer(String id, Limit value) {
+        Map<String, Limit> changed = new LinkedHashMap<>(protocolPerPeerOverrides);
         changed.put(id, value);
-        return with(copy -> copy.named = Map.copyOf(changed));
+        return with(copy -> copy.protocolPerPeerOverrides = Map.copyOf(changed));
     }
 
     /** Returns the limit for the streams of protocol {@code id} with one peer. */
-    public Limit protocolOfPeer(String id) {
-        return named.getOrDefault(id, protocolOfPeer);
+    public Limit protocolPerPeer(String id) {
+        return protocolPerPeerOverrides.getOrDefault(id, protocolPerPeer);
     }
 }

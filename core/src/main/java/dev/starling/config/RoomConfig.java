@@ -5,10 +5,10 @@ public final class RoomConfig extends ImmutableSettings<RoomConfig> {
     /** Limits that suit rooms of human users. */
     public static final RoomConfig DEFAULT = new RoomConfig();
 
-    private int visitorsMax = 500;
+    private int browsersMax = 500;
     private int documentBytesMax = 16 << 20;
     private int clientsMax = 5_000;
-    private int clientsOfOneMax = 8;
+    private int clientsPerConnectionMax = 8;
     private int stateBytesMax = 8 << 10;
     private int ephemeralBytesMax = 64;
     private long reportPeriodNs = 2_000_000_000L;
@@ -16,13 +16,13 @@ public final class RoomConfig extends ImmutableSettings<RoomConfig> {
     private RoomConfig() {}
 
     /** Returns the number of browsers that may be connected at once. */
-    public int visitorsMax() {
-        return visitorsMax;
+    public int browsersMax() {
+        return browsersMax;
     }
 
-    /** Returns a copy with another value for {@link #visitorsMax()}. */
-    public RoomConfig visitorsMax(int value) {
-        return with(copy -> copy.visitorsMax = value);
+    /** Returns a copy with another value for {@link #browsersMax()}. */
+    public RoomConfig browsersMax(int value) {
+        return with(copy -> copy.browsersMax = value);
     }
 
     /** Returns the encoded size to which browsers may grow the document. */
@@ -46,13 +46,13 @@ public final class RoomConfig extends ImmutableSettings<RoomConfig> {
     }
 
     /** Returns the number of clients, such as tabs, that may share one connection. */
-    public int clientsOfOneMax() {
-        return clientsOfOneMax;
+    public int clientsPerConnectionMax() {
+        return clientsPerConnectionMax;
     }
 
-    /** Returns a copy with another value for {@link #clientsOfOneMax()}. */
-    public RoomConfig clientsOfOneMax(int value) {
-        return with(copy -> copy.clientsOfOneMax = value);
+    /** Returns a copy with another value for {@link #clientsPerConnectionMax()}. */
+    public RoomConfig clientsPerConnectionMax(int value) {
+        return with(copy -> copy.clientsPerConnectionMax = value);
     }
 
     /** Returns the length of an awareness state, as JSON. */

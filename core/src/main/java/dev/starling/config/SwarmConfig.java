@@ -77,8 +77,8 @@ public final class SwarmConfig extends ImmutableSettings<SwarmConfig> {
                         .taggedMax(Math.max(all.taggedMax, 2 * peers)));
     }
 
-    private static Marks marksBelow(int limit) {
-        return new Marks(limit - limit / 16, limit - limit / 8);
+    private static Watermarks marksBelow(int limit) {
+        return new Watermarks(limit - limit / 16, limit - limit / 8);
     }
 
     private static void require(boolean condition, String message) {
@@ -92,7 +92,7 @@ public final class SwarmConfig extends ImmutableSettings<SwarmConfig> {
         private static final Dialing DEFAULT = new Dialing();
 
         private DialLimits limits = DialLimits.DEFAULT;
-        private Pace pace = Pace.DEFAULT;
+        private DialTiming timing = DialTiming.DEFAULT;
         private BackOff backOff = BackOff.DEFAULT;
 
         private Dialing() {}
@@ -107,14 +107,14 @@ public final class SwarmConfig extends ImmutableSettings<SwarmConfig> {
             return with(copy -> copy.limits = value);
         }
 
-        /** Returns the delays and timeouts within one race. */
-        public Pace pace() {
-            return pace;
+        /** Returns the delays and timeouts of the staggered dials to one peer. */
+        public DialTiming timing() {
+            return timing;
         }
 
-        /** Returns a copy with another value for {@link #pace()}. */
-        public Dialing pace(Pace value) {
-            return with(copy -> copy.pace = value);
+        /** Returns a copy with another value for {@link #timing()}. */
+        public Dialing timing(DialTiming value) {
+            return with(copy -> copy.timing = value);
         }
 
         /** Returns the backoff after failed dials. */
@@ -134,7 +134,7 @@ public final class SwarmConfig extends ImmutableSettings<SwarmConfig> {
 
         private int addressesMax = 25;
         private int dialsMax = 100;
-        private int dialsOfPeerMax = 8;
+        private int dialsPerPeerMax = 8;
         private int connectsMax = 1024;
 
         private DialLimits() {}
@@ -142,12 +142,12 @@ public final class SwarmConfig extends ImmutableSettings<SwarmConfig> {
         @Override
         protected void validate() {
             require(
-                    addressesMax > 0 && dialsMax > 0 && dialsOfPeerMax > 0 && connectsMax > 0,
+                    addressesMax > 0 && dialsMax > 0 && dialsPerPeerMax > 0 && connectsMax > 0,
                     "all dial limits must be at least 1, but they are addressesMax " + addressesMax + ", dialsMax "
-                            + dialsMax + ", dialsOfPeerMax " + dialsOfPeerMax + ", connectsMax " + connectsMax);
+                            + dialsMax + ", dialsPerPeerMax " + dialsPerPeerMax + ", connectsMax " + connectsMax);
         }
 
-        /** Returns the maximum number of addresses in one race; 25 as in js-libp2p. */
+        /** Returns the maximum number of addresses that are dialed for one connection; 25 as in js-libp2p. */
         public int addressesMax() {
             return addressesMax;
         }
@@ -168,13 +168,13 @@ public final class SwarmConfig extends ImmutableSettings<SwarmConfig> {
         }
 
         /** Returns the maximum number of dials in flight to one peer; 8 as in go-libp2p. */
-        public int dialsOfPeerMax() {
-            return dialsOfPeerMax;
+        public int dialsPerPeerMax() {
+            return dialsPerPeerMax;
         }
 
-        /** Returns a copy with another value for {@link #dialsOfPeerMax()}. */
-        public DialLimits dialsOfPeerMax(int value) {
-            return with(copy -> copy.dialsOfPeerMax = value);
+        /** Returns a copy with another value for {@link #dialsPerPeerMax()}. */
+        public DialLimits dialsPerPeerMax(int value) {
+            return with(copy -> copy.dialsPerPeerMax = value);
         }
 
         /** Returns the maximum number of pending connect requests; js-libp2p allows 500. */
@@ -188,78 +188,84 @@ public final class SwarmConfig extends ImmutableSettings<SwarmConfig> {
         }
     }
 
-    /** The delays and timeouts within one race. */
-    public static final class Pace extends ImmutableSettings<Pace> {
-        private static final Pace DEFAULT = new Pace();
+    /** The delays and timeouts of the staggered dials to one peer. */
+    public static final class DialTiming extends ImmutableSettings<DialTiming> {
+        private static final DialTiming DEFAULT = new DialTiming();
 
-        private long nextNs = 250 * MS;
-        private long nextLocalNs = 30 * MS;
-        private long relayAfterNs = 500 * MS;
-        private long attemptNs = 10 * SECOND;
-        private long attemptLocalNs = 5 * SECOND;
+        private long attemptDelayNs = 250 * MS;
+        private long localAttemptDelayNs = 30 * MS;
+        private long relayDelayNs = 500 * MS;
+        private long attemptTimeoutNs = 10 * SECOND;
+        private long localAttemptTimeoutNs = 5 * SECOND;
 
-        private Pace() {}
+        private DialTiming() {}
 
         @Override
         protected void validate() {
             require(
-                    nextNs > 0 && nextLocalNs > 0 && relayAfterNs >= 0 && attemptNs > 0 && attemptLocalNs > 0,
-                    "the dial delays and timeouts must be positive; only relayAfterNs may be 0, but they"
-                            + " are nextNs " + nextNs + ", nextLocalNs " + nextLocalNs + ", relayAfterNs "
-                            + relayAfterNs + ", attemptNs " + attemptNs + ", attemptLocalNs " + attemptLocalNs);
+                    attemptDelayNs > 0
+                            && localAttemptDelayNs > 0
+                            && relayDelayNs >= 0
+                            && attemptTimeoutNs > 0
+                            && localAttemptTimeoutNs > 0,
+                    "the dial delays and timeouts must be positive; only relayDelayNs may be 0, but they"
+                            + " are attemptDelayNs " + attemptDelayNs + ", localAttemptDelayNs " + localAttemptDelayNs
+                            + ", relayDelayNs "
+                            + relayDelayNs + ", attemptTimeoutNs " + attemptTimeoutNs + ", localAttemptTimeoutNs "
+                            + localAttemptTimeoutNs);
         }
 
         /** Returns the delay between two attempts; 250 ms (RFC 8305 section 8). */
-        public long nextNs() {
-            return nextNs;
+        public long attemptDelayNs() {
+            return attemptDelayNs;
         }
 
-        /** Returns a copy with another value for {@link #nextNs()}. */
-        public Pace nextNs(long value) {
-            return with(copy -> copy.nextNs = value);
+        /** Returns a copy with another value for {@link #attemptDelayNs()}. */
+        public DialTiming attemptDelayNs(long value) {
+            return with(copy -> copy.attemptDelayNs = value);
         }
 
         /** Returns the same delay for private and loopback addresses; 30 ms as in go-libp2p. */
-        public long nextLocalNs() {
-            return nextLocalNs;
+        public long localAttemptDelayNs() {
+            return localAttemptDelayNs;
         }
 
-        /** Returns a copy with another value for {@link #nextLocalNs()}. */
-        public Pace nextLocalNs(long value) {
-            return with(copy -> copy.nextLocalNs = value);
+        /** Returns a copy with another value for {@link #localAttemptDelayNs()}. */
+        public DialTiming localAttemptDelayNs(long value) {
+            return with(copy -> copy.localAttemptDelayNs = value);
         }
 
         /** Returns the delay of relayed addresses if there are direct ones; 500 ms as in go-libp2p. */
-        public long relayAfterNs() {
-            return relayAfterNs;
+        public long relayDelayNs() {
+            return relayDelayNs;
         }
 
-        /** Returns a copy with another value for {@link #relayAfterNs()}. */
-        public Pace relayAfterNs(long value) {
-            return with(copy -> copy.relayAfterNs = value);
+        /** Returns a copy with another value for {@link #relayDelayNs()}. */
+        public DialTiming relayDelayNs(long value) {
+            return with(copy -> copy.relayDelayNs = value);
         }
 
         /**
          * Returns the timeout of one attempt including the upgrade, which applies while other addresses wait for its
          * slot; go-libp2p uses 15 s and js-libp2p 6 s.
          */
-        public long attemptNs() {
-            return attemptNs;
+        public long attemptTimeoutNs() {
+            return attemptTimeoutNs;
         }
 
-        /** Returns a copy with another value for {@link #attemptNs()}. */
-        public Pace attemptNs(long value) {
-            return with(copy -> copy.attemptNs = value);
+        /** Returns a copy with another value for {@link #attemptTimeoutNs()}. */
+        public DialTiming attemptTimeoutNs(long value) {
+            return with(copy -> copy.attemptTimeoutNs = value);
         }
 
         /** Returns the same timeout for a private or loopback address; 5 s as in go-libp2p. */
-        public long attemptLocalNs() {
-            return attemptLocalNs;
+        public long localAttemptTimeoutNs() {
+            return localAttemptTimeoutNs;
         }
 
-        /** Returns a copy with another value for {@link #attemptLocalNs()}. */
-        public Pace attemptLocalNs(long value) {
-            return with(copy -> copy.attemptLocalNs = value);
+        /** Returns a copy with another value for {@link #localAttemptTimeoutNs()}. */
+        public DialTiming localAttemptTimeoutNs(long value) {
+            return with(copy -> copy.localAttemptTimeoutNs = value);
         }
     }
 
@@ -356,8 +362,8 @@ public final class SwarmConfig extends ImmutableSettings<SwarmConfig> {
         private static final Inbound DEFAULT = new Inbound();
 
         private int pendingMax = 64;
-        private long pendingNs = 10 * SECOND;
-        private long youngNs = SECOND;
+        private long upgradeTimeoutNs = 10 * SECOND;
+        private long evictionGraceNs = SECOND;
         private int perAddressMax = 8;
         private int perSiteMax = 64;
         private long addressPeriodNs = 5 * SECOND;
@@ -372,9 +378,10 @@ public final class SwarmConfig extends ImmutableSettings<SwarmConfig> {
         @Override
         protected void validate() {
             require(
-                    pendingMax >= 0 && pendingNs > 0 && youngNs >= 0,
-                    "pendingNs must be positive, and pendingMax and youngNs must not be negative, but they"
-                            + " are pendingNs " + pendingNs + ", pendingMax " + pendingMax + ", youngNs " + youngNs);
+                    pendingMax >= 0 && upgradeTimeoutNs > 0 && evictionGraceNs >= 0,
+                    "upgradeTimeoutNs must be positive, and pendingMax and evictionGraceNs must not be negative, but they"
+                            + " are upgradeTimeoutNs " + upgradeTimeoutNs + ", pendingMax " + pendingMax
+                            + ", evictionGraceNs " + evictionGraceNs);
             require(
                     perAddressMax >= 0 && perSiteMax >= 0 && prefixesMax > 0,
                     "prefixesMax must be positive, and perAddressMax and perSiteMax must not be negative,"
@@ -398,26 +405,26 @@ public final class SwarmConfig extends ImmutableSettings<SwarmConfig> {
         }
 
         /** Returns the timeout from accepting the byte stream until authentication. */
-        public long pendingNs() {
-            return pendingNs;
+        public long upgradeTimeoutNs() {
+            return upgradeTimeoutNs;
         }
 
-        /** Returns a copy with another value for {@link #pendingNs()}. */
-        public Inbound pendingNs(long value) {
-            return with(copy -> copy.pendingNs = value);
+        /** Returns a copy with another value for {@link #upgradeTimeoutNs()}. */
+        public Inbound upgradeTimeoutNs(long value) {
+            return with(copy -> copy.upgradeTimeoutNs = value);
         }
 
         /**
          * Returns the minimum age at which a pending connection may be evicted for a new one; honest peers finish
          * sooner.
          */
-        public long youngNs() {
-            return youngNs;
+        public long evictionGraceNs() {
+            return evictionGraceNs;
         }
 
-        /** Returns a copy with another value for {@link #youngNs()}. */
-        public Inbound youngNs(long value) {
-            return with(copy -> copy.youngNs = value);
+        /** Returns a copy with another value for {@link #evictionGraceNs()}. */
+        public Inbound evictionGraceNs(long value) {
+            return with(copy -> copy.evictionGraceNs = value);
         }
 
         /**
@@ -605,8 +612,8 @@ public final class SwarmConfig extends ImmutableSettings<SwarmConfig> {
     public static final class Trimming extends ImmutableSettings<Trimming> {
         private static final Trimming DEFAULT = new Trimming();
 
-        private Marks inbound = new Marks(128, 104);
-        private Marks outbound = new Marks(96, 80);
+        private Watermarks inbound = new Watermarks(128, 104);
+        private Watermarks outbound = new Watermarks(96, 80);
         private long graceNs = 20 * SECOND;
         private long silenceNs = 10 * SECOND;
 
@@ -621,22 +628,22 @@ public final class SwarmConfig extends ImmutableSettings<SwarmConfig> {
         }
 
         /** Returns the watermarks for inbound connections. */
-        public Marks inbound() {
+        public Watermarks inbound() {
             return inbound;
         }
 
         /** Returns a copy with another value for {@link #inbound()}. */
-        public Trimming inbound(Marks value) {
+        public Trimming inbound(Watermarks value) {
             return with(copy -> copy.inbound = value);
         }
 
         /** Returns the watermarks for outbound connections. */
-        public Marks outbound() {
+        public Watermarks outbound() {
             return outbound;
         }
 
         /** Returns a copy with another value for {@link #outbound()}. */
-        public Trimming outbound(Marks value) {
+        public Trimming outbound(Watermarks value) {
             return with(copy -> copy.outbound = value);
         }
 
@@ -667,9 +674,9 @@ public final class SwarmConfig extends ImmutableSettings<SwarmConfig> {
      * @param high the number of connections above which trimming starts
      * @param low the number of connections that remain after trimming
      */
-    public record Marks(int high, int low) {
+    public record Watermarks(int high, int low) {
         /** Checks the bounds. */
-        public Marks {
+        public Watermarks {
             require(
                     low >= 0 && high >= low,
                     "the watermarks must satisfy 0 <= low <= high, but they are low " + low + ", high " + high);

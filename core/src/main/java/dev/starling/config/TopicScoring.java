@@ -11,26 +11,31 @@ public final class TopicScoring extends ImmutableSettings<TopicScoring> {
     public static final TopicScoring DEFAULT = new TopicScoring();
 
     private double weight = 1;
-    private double ofTime = 0.001;
-    private long quantumNs = SECOND;
-    private double timeMax = 600;
-    private double ofFirst = 0.5;
-    private double firstMax = 10;
-    private double firstDecay = 0.95;
-    private Deliveries mesh = Deliveries.NONE;
-    private double ofInvalid = -10;
+    private double timeInMeshWeight = 0.001;
+    private long timeInMeshQuantumNs = SECOND;
+    private double timeInMeshCap = 600;
+    private double firstDeliveryWeight = 0.5;
+    private double firstDeliveryCap = 10;
+    private double firstDeliveryDecay = 0.95;
+    private Deliveries meshDeliveries = Deliveries.NONE;
+    private double invalidWeight = -10;
     private double invalidDecay = 0.99;
 
     private TopicScoring() {}
 
     @Override
     protected void validate() {
-        if (weight < 0 || ofTime < 0 || quantumNs < 1 || ofFirst < 0 || ofInvalid > 0) {
+        if (weight < 0
+                || timeInMeshWeight < 0
+                || timeInMeshQuantumNs < 1
+                || firstDeliveryWeight < 0
+                || invalidWeight > 0) {
             throw new IllegalArgumentException(
-                    "invalid topic scoring parameters: weight, ofTime and ofFirst must not be negative,"
-                            + " ofInvalid must not be positive, and quantumNs must be positive, but they are weight "
-                            + weight + ", ofTime " + ofTime + ", ofFirst " + ofFirst + ", ofInvalid " + ofInvalid
-                            + ", quantumNs " + quantumNs);
+                    "invalid topic scoring parameters: weight, timeInMeshWeight and firstDeliveryWeight must not be negative,"
+                            + " invalidWeight must not be positive, and timeInMeshQuantumNs must be positive, but they are weight "
+                            + weight + ", timeInMeshWeight " + timeInMeshWeight + ", firstDeliveryWeight "
+                            + firstDeliveryWeight + ", invalidWeight " + invalidWeight
+                            + ", timeInMeshQuantumNs " + timeInMeshQuantumNs);
         }
     }
 
@@ -44,86 +49,86 @@ public final class TopicScoring extends ImmutableSettings<TopicScoring> {
         return with(copy -> copy.weight = value);
     }
 
-    /** Returns the weight (P1) of each {@code quantumNs} spent in the mesh, for up to {@code timeMax} quanta. */
-    public double ofTime() {
-        return ofTime;
+    /** Returns the weight (P1) of each {@code timeInMeshQuantumNs} spent in the mesh, for up to {@code timeInMeshCap} quanta. */
+    public double timeInMeshWeight() {
+        return timeInMeshWeight;
     }
 
-    /** Returns a copy with another value for {@link #ofTime()}. */
-    public TopicScoring ofTime(double value) {
-        return with(copy -> copy.ofTime = value);
+    /** Returns a copy with another value for {@link #timeInMeshWeight()}. */
+    public TopicScoring timeInMeshWeight(double value) {
+        return with(copy -> copy.timeInMeshWeight = value);
     }
 
     /** Returns the unit of the time in the mesh. */
-    public long quantumNs() {
-        return quantumNs;
+    public long timeInMeshQuantumNs() {
+        return timeInMeshQuantumNs;
     }
 
-    /** Returns a copy with another value for {@link #quantumNs()}. */
-    public TopicScoring quantumNs(long value) {
-        return with(copy -> copy.quantumNs = value);
+    /** Returns a copy with another value for {@link #timeInMeshQuantumNs()}. */
+    public TopicScoring timeInMeshQuantumNs(long value) {
+        return with(copy -> copy.timeInMeshQuantumNs = value);
     }
 
     /** Returns the cap on the time in the mesh, in quanta. */
-    public double timeMax() {
-        return timeMax;
+    public double timeInMeshCap() {
+        return timeInMeshCap;
     }
 
-    /** Returns a copy with another value for {@link #timeMax()}. */
-    public TopicScoring timeMax(double value) {
-        return with(copy -> copy.timeMax = value);
+    /** Returns a copy with another value for {@link #timeInMeshCap()}. */
+    public TopicScoring timeInMeshCap(double value) {
+        return with(copy -> copy.timeInMeshCap = value);
     }
 
     /** Returns the weight (P2) of each message that the peer delivered first. */
-    public double ofFirst() {
-        return ofFirst;
+    public double firstDeliveryWeight() {
+        return firstDeliveryWeight;
     }
 
-    /** Returns a copy with another value for {@link #ofFirst()}. */
-    public TopicScoring ofFirst(double value) {
-        return with(copy -> copy.ofFirst = value);
+    /** Returns a copy with another value for {@link #firstDeliveryWeight()}. */
+    public TopicScoring firstDeliveryWeight(double value) {
+        return with(copy -> copy.firstDeliveryWeight = value);
     }
 
     /** Returns the cap on the counter of first deliveries. */
-    public double firstMax() {
-        return firstMax;
+    public double firstDeliveryCap() {
+        return firstDeliveryCap;
     }
 
-    /** Returns a copy with another value for {@link #firstMax()}. */
-    public TopicScoring firstMax(double value) {
-        return with(copy -> copy.firstMax = value);
+    /** Returns a copy with another value for {@link #firstDeliveryCap()}. */
+    public TopicScoring firstDeliveryCap(double value) {
+        return with(copy -> copy.firstDeliveryCap = value);
     }
 
     /** Returns the decay factor of that counter. */
-    public double firstDecay() {
-        return firstDecay;
+    public double firstDeliveryDecay() {
+        return firstDeliveryDecay;
     }
 
-    /** Returns a copy with another value for {@link #firstDecay()}. */
-    public TopicScoring firstDecay(double value) {
-        return with(copy -> copy.firstDecay = value);
+    /** Returns a copy with another value for {@link #firstDeliveryDecay()}. */
+    public TopicScoring firstDeliveryDecay(double value) {
+        return with(copy -> copy.firstDeliveryDecay = value);
     }
 
     /**
      * Returns the parameters of P3, which is off by default because it requires knowledge of the topic's message rate.
      */
-    public Deliveries mesh() {
-        return mesh;
+    public Deliveries meshDeliveries() {
+        return meshDeliveries;
     }
 
     /** Returns a copy that requires a minimum delivery rate from mesh peers. */
-    public TopicScoring mesh(Deliveries value) {
-        return with(copy -> copy.mesh = value);
+    public TopicScoring meshDeliveries(Deliveries value) {
+        return with(copy -> copy.meshDeliveries = value);
     }
 
     /** Returns the weight (P4) of the square of the number of invalid messages. */
-    public double ofInvalid() {
-        return ofInvalid;
+    public double invalidWeight() {
+        return invalidWeight;
     }
 
-    /** Returns a copy with another value for {@link #ofInvalid()}. */
-    public TopicScoring ofInvalid(double value) {
-        return with(copy -> copy.ofInvalid = value);
+    /** Returns a copy with another value for {@link #invalidWeight()}. */
+    public TopicScoring invalidWeight(double value) {
+        return with(copy -> copy.invalidWeight = value);
     }
 
     /** Returns the decay factor of the counter of invalid messages. */
@@ -142,22 +147,23 @@ public final class TopicScoring extends ImmutableSettings<TopicScoring> {
         public static final Deliveries NONE = new Deliveries();
 
         private double weight = 0;
-        private double wanted = 0;
-        private double max = 1;
-        private double fading = 0.5;
-        private long afterNs = SECOND;
+        private double threshold = 0;
+        private double cap = 1;
+        private double decay = 0.5;
+        private long activationNs = SECOND;
         private long windowNs = 0;
-        private double ofPast = 0;
-        private double pastDecay = 0.5;
+        private double failureWeight = 0;
+        private double failureDecay = 0.5;
 
         private Deliveries() {}
 
         @Override
         protected void validate() {
-            if (weight > 0 || ofPast > 0 || wanted < 0 || max < wanted) {
+            if (weight > 0 || failureWeight > 0 || threshold < 0 || cap < threshold) {
                 throw new IllegalArgumentException("invalid mesh delivery parameters: they must satisfy weight <= 0,"
-                        + " ofPast <= 0 and 0 <= wanted <= max, but they are weight " + weight + ", ofPast " + ofPast
-                        + ", wanted " + wanted + ", max " + max);
+                        + " failureWeight <= 0 and 0 <= threshold <= cap, but they are weight " + weight
+                        + ", failureWeight " + failureWeight
+                        + ", threshold " + threshold + ", cap " + cap);
             }
         }
 
@@ -172,41 +178,41 @@ public final class TopicScoring extends ImmutableSettings<TopicScoring> {
         }
 
         /** Returns the threshold that the decaying delivery counter must reach. */
-        public double wanted() {
-            return wanted;
+        public double threshold() {
+            return threshold;
         }
 
         /** Returns the cap on the delivery counter. */
-        public double max() {
-            return max;
+        public double cap() {
+            return cap;
         }
 
-        /** Returns a copy with other values for {@link #wanted()} and {@link #max()}. */
-        public Deliveries counter(double wanted, double max) {
+        /** Returns a copy with other values for {@link #threshold()} and {@link #cap()}. */
+        public Deliveries counter(double threshold, double cap) {
             return with(copy -> {
-                copy.wanted = wanted;
-                copy.max = max;
+                copy.threshold = threshold;
+                copy.cap = cap;
             });
         }
 
         /** Returns the decay factor of the delivery counter. */
-        public double fading() {
-            return fading;
+        public double decay() {
+            return decay;
         }
 
-        /** Returns a copy with another value for {@link #fading()}. */
-        public Deliveries fading(double value) {
-            return with(copy -> copy.fading = value);
+        /** Returns a copy with another value for {@link #decay()}. */
+        public Deliveries decay(double value) {
+            return with(copy -> copy.decay = value);
         }
 
         /** Returns the time in the mesh after which the penalty applies. */
-        public long afterNs() {
-            return afterNs;
+        public long activationNs() {
+            return activationNs;
         }
 
-        /** Returns a copy with another value for {@link #afterNs()}. */
-        public Deliveries afterNs(long value) {
-            return with(copy -> copy.afterNs = value);
+        /** Returns a copy with another value for {@link #activationNs()}. */
+        public Deliveries activationNs(long value) {
+            return with(copy -> copy.activationNs = value);
         }
 
         /** Returns the period after a message's first delivery in which a duplicate also counts as a delivery. */
@@ -220,23 +226,23 @@ public final class TopicScoring extends ImmutableSettings<TopicScoring> {
         }
 
         /** Returns the weight (P3b) of the deficit that the peer had when it left the mesh. */
-        public double ofPast() {
-            return ofPast;
+        public double failureWeight() {
+            return failureWeight;
         }
 
-        /** Returns a copy with another value for {@link #ofPast()}. */
-        public Deliveries ofPast(double value) {
-            return with(copy -> copy.ofPast = value);
+        /** Returns a copy with another value for {@link #failureWeight()}. */
+        public Deliveries failureWeight(double value) {
+            return with(copy -> copy.failureWeight = value);
         }
 
         /** Returns the decay factor of P3b. */
-        public double pastDecay() {
-            return pastDecay;
+        public double failureDecay() {
+            return failureDecay;
         }
 
-        /** Returns a copy with another value for {@link #pastDecay()}. */
-        public Deliveries pastDecay(double value) {
-            return with(copy -> copy.pastDecay = value);
+        /** Returns a copy with another value for {@link #failureDecay()}. */
+        public Deliveries failureDecay(double value) {
+            return with(copy -> copy.failureDecay = value);
         }
     }
 }

@@ -9,10 +9,10 @@ public final class TurnLimits extends ImmutableSettings<TurnLimits> {
     public static final TurnLimits DEFAULT = new TurnLimits();
 
     private int allocations = 1000;
-    private int ofUser = 128;
+    private int allocationsPerUser = 128;
     private int peers = 256;
     private long bytesPerSecond = 1L << 20;
-    private int secondsMax = 3600;
+    private int lifetimeSecondsMax = 3600;
     private int requestsPerSecond = 100;
 
     private TurnLimits() {}
@@ -20,15 +20,17 @@ public final class TurnLimits extends ImmutableSettings<TurnLimits> {
     @Override
     protected void validate() {
         if (allocations < 1
-                || ofUser < 1
+                || allocationsPerUser < 1
                 || peers < 1
                 || bytesPerSecond < 1
-                || secondsMax < 1
+                || lifetimeSecondsMax < 1
                 || requestsPerSecond < 1) {
             throw new IllegalArgumentException(
                     "every limit of a TURN server must be at least 1, but they are allocations " + allocations
-                            + ", ofUser " + ofUser + ", peers " + peers + ", bytesPerSecond " + bytesPerSecond
-                            + ", secondsMax " + secondsMax + ", requestsPerSecond " + requestsPerSecond);
+                            + ", allocationsPerUser " + allocationsPerUser + ", peers " + peers + ", bytesPerSecond "
+                            + bytesPerSecond
+                            + ", lifetimeSecondsMax " + lifetimeSecondsMax + ", requestsPerSecond "
+                            + requestsPerSecond);
         }
     }
 
@@ -46,13 +48,13 @@ public final class TurnLimits extends ImmutableSettings<TurnLimits> {
     }
 
     /** Returns the maximum number of allocations per user; a whole office behind one address may count as one user. */
-    public int ofUser() {
-        return ofUser;
+    public int allocationsPerUser() {
+        return allocationsPerUser;
     }
 
-    /** Returns a copy with another value for {@link #ofUser()}. */
-    public TurnLimits ofUser(int value) {
-        return with(copy -> copy.ofUser = value);
+    /** Returns a copy with another value for {@link #allocationsPerUser()}. */
+    public TurnLimits allocationsPerUser(int value) {
+        return with(copy -> copy.allocationsPerUser = value);
     }
 
     /** Returns the maximum number of peers per allocation. */
@@ -79,13 +81,13 @@ public final class TurnLimits extends ImmutableSettings<TurnLimits> {
     }
 
     /** Returns the maximum lifetime of an allocation. */
-    public int secondsMax() {
-        return secondsMax;
+    public int lifetimeSecondsMax() {
+        return lifetimeSecondsMax;
     }
 
-    /** Returns a copy with another value for {@link #secondsMax()}. */
-    public TurnLimits secondsMax(int value) {
-        return with(copy -> copy.secondsMax = value);
+    /** Returns a copy with another value for {@link #lifetimeSecondsMax()}. */
+    public TurnLimits lifetimeSecondsMax(int value) {
+        return with(copy -> copy.lifetimeSecondsMax = value);
     }
 
     /** Returns the request rate limit for each /24 or /64; the burst size is four times as large. */

@@ -60,7 +60,7 @@ public final class YamuxConfig extends ImmutableSettings<YamuxConfig> {
     /** The receive windows, which limit what the remote peer may send before the application reads. */
     public static final class Windows extends ImmutableSettings<Windows> {
         /** The initial window that both sides assume for a new stream, 256 KiB (spec, Flow Control). */
-        public static final int FIRST_BYTES = 256 << 10;
+        public static final int INITIAL_BYTES = 256 << 10;
 
         private static final Windows DEFAULT = new Windows();
 
@@ -72,7 +72,7 @@ public final class YamuxConfig extends ImmutableSettings<YamuxConfig> {
 
         @Override
         protected void validate() {
-            if (bytesMax < FIRST_BYTES || growWithinRtts < 0) {
+            if (bytesMax < INITIAL_BYTES || growWithinRtts < 0) {
                 throw new IllegalArgumentException("the maximum window must be at least 262144 bytes and growWithinRtts"
                         + " must not be negative, but they are "
                         + bytesMax + " and " + growWithinRtts);
@@ -81,7 +81,7 @@ public final class YamuxConfig extends ImmutableSettings<YamuxConfig> {
 
         /**
          * Returns the maximum window of a stream; 16 MiB as in go-libp2p and js-libp2p. The initial window is always
-         * {@link #FIRST_BYTES}.
+         * {@link #INITIAL_BYTES}.
          */
         public int bytesMax() {
             return bytesMax;
@@ -117,7 +117,7 @@ public final class YamuxConfig extends ImmutableSettings<YamuxConfig> {
 
         /** Returns a configuration whose windows never grow. */
         public static Windows fixed() {
-            return DEFAULT.bytesMax(FIRST_BYTES);
+            return DEFAULT.bytesMax(INITIAL_BYTES);
         }
     }
 
@@ -126,7 +126,7 @@ public final class YamuxConfig extends ImmutableSettings<YamuxConfig> {
         private static final Sending DEFAULT = new Sending();
 
         private int frameBytesMax = 65_519;
-        private int turnBytes = 16 << 10;
+        private int quantumBytes = 16 << 10;
         private int bufferBytes = 256 << 10;
         private int lowBufferBytes = 16 << 10;
         private long totalBytesMax = 8 << 20;
@@ -137,14 +137,15 @@ public final class YamuxConfig extends ImmutableSettings<YamuxConfig> {
         @Override
         protected void validate() {
             if (frameBytesMax <= 24
-                    || turnBytes < 1
+                    || quantumBytes < 1
                     || lowBufferBytes < 1
                     || bufferBytes < lowBufferBytes
                     || resetsMax < 1) {
                 throw new IllegalArgumentException(
-                        "invalid yamux send limits: they must satisfy frameBytesMax > 24, turnBytes >= 1, 1 <="
+                        "invalid yamux send limits: they must satisfy frameBytesMax > 24, quantumBytes >= 1, 1 <="
                                 + " lowBufferBytes <= bufferBytes and resetsMax >= 1, but they are frameBytesMax "
-                                + frameBytesMax + ", turnBytes " + turnBytes + ", lowBufferBytes " + lowBufferBytes
+                                + frameBytesMax + ", quantumBytes " + quantumBytes + ", lowBufferBytes "
+                                + lowBufferBytes
                                 + ", bufferBytes " + bufferBytes + ", resetsMax " + resetsMax);
             }
         }
@@ -163,13 +164,13 @@ public final class YamuxConfig extends ImmutableSettings<YamuxConfig> {
         }
 
         /** Returns the maximum body size of a frame while other streams are waiting to send. */
-        public int turnBytes() {
-            return turnBytes;
+        public int quantumBytes() {
+            return quantumBytes;
         }
 
-        /** Returns a copy with another value for {@link #turnBytes()}. */
-        public Sending turnBytes(int value) {
-            return with(copy -> copy.turnBytes = value);
+        /** Returns a copy with another value for {@link #quantumBytes()}. */
+        public Sending quantumBytes(int value) {
+            return with(copy -> copy.quantumBytes = value);
         }
 
         /** Returns the size of a stream's buffer for written data that cannot be sent yet. */
@@ -285,7 +286,7 @@ public final class YamuxConfig extends ImmutableSettings<YamuxConfig> {
         private static final Pings DEFAULT = new Pings();
 
         private long periodNs = 30 * SECOND;
-        private long answerNs = 10 * SECOND;
+        private long timeoutNs = 10 * SECOND;
         private int unansweredMax = 16;
         private int pongsMax = 16;
         private int pongsPerSecond = 50;
@@ -310,13 +311,13 @@ public final class YamuxConfig extends ImmutableSettings<YamuxConfig> {
          * Returns the time without a response or any other input after which the connection counts as dead; 10 s as in
          * go-libp2p.
          */
-        public long answerNs() {
-            return answerNs;
+        public long timeoutNs() {
+            return timeoutNs;
         }
 
-        /** Returns a copy with another value for {@link #answerNs()}. */
-        public Pings answerNs(long value) {
-            return with(copy -> copy.answerNs = value);
+        /** Returns a copy with another value for {@link #timeoutNs()}. */
+        public Pings timeoutNs(long value) {
+            return with(copy -> copy.timeoutNs = value);
         }
 
         /** Returns the maximum number of our pings in flight. */

@@ -5,25 +5,25 @@ package dev.starling.core;
  *
  * @param prefixBits the prefix length: 0 to 32 for IPv4, or 0 to 128 for IPv6
  */
-public record Subnet(IpAddress own, int prefixBits) {
+public record Subnet(IpAddress address, int prefixBits) {
     public Subnet {
-        int bits = own.v4() ? 32 : 128;
+        int bits = address.v4() ? 32 : 128;
         if (prefixBits < 0 || prefixBits > bits) {
             throw new IllegalArgumentException(
-                    "the prefix length for " + own + " must be from 0 to " + bits + " bits, not " + prefixBits);
+                    "the prefix length for " + address + " must be from 0 to " + bits + " bits, not " + prefixBits);
         }
     }
 
     /** Returns whether {@code ip} is in this subnet. */
     public boolean contains(IpAddress ip) {
-        if (ip.v4() != own.v4()) {
+        if (ip.v4() != address.v4()) {
             return false;
         }
-        if (own.v4()) {
-            return sameBits(ip.low() << 32, own.low() << 32, prefixBits);
+        if (address.v4()) {
+            return sameBits(ip.low() << 32, address.low() << 32, prefixBits);
         }
-        return sameBits(ip.high(), own.high(), Math.min(64, prefixBits))
-                && sameBits(ip.low(), own.low(), Math.max(0, prefixBits - 64));
+        return sameBits(ip.high(), address.high(), Math.min(64, prefixBits))
+                && sameBits(ip.low(), address.low(), Math.max(0, prefixBits - 64));
     }
 
     private static boolean sameBits(long a, long b, int upper) {

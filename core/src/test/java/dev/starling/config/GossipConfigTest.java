@@ -11,7 +11,7 @@ class GossipConfigTest {
                 .isThrownBy(() -> GossipConfig.Mesh.DEFAULT
                         .heartbeatNs(1)
                         .firstHeartbeatNs(1)
-                        .fanoutNs(1)
+                        .fanoutTtlNs(1)
                         .opportunisticGraftTicks(0))
                 .withMessageContaining("opportunisticGraftTicks");
     }

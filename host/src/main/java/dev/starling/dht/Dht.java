@@ -267,11 +267,11 @@ public final class Dht {
      * An immutable snapshot of this node's DHT state.
      *
      * @param serving whether this node is in server mode and answers the requests of other nodes
-     * @param known the number of nodes in the routing table
-     * @param kept the number of values and provider records stored on this node
-     * @param members the estimated number of nodes in the DHT, or 0 if there is no estimate yet
+     * @param routingTableSize the number of nodes in the routing table
+     * @param storedRecords the number of values and provider records stored on this node
+     * @param estimatedNetworkSize the estimated number of nodes in the DHT, or 0 if there is no estimate yet
      */
-    public record Status(boolean serving, int known, int kept, long members) {}
+    public record Status(boolean serving, int routingTableSize, int storedRecords, long estimatedNetworkSize) {}
 
     /** Returns a recent status without blocking. It may be up to 10 seconds old. */
     public Status status() {

@@ -89,7 +89,7 @@ final class DhtClient {
     }
 
     /** The connection attempt for one request. Runs on the host's event loop. */
-    private final class Dial implements ProtocolHost.Answer {
+    private final class Dial implements ProtocolHost.ConnectCallback {
         private final long number;
         private final PeerId peer;
         private final KadMessage request;

@@ -66,7 +66,7 @@ final class DhtDiscovery implements Discovery {
     }
 
     @Override
-    public void look(String name, Consumer<? super PeerId> found) {
+    public void discover(String name, Consumer<? super PeerId> found) {
         NameState state = names.computeIfAbsent(name, NameState::new);
         long nowNs = service.host().eventLoop().nowNs();
         announce(state, nowNs);

@@ -16,7 +16,7 @@ final class DhtLimits {
         this.host = host;
         KadConfig.Store store = config.store();
         String total = store.providersMax() + " provider records and " + store.valueBytesMax() + " bytes of values";
-        String ofPeer = store.providersOfSender() + " and " + store.valuesOfSender() + " values of one peer";
+        String ofPeer = store.providersPerSender() + " and " + store.valuesPerSender() + " values of one peer";
         String remedy = "raise it if no other node holds the records (KadConfig.Store)";
         byCounter = Map.of(
                 "kad-refused-no-room",

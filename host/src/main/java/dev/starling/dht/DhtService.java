@@ -55,7 +55,7 @@ final class DhtService implements HostProtocol, UnreachableNodes.Listener {
     private static final long MAINTENANCE_INTERVAL_NS = 10 * SECOND;
 
     private static final DhtEvent PEER_CLOSED =
-            new DhtEvent.Failed(DhtEvent.Reason.LEFT, "the local peer was closed, so its DHT can no longer be used");
+            new DhtEvent.Failed(DhtEvent.Reason.CLOSED, "the local peer was closed, so its DHT can no longer be used");
 
     /** An IPNS record that is republished periodically. */
     private static final class Renewal {
@@ -121,7 +121,7 @@ final class DhtService implements HostProtocol, UnreachableNodes.Listener {
         maintenanceTimer = home.timer(this::runMaintenance);
 
         queries = new RunningQueries(
-                home, this::feed, () -> machine.members() > 0, options.config().closest());
+                home, this::feed, () -> machine.members() > 0, options.config().bucketSize());
         store = InternalHost.of(host)
                 .protocolStore(storeName(options.protocols().getFirst()));
     }
@@ -155,7 +155,7 @@ final class DhtService implements HostProtocol, UnreachableNodes.Listener {
         machine.cancelAbandonedRequests(client::cancelDial);
         timer.at(machine.deadlineNs());
         int known = machine.members();
-        if (known != status.known()) {
+        if (known != status.routingTableSize()) {
             updateStatus();
             if (known > 0) {
                 queries.startDeferred();
@@ -197,7 +197,7 @@ final class DhtService implements HostProtocol, UnreachableNodes.Listener {
                         number,
                         to,
                         question,
-                        machine.members() < options.config().closest());
+                        machine.members() < options.config().bucketSize());
             case KadOutput.Answer(long token, KadMessage answer) -> server.respond(token, answer);
             case KadOutput.NoAnswer(long token, boolean refused) -> server.completeWithoutResponse(token, refused);
             case KadOutput.Tell(long query, DhtEvent event) -> queries.onEvent(query, event);
@@ -230,7 +230,7 @@ final class DhtService implements HostProtocol, UnreachableNodes.Listener {
 
     /** Returns the time for which other nodes serve a provider's addresses. */
     long addressTtlNs() {
-        return options.config().store().addressesNs();
+        return options.config().store().addressTtlNs();
     }
 
     /** Adds the addresses of a peer that the DHT has returned to the peer store, so that it can be dialed. */
@@ -245,7 +245,11 @@ final class DhtService implements HostProtocol, UnreachableNodes.Listener {
     Pending<Connection> connectAsync(KadPeer peer, Duration timeout) {
         Pending<Connection> result = host.pending();
         host.connectOrSearch(
-                peer.id(), peer.addresses(), addressPolicy.assumedSource(), timeout, new ProtocolHost.Answer() {
+                peer.id(),
+                peer.addresses(),
+                addressPolicy.assumedSource(),
+                timeout,
+                new ProtocolHost.ConnectCallback() {
                     @Override
                     public void started(Dialing attempt) {
                         result.onCancel(() -> host.eventLoop().execute(attempt::cancel));
@@ -274,7 +278,7 @@ final class DhtService implements HostProtocol, UnreachableNodes.Listener {
     }
 
     boolean awaitNodes(int count, Duration timeout) {
-        return await(() -> status.known() >= count, timeout);
+        return await(() -> status.routingTableSize() >= count, timeout);
     }
 
     boolean awaitAddresses(Duration timeout) {
@@ -541,7 +545,7 @@ final class DhtService implements HostProtocol, UnreachableNodes.Listener {
                                 case DhtEvent.Done done -> pending.complete(result.apply(done));
                                 case DhtEvent.Failed(DhtEvent.Reason reason, String text) ->
                                     pending.fail(
-                                            reason == DhtEvent.Reason.ALONE && mayRecover()
+                                            reason == DhtEvent.Reason.NO_PEERS && mayRecover()
                                                     ? unanswered()
                                                     : new PeerException(code(reason), text));
                                 case DhtEvent.Responded unused -> {}
@@ -566,11 +570,11 @@ final class DhtService implements HostProtocol, UnreachableNodes.Listener {
 
     private static PeerException.Code code(DhtEvent.Reason reason) {
         return switch (reason) {
-            case ALONE -> PeerException.Code.UNREACHABLE;
+            case NO_PEERS -> PeerException.Code.UNREACHABLE;
             case NOT_FOUND -> PeerException.Code.NOT_FOUND;
             case REFUSED -> PeerException.Code.BUSY;
             case INVALID -> PeerException.Code.UNSUPPORTED;
-            case LEFT -> PeerException.Code.CLOSED;
+            case CLOSED -> PeerException.Code.CLOSED;
         };
     }
 }

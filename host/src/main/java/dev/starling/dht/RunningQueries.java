@@ -143,7 +143,7 @@ final class RunningQueries {
                     && !answered
                     && event instanceof DhtEvent.Done done
                     && done.peers().isEmpty()) {
-                onEvent(new DhtEvent.Failed(DhtEvent.Reason.ALONE, "no other DHT node is known or has responded"));
+                onEvent(new DhtEvent.Failed(DhtEvent.Reason.NO_PEERS, "no other DHT node is known or has responded"));
                 return;
             }
             if (event instanceof DhtEvent.Failed failure

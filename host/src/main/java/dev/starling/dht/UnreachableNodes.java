@@ -146,7 +146,7 @@ final class UnreachableNodes {
             listener.probe(List.of(node.peer));
             return;
         }
-        host.connect(node.peer.id(), node.verified, DIAL_TIMEOUT, new ProtocolHost.Answer() {
+        host.connect(node.peer.id(), node.verified, DIAL_TIMEOUT, new ProtocolHost.ConnectCallback() {
             @Override
             public void connected(HostConnection connection) {
                 listener.probe(List.of(node.peer));

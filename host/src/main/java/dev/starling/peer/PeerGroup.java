@@ -137,12 +137,12 @@ public interface PeerGroup extends AutoCloseable {
      * @throws PeerException with {@code TOO_LARGE} if the query exceeds 543 bytes, or 1,024 in the reference's format, or
      *     with {@code CLOSED} or {@code BUSY}
      */
-    Subscription query(String json, Consumer<Answer> handler);
+    Subscription query(String json, Consumer<GroupResponse> handler);
 
     /**
      * Registers a handler for the queries of other members. The handler returns a response, or empty to send no response.
      */
-    Subscription onQuery(Function<Question, Optional<byte[]>> handler);
+    Subscription onQuery(Function<GroupQuery, Optional<byte[]>> handler);
 
     /**
      * Returns the sorted SRP ids of the currently known members of this group. Blocks briefly while it consults the

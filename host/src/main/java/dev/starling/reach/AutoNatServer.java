@@ -263,7 +263,7 @@ final class AutoNatServer implements HostProtocol {
                 respond(order.rejection());
                 return;
             }
-            host().dialBack(connection.remote(), order.address(), V2_DIAL_TIMEOUT, new ProtocolHost.Answer() {
+            host().dialBack(connection.remote(), order.address(), V2_DIAL_TIMEOUT, new ProtocolHost.ConnectCallback() {
                 @Override
                 public void connected(HostConnection made) {
                     sendNonce(made, order);
@@ -357,7 +357,7 @@ final class AutoNatServer implements HostProtocol {
                 respond(new DialBackResult(DialBackResult.Outcome.UNREACHABLE, Optional.empty()));
                 return;
             }
-            host().dialBack(connection.remote(), address, V1_DIAL_TIMEOUT, new ProtocolHost.Answer() {
+            host().dialBack(connection.remote(), address, V1_DIAL_TIMEOUT, new ProtocolHost.ConnectCallback() {
                 @Override
                 public void connected(HostConnection made) {
                     made.close();

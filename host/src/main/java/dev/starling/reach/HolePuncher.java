@@ -186,7 +186,7 @@ final class HolePuncher implements HostProtocol, Liveness.Punching {
         }
     }
 
-    private final class ResponderDial implements ProtocolHost.Answer {
+    private final class ResponderDial implements ProtocolHost.ConnectCallback {
         private final PeerId peer;
 
         ResponderDial(PeerId peer) {
@@ -329,21 +329,22 @@ final class HolePuncher implements HostProtocol, Liveness.Punching {
         }
 
         private void dial(List<Multiaddr> open) {
-            host().connectDirectly(connection.remote(), open, false, DIRECT_DIAL_TIMEOUT, new ProtocolHost.Answer() {
-                @Override
-                public void connected(HostConnection direct) {
-                    if (dialing) {
-                        dialing = false;
-                        host().incrementCounter("punch-not-needed");
-                        over = true;
-                    }
-                }
+            host().connectDirectly(
+                            connection.remote(), open, false, DIRECT_DIAL_TIMEOUT, new ProtocolHost.ConnectCallback() {
+                                @Override
+                                public void connected(HostConnection direct) {
+                                    if (dialing) {
+                                        dialing = false;
+                                        host().incrementCounter("punch-not-needed");
+                                        over = true;
+                                    }
+                                }
 
-                @Override
-                public void failed(PeerException why) {
-                    endHeadStart();
-                }
-            });
+                                @Override
+                                public void failed(PeerException why) {
+                                    endHeadStart();
+                                }
+                            });
         }
 
         private void endHeadStart() {

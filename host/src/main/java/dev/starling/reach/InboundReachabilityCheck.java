@@ -144,7 +144,7 @@ final class InboundReachabilityCheck implements HostProtocol {
         }
     }
 
-    private final class ServerDial implements ProtocolHost.Answer {
+    private final class ServerDial implements ProtocolHost.ConnectCallback {
         @Override
         public void connected(HostConnection connection) {
             serverConnection = connection;

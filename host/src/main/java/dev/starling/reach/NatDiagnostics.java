@@ -120,7 +120,7 @@ final class NatDiagnostics implements HostProtocol {
     }
 
     @Override
-    public Optional<String> whyUnreached(Optional<PeerId> peer, List<Multiaddr> addresses) {
+    public Optional<String> explainDialFailure(Optional<PeerId> peer, List<Multiaddr> addresses) {
         ProtocolHost present = host;
         // No NAT is involved on this machine or in the local network.
         boolean far = addresses.isEmpty()

@@ -49,8 +49,9 @@ final class PortMapper implements HostProtocol {
         static Optional<Gateway> of(IpAddress router, List<LocalNetwork> networks) {
             return networks.stream()
                     .flatMap(network -> network.subnets().stream())
-                    .filter(subnet -> subnet.contains(router) && subnet.own().isPrivate() && router.isPrivate())
-                    .map(Subnet::own)
+                    .filter(subnet ->
+                            subnet.contains(router) && subnet.address().isPrivate() && router.isPrivate())
+                    .map(Subnet::address)
                     .filter(own -> !own.equals(router))
                     .findFirst()
                     .map(own -> new Gateway(router, own));
@@ -122,7 +123,7 @@ final class PortMapper implements HostProtocol {
             return;
         }
         networks = now;
-        Optional<Gateway> found = host().datagrams().router().flatMap(router -> Gateway.of(router, now));
+        Optional<Gateway> found = host().datagrams().defaultGateway().flatMap(router -> Gateway.of(router, now));
         host().eventLoop().execute(() -> {
             if (!found.equals(gateway)) {
                 leaveRouter();

@@ -96,11 +96,11 @@ final class RelayAdmission {
         RelayStatus status = book.reserve(client.remote(), ip(client), nowNs);
         if (status == RelayStatus.OK) {
             holders.put(client.remote(), address);
-        } else if (!full && reservationsOf(address) >= limits.reservationsOfIp()) {
+        } else if (!full && reservationsOf(address) >= limits.reservationsPerIp()) {
             report(
                     "relay-reservations-of-address",
                     "refused a relay reservation",
-                    limits.reservationsOfIp() + " reservations from one IP address",
+                    limits.reservationsPerIp() + " reservations from one IP address",
                     SettingHint.RELAY_RESERVATIONS_OF_IP);
         } else if (!full) {
             report(new Limit(
@@ -131,7 +131,7 @@ final class RelayAdmission {
 
     /** Evicts the newest reservation of the address that has the most, and prefers one to which no circuit leads. */
     private boolean evictReservation(Optional<IpAddress> newcomer, RelayLimits limits) {
-        if (reservationsOf(newcomer) >= limits.reservationsOfIp()) {
+        if (reservationsOf(newcomer) >= limits.reservationsPerIp()) {
             return false;
         }
         Set<PeerId> called = Set.copyOf(circuits.stream().map(Carried::to).toList());
@@ -181,10 +181,10 @@ final class RelayAdmission {
         List<Carried> ofEnd = circuits.stream()
                 .filter(one -> one.to().equals(end) || one.caller().remote().equals(end))
                 .toList();
-        if (ofEnd.size() < limits.circuitsOfPeer()) {
+        if (ofEnd.size() < limits.circuitsPerPeer()) {
             return true;
         }
-        boolean exact = ofEnd.size() == limits.circuitsOfPeer();
+        boolean exact = ofEnd.size() == limits.circuitsPerPeer();
         Optional<Carried> abandoned = ofEnd.stream()
                 .filter(one -> exact && one.isIdle() && (isReplacedBy(one, caller) || one.isOrphaned()))
                 .findFirst();
@@ -196,7 +196,7 @@ final class RelayAdmission {
         report(
                 "relay-circuits-of-peer",
                 effect(evicted),
-                limits.circuitsOfPeer() + " circuits of one peer",
+                limits.circuitsPerPeer() + " circuits of one peer",
                 SettingHint.RELAY_CIRCUITS_OF_PEER);
         return evicted;
     }

@@ -88,7 +88,7 @@ final class RelayAssistedPunch implements HostProtocol {
                 to,
                 /* meeting= */ true,
                 timeout,
-                new ProtocolHost.Answer() {
+                new ProtocolHost.ConnectCallback() {
                     @Override
                     public void connected(HostConnection connection) {
                         paths.punched(connection, /* sprayed= */ false);

@@ -400,7 +400,7 @@ final class RelayClient implements RelayControl, Transport {
     }
 
     /** One dial, which connects to the relay and then requests a circuit to the peer. */
-    private final class RelayDialing implements Dialing, ProtocolHost.Answer {
+    private final class RelayDialing implements Dialing, ProtocolHost.ConnectCallback {
         private final Multiaddr address;
         private final PeerId wanted;
         private final LinkAcceptor acceptor;

@@ -75,7 +75,7 @@ final class RelayTcpFallback implements HostProtocol {
                 .limit(1)
                 .toList();
         if (changed && unseen && !to.isEmpty() && dialed.size() < RELAYS_MAX && dialed.add(connection.remote())) {
-            present.connectToAnyPeerAt(to.getFirst(), DIAL_TIMEOUT, new ProtocolHost.Answer() {
+            present.connectToAnyPeerAt(to.getFirst(), DIAL_TIMEOUT, new ProtocolHost.ConnectCallback() {
                 @Override
                 public void connected(HostConnection second) {
                     present.incrementCounter("seen-by-tcp-too");

@@ -226,18 +226,19 @@ final class UdpTraversalAttempt implements StreamUse.Result<Boolean> {
             listen(found);
         } else {
             Multiaddr to = Multiaddr.of(found.remote(), "udp").encapsulate(Multiaddr.parse("/quic-v1"));
-            host().connectFromPort(found.port(), connection.remote(), to, CONNECT_TIMEOUT, new ProtocolHost.Answer() {
-                @Override
-                public void connected(HostConnection direct) {
-                    service.paths().punched(direct, found.sprayed());
-                    end("way-taken");
-                }
+            host().connectFromPort(
+                            found.port(), connection.remote(), to, CONNECT_TIMEOUT, new ProtocolHost.ConnectCallback() {
+                                @Override
+                                public void connected(HostConnection direct) {
+                                    service.paths().punched(direct, found.sprayed());
+                                    end("way-taken");
+                                }
 
-                @Override
-                public void failed(PeerException why) {
-                    end("way-not-taken");
-                }
-            });
+                                @Override
+                                public void failed(PeerException why) {
+                                    end("way-not-taken");
+                                }
+                            });
         }
     }
 

@@ -18,7 +18,7 @@ public interface Discovery {
      * @param found the callback for each peer that is found. Call it on the host's event loop, now or later, after
      *     adding the peer's addresses to the peer store
      */
-    void look(String name, Consumer<? super PeerId> found);
+    void discover(String name, Consumer<? super PeerId> found);
 
     /** Stops advertising this host under a name. */
     void leave(String name);

@@ -100,7 +100,7 @@ final class GossipService implements HostProtocol, NeighbourStreams.Listener, Re
         limits = new TopicLimits(host, config.limits());
         streams = new NeighbourStreams(host, config, this);
         rendezvous = new RendezvousClient(host, this);
-        peerFinder = new TopicPeerFinder(host, config.mesh().wanted(), rendezvous);
+        peerFinder = new TopicPeerFinder(host, config.mesh().degree(), rendezvous);
         problems = new TopicProblems(host, peerFinder);
     }
 

@@ -195,7 +195,7 @@ final class MemberDialer {
             VerifiedAddresses.of(host, member.peer, addresses -> member.verified = addresses);
         }
         List<Multiaddr> known = member.attempts > PEER_STORE_ATTEMPTS ? member.verified : List.of();
-        host.connect(member.peer, known, DIAL_TIMEOUT, new ProtocolHost.Answer() {
+        host.connect(member.peer, known, DIAL_TIMEOUT, new ProtocolHost.ConnectCallback() {
             @Override
             public void connected(HostConnection connection) {
                 onEnd(member, /* reached= */ true);

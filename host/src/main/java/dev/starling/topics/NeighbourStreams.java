@@ -70,8 +70,8 @@ final class NeighbourStreams implements OutboundStream.Listener, InboundStream.L
 
     NeighbourStreams(ProtocolHost host, GossipConfig config, Listener listener) {
         lost = new ExpiringMap<>(LOST_MAX);
-        cachedNs = config.gossip().windows() * config.mesh().heartbeatNs();
-        replayAgeMaxNs = config.gossip().seenNs() / 2;
+        cachedNs = config.gossip().historyLength() * config.mesh().heartbeatNs();
+        replayAgeMaxNs = config.gossip().seenTtlNs() / 2;
         this.host = host;
         this.listener = listener;
         loop = host.eventLoop();

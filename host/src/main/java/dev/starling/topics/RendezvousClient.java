@@ -244,7 +244,7 @@ final class RendezvousClient implements HostProtocol, Discovery {
     }
 
     @Override
-    public void look(String name, Consumer<? super PeerId> found) {
+    public void discover(String name, Consumer<? super PeerId> found) {
         String namespace = namespace(name);
         callbacks.put(namespace, found);
         updateBootstrapNeed();

@@ -72,8 +72,8 @@ final class TopicLimits {
                 new Limit(
                         "topic-subscriptions",
                         "ignored a neighbour's subscription to a topic that this peer has not joined",
-                        limits.topicsOfPeer() + " for each neighbour",
-                        "this loses no message, but the limit can be raised (GossipConfig.Limits.topicsOfPeer)"));
+                        limits.topicsPerPeer() + " for each neighbour",
+                        "this loses no message, but the limit can be raised (GossipConfig.Limits.topicsPerPeer)"));
     }
 
     void onNeighbourRefused() {

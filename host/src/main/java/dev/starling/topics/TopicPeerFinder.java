@@ -258,7 +258,7 @@ final class TopicPeerFinder implements MemberDialer.Listener {
     private void lookUp(Joined topic, long nowNs) {
         topic.lookups = Math.min(topic.lookups + 1, EARLY_LOOKUPS + 1);
         topic.lookupNs = topic.lookups <= EARLY_LOOKUPS ? nowNs + BACKOFF.delayNs(topic.lookups) : roundNs;
-        sources.forEach(source -> source.look(PREFIX + topic.name, peer -> onFound(topic.name, peer)));
+        sources.forEach(source -> source.discover(PREFIX + topic.name, peer -> onFound(topic.name, peer)));
     }
 
     private void dialMembers(Joined topic) {

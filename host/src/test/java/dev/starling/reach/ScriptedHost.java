@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /** A host with only the protocols under test, so that no other mechanism hides their failure. The test decides the outcome of each dial. */
 final class ScriptedHost {
     /** A call of one of the host's connect methods. */
-    record Dial(String method, List<Multiaddr> addresses, ProtocolHost.Answer answer) {
+    record Dial(String method, List<Multiaddr> addresses, ProtocolHost.ConnectCallback answer) {
         void fail() {
             answer.failed(new PeerException(PeerException.Code.UNREACHABLE, "no route"));
         }
@@ -155,8 +155,8 @@ final class ScriptedHost {
                 yield (Dialing) () -> acceptedPunches.remove((Multiaddr) arguments[0]);
             }
             case "connect", "connectUntrusted", "connectDirectly" -> {
-                Dial dial = new Dial(
-                        method, addresses(arguments[1]), (ProtocolHost.Answer) arguments[arguments.length - 1]);
+                Dial dial = new Dial(method, addresses(arguments[1]), (ProtocolHost.ConnectCallback)
+                        arguments[arguments.length - 1]);
                 loop.execute(() -> find((PeerId) arguments[0])
                         .filter(existing -> !method.equals("connectDirectly"))
                         .ifPresentOrElse(dial.answer()::connected, () -> dials.add(dial)));

@@ -14,7 +14,7 @@ public interface Browser {
     void send(String text);
 
     /** Closes the connection with a WebSocket close code and a reason. */
-    void dismiss(int code, String why);
+    void disconnect(int code, String why);
 
     /** Reports to the server's operator that a message from this client was rejected. The connection stays open. */
     default void refused(String why) {}

@@ -132,7 +132,7 @@ public final class BrowserRooms implements AutoCloseable {
      * @param browser the client's connection
      * @return the object to which the server passes the client's messages
      */
-    public Visit joinRoom(String room, String password, Browser browser) {
+    public BrowserSession joinRoom(String room, String password, Browser browser) {
         OpenRoom openRoom = null;
         String fault = validate(room, password);
         if (fault.isEmpty()) {
@@ -142,7 +142,7 @@ public final class BrowserRooms implements AutoCloseable {
         }
         return openRoom == null
                 ? RefusedSession.HERE
-                : new BrowserSession(openRoom, openRoom.document.presence(options.limits()), browser);
+                : new RoomSession(openRoom, openRoom.document.presence(options.limits()), browser);
     }
 
     /** Returns why a room name or password is invalid, or an empty string. */
@@ -159,7 +159,7 @@ public final class BrowserRooms implements AutoCloseable {
      * Adds a {@code y-webrtc} client to the signalling server. The result is empty if the password, which may be empty,
      * is not accepted.
      */
-    public Optional<Visit> joinSignalling(String password, Browser browser) {
+    public Optional<BrowserSession> joinSignalling(String password, Browser browser) {
         if (!options.maySignal(password)) {
             host.incrementCounter("rooms-" + RoomRefusal.FORBIDDEN.code());
             return Optional.empty();
@@ -265,7 +265,7 @@ public final class BrowserRooms implements AutoCloseable {
     private void refuse(@Nullable Browser browser, int code, String why, RoomRefusal counted) {
         host.incrementCounter("rooms-" + counted.code());
         if (browser != null) {
-            browser.dismiss(code, why);
+            browser.disconnect(code, why);
         }
     }
 
@@ -448,7 +448,7 @@ public final class BrowserRooms implements AutoCloseable {
     }
 
     /** The session of a browser in a room. */
-    private final class BrowserSession implements Visit {
+    private final class RoomSession implements BrowserSession {
         private final OpenRoom room;
         private final Presence presence;
         private final Browser browser;
@@ -456,7 +456,7 @@ public final class BrowserRooms implements AutoCloseable {
         private final SyncRequests requests;
         private boolean gone;
 
-        BrowserSession(OpenRoom room, Presence presence, Browser browser) {
+        RoomSession(OpenRoom room, Presence presence, Browser browser) {
             this.room = room;
             this.presence = presence;
             this.browser = browser;
@@ -523,7 +523,7 @@ public final class BrowserRooms implements AutoCloseable {
     }
 
     /** The session of a refused client, which ignores everything. */
-    private enum RefusedSession implements Visit {
+    private enum RefusedSession implements BrowserSession {
         HERE;
 
         @Override

@@ -243,7 +243,7 @@ public final class Presence {
             case RoomOutput.Dismiss(long visitor, int code, String why) -> {
                 Browser browser = browsers.remove(visitor);
                 if (browser != null) {
-                    browser.dismiss(code, why);
+                    browser.disconnect(code, why);
                 }
             }
             case RoomOutput.Publish(Bytes payload) ->

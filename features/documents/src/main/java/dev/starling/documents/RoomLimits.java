@@ -100,8 +100,8 @@ final class RoomLimits {
                                 : new Limit(
                                         "room-browsers",
                                         "refused a browser",
-                                        config.visitorsMax() + " browsers in a room",
-                                        "raise the limit (RoomConfig.visitorsMax)");
+                                        config.browsersMax() + " browsers in a room",
+                                        "raise the limit (RoomConfig.browsersMax)");
                     case DOCUMENT_TOO_LONG ->
                         new Limit(
                                 "room-document",
@@ -119,9 +119,9 @@ final class RoomLimits {
                         new Limit(
                                 "room-clients",
                                 "ignored the presence of a client",
-                                config.clientsMax() + " clients in a room and " + config.clientsOfOneMax()
+                                config.clientsMax() + " clients in a room and " + config.clientsPerConnectionMax()
                                         + " on one connection",
-                                "raise the limits (RoomConfig.clientsMax, RoomConfig.clientsOfOneMax)");
+                                "raise the limits (RoomConfig.clientsMax, RoomConfig.clientsPerConnectionMax)");
                     case MALFORMED, FORBIDDEN, NOT_THEIRS, TOO_SLOW -> null;
                 });
     }

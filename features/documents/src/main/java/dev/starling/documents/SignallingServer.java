@@ -72,17 +72,17 @@ final class SignallingServer implements AutoCloseable {
         timer = host.eventLoop().timer(this::tick);
     }
 
-    Visit enter(Browser browser) {
+    BrowserSession enter(Browser browser) {
         long visitor;
         synchronized (lock) {
             visitor = ++last;
             browsers.put(visitor, browser);
         }
-        return new Visit() {
+        return new BrowserSession() {
             @Override
             public void onMessage(Bytes message) {
                 host.incrementCounter("rooms-" + RoomRefusal.MALFORMED.code());
-                browser.dismiss(
+                browser.disconnect(
                         UNSUPPORTED,
                         "signalling accepts only text messages; for a document, add the room name to the URL");
             }
@@ -204,7 +204,7 @@ final class SignallingServer implements AutoCloseable {
     @Override
     public void close() {
         synchronized (lock) {
-            browsers.values().forEach(browser -> browser.dismiss(1001, "this peer is leaving"));
+            browsers.values().forEach(browser -> browser.disconnect(1001, "this peer is leaving"));
             browsers.clear();
             topics.values().forEach(shared -> shared.topic.close());
             topics.clear();

@@ -52,7 +52,7 @@ class BrowserRoomsTest {
         final Document document;
         final Awareness awareness;
         private final Deque<Bytes> arrived = new ArrayDeque<>();
-        private Visit visit;
+        private BrowserSession visit;
         String dismissed = "";
         String doors = "";
 
@@ -104,7 +104,7 @@ class BrowserRoomsTest {
         }
 
         @Override
-        public void dismiss(int code, String why) {
+        public void disconnect(int code, String why) {
             dismissed = code + " " + why;
         }
 
@@ -243,7 +243,7 @@ class BrowserRoomsTest {
     @Test
     void there_are_as_many_rooms_and_browsers_as_may_be_and_empty_rooms_make_way() {
         BrowserRooms rooms = BrowserRooms.on(
-                open(), options -> options.openRooms().roomsMax(2).limits(RoomConfig.DEFAULT.visitorsMax(1)));
+                open(), options -> options.openRooms().roomsMax(2).limits(RoomConfig.DEFAULT.browsersMax(1)));
         Client ann = new Client(10, rooms, "a", "");
         new Client(20, rooms, "b", "");
         assertThat(new Client(30, rooms, "a", "").dismissed).isEqualTo("1013 the room is full");

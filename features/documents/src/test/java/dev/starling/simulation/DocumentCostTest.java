@@ -206,9 +206,9 @@ class DocumentCostTest {
     void deletions_that_exceed_a_relays_circuit_limit_arrive_through_several_circuits() {
         RelayLimits small = RelayLimits.DEFAULT
                 .reservations(8)
-                .reservationsOfIp(8)
+                .reservationsPerIp(8)
                 .circuits(8)
-                .circuitsOfPeer(8)
+                .circuitsPerPeer(8)
                 .circuit(new CircuitLimit(120, 40 << 10));
         seed = Seed.start(world, options -> options.relay(small, ServicePolicy.OPEN));
         OpenDocument original = open(peer(NatKind.SYM, options -> {}));

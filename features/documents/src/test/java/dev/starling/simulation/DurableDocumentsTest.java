@@ -13,9 +13,9 @@ import dev.starling.core.Bytes;
 import dev.starling.document.Document;
 import dev.starling.documents.Browser;
 import dev.starling.documents.BrowserRooms;
+import dev.starling.documents.BrowserSession;
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
-import dev.starling.documents.Visit;
 import dev.starling.internal.documents.rooms.SyncMessages;
 import dev.starling.internal.host.serving.Succession;
 import dev.starling.net.StateFolder;
@@ -230,14 +230,14 @@ class DurableDocumentsTest {
         public void send(String text) {}
 
         @Override
-        public void dismiss(int code, String why) {}
+        public void disconnect(int code, String why) {}
     }
 
     @Test
     void a_browser_gets_its_confirmation_only_when_its_edit_is_durable() {
         Peer keeper = start();
         Page page = new Page(new ArrayList<>());
-        Visit visit = onHost(() -> BrowserRooms.on(keeper).joinRoom("notes", "secret", page));
+        BrowserSession visit = onHost(() -> BrowserRooms.on(keeper).joinRoom("notes", "secret", page));
         Document own = new Document(1);
         own.array("notes").push("x".repeat(10_000));
         host.fillDisk(ofMinutes(1));
@@ -292,7 +292,7 @@ class DurableDocumentsTest {
     void a_confirmed_edit_of_a_browser_survives_although_it_is_held_back() {
         Peer keeper = start();
         Page page = new Page(new ArrayList<>());
-        Visit visit = onHost(() -> BrowserRooms.on(keeper).joinRoom("notes", "secret", page));
+        BrowserSession visit = onHost(() -> BrowserRooms.on(keeper).joinRoom("notes", "secret", page));
         Document own = new Document(1);
         own.array("notes").push("first");
         byte[] first = own.encodeState();

@@ -11,7 +11,7 @@ import dev.starling.document.Document;
 import dev.starling.documents.Browser;
 import dev.starling.documents.BrowserRooms;
 import dev.starling.documents.BrowserRoomsOptions;
-import dev.starling.documents.Visit;
+import dev.starling.documents.BrowserSession;
 import dev.starling.internal.documents.rooms.SyncMessages;
 import dev.starling.internal.documents.wire.ByteReader;
 import dev.starling.internal.documents.wire.ByteWriter;
@@ -190,7 +190,7 @@ class RoomSimulationTest {
 
     /** One WebSocket connection of a page. */
     private static final class Session implements Browser {
-        final Visit visit;
+        final BrowserSession visit;
         private final Page page;
         private final Queue<Bytes> incoming = new ArrayDeque<>();
 
@@ -221,7 +221,7 @@ class RoomSimulationTest {
         }
 
         @Override
-        public void dismiss(int code, String why) {
+        public void disconnect(int code, String why) {
             throw new AssertionError("the page was dismissed with " + code + ": " + why);
         }
     }

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * The place to which {@link Ipfs#get} writes. {@code IpfsFiles.destination} provides one for a path on the disk. One thread calls the
+ * The storage to which {@link Ipfs#get} writes. {@code IpfsFiles.destination} provides one for a path on the disk. One thread calls the
  * methods, which may block and report failures as {@link PeerException} with {@code STORAGE}.
  */
 public interface Destination {
@@ -33,7 +33,7 @@ public interface Destination {
         void write(long offset, ByteBuffer data);
 
         /** Returns the current size of a file that an earlier attempt has left, or -1 if there is none. */
-        long earlierBytes();
+        long existingBytes();
 
         /** Shortens a file that an earlier attempt has left. */
         void truncate(long bytes);
@@ -54,9 +54,9 @@ public interface Destination {
      * The differences between the content and what was saved.
      *
      * @param renamed a sentence for each entry that has another name, and for each link that has another target
-     * @param leftOut a sentence for each entry that was not saved
+     * @param omitted a sentence for each entry that was not saved
      */
-    record Changes(List<String> renamed, List<String> leftOut) {}
+    record Changes(List<String> renamed, List<String> omitted) {}
 
     /** Begins or resumes the download of the content with this CID, and returns the top item. */
     Item begin(Cid root);

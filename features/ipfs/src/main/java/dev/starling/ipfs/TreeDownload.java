@@ -99,7 +99,7 @@ final class TreeDownload {
         if (unfollowedLinks == 0) {
             return changes;
         }
-        List<String> leftOut = new ArrayList<>(changes.leftOut());
+        List<String> leftOut = new ArrayList<>(changes.omitted());
         leftOut.add("the content behind " + unfollowedLinks + (unfollowedLinks == 1 ? " link" : " links")
                 + " in DAG-CBOR or DAG-JSON blocks; get it by its path, or export everything as a CAR file");
         return new Destination.Changes(changes.renamed(), leftOut);
@@ -167,7 +167,7 @@ final class TreeDownload {
         fs.checkDepth(visit.depth());
         Cid cid = visit.link().cid();
         ByteBuffer earlier =
-                WrittenLeaves.verify(cid, visit.item(), 0, visit.item().earlierBytes());
+                WrittenLeaves.verify(cid, visit.item(), 0, visit.item().existingBytes());
         ByteBuffer content = earlier == null && !surveying ? written.find(cid) : earlier;
         if (content != null) {
             saveSmallFile(visit, content, /* present= */ earlier != null);
@@ -235,7 +235,7 @@ final class TreeDownload {
 
     /** Removes what an earlier attempt's file has beyond its true size, and returns the size of the rest, or -1. */
     private static long trim(Destination.Item file, long bytes) {
-        long earlierBytes = file.earlierBytes();
+        long earlierBytes = file.existingBytes();
         if (earlierBytes > bytes) {
             file.truncate(bytes);
         }

@@ -83,7 +83,7 @@ class LinkedDataTest extends SimulatedPeers {
         Link root = dag.directory(named("meta", metadata));
         GetResult result = client().get(IpfsPath.of(root.cid()), saved);
         assertThat(saved.files.get("/meta")).asString().isEqualTo(json);
-        assertThat(result.changes().leftOut()).singleElement().asString().contains("behind 1 link");
+        assertThat(result.changes().omitted()).singleElement().asString().contains("behind 1 link");
     }
 
     @Test

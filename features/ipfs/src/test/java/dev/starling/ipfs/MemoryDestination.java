@@ -62,7 +62,7 @@ final class MemoryDestination implements Destination {
         }
 
         @Override
-        public long earlierBytes() {
+        public long existingBytes() {
             return resumed && files.containsKey(path) ? files.get(path).length : -1;
         }
 

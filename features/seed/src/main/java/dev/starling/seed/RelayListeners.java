@@ -43,7 +43,7 @@ final class RelayListeners {
         int reservations = options.relayLimits.reservations();
         // A higher limit on a peer's circuits needs as many more streams on its connection.
         int streams = YamuxConfig.DEFAULT.streams().outboundMax()
-                + Math.max(0, options.relayLimits.circuitsOfPeer() - SeedOptions.RELAY_LIMITS.circuitsOfPeer());
+                + Math.max(0, options.relayLimits.circuitsPerPeer() - SeedOptions.RELAY_LIMITS.circuitsPerPeer());
         peer.listen(Multiaddr.of(ports.listen, "tcp").toString())
                 .protocol(new OptionalListeners(optional, options.warnings))
                 .swarm(before -> SwarmConfig.ofMany(reservations > usual ? 2 * reservations : usual))

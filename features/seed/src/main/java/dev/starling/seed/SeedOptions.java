@@ -41,9 +41,9 @@ public final class SeedOptions {
      */
     public static final RelayLimits RELAY_LIMITS = RelayLimits.DEFAULT
             .reservations(4096)
-            .reservationsOfIp(4096)
+            .reservationsPerIp(4096)
             .circuits(4096)
-            .circuitsOfPeer(240)
+            .circuitsPerPeer(240)
             .circuit(CircuitLimit.NONE)
             .bytesPerSecond(USER_BYTES_PER_SECOND);
 

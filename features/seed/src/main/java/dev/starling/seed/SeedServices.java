@@ -205,7 +205,7 @@ final class SeedServices {
         Endpoint local = ports.of(SeedService.MAILBOX);
         try {
             if (simulated.isPresent()) {
-                Listening listener = simulated.get().listenForText(local, ip -> client -> server.enter(client, ip));
+                Listening listener = simulated.get().listenForText(local, ip -> client -> server.accept(client, ip));
                 mailboxEndpoint = at(port(listener.addresses()));
             } else {
                 MailboxWebServer opened =

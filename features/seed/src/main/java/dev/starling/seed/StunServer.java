@@ -114,7 +114,7 @@ public final class StunServer {
                 Optional.of(new Limit(
                         "turn-allocations-of-user",
                         "refused a TURN allocation",
-                        turnLimits.ofUser() + " allocations of one user at one IP address",
+                        turnLimits.allocationsPerUser() + " allocations of one user at one IP address",
                         SettingHint.TURN_ALLOCATIONS_OF_USER.after("raise the limit")));
             default -> Optional.empty();
         };

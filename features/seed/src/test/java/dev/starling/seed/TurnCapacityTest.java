@@ -57,7 +57,7 @@ class TurnCapacityTest {
         int allocations = 1200;
         TurnLimits limits = TurnLimits.DEFAULT
                 .allocations(allocations)
-                .ofUser(allocations)
+                .allocationsPerUser(allocations)
                 .bytesPerSecond(1 << 20)
                 .requestsPerSecond(100_000);
         try (World world = RealWorld.open()) {
@@ -129,7 +129,7 @@ class TurnCapacityTest {
                 }
             };
             return driver.open(new DatagramJob<>(
-                    job.name(), machine, job.sockets(), job.datagramBytesMax(), job.events(), job.broken()));
+                    job.name(), machine, job.sockets(), job.datagramBytesMax(), job.events(), job.onFailure()));
         }
 
         @Override

@@ -50,7 +50,7 @@ public record Code(String text) {
      * in capitals. A custom code is left unchanged. A tab after the start of a word completes it, as at
      * magic-wormhole's prompt.
      */
-    public static Code typed(String typed) {
+    public static Code parseUserInput(String typed) {
         String literal = Texts.stripped(completed(typed.stripLeading()));
         String cleaned = Texts.pasted(LABEL.matcher(Texts.pasted(literal)).replaceFirst(""));
         // A line break may stand between two words or within one.

@@ -131,7 +131,7 @@ public final class DownloadFolder implements Store {
      * in it.
      */
     @Override
-    public OptionalLong free() {
+    public OptionalLong freeBytes() {
         long taken = 0;
         Path part = WorkingFiles.part(target());
         try {

@@ -56,7 +56,7 @@ record LoopbackPolicy(boolean loopbackAllowed) {
                 && !host.bootstrap().isEmpty()
                 && addresses.stream().noneMatch(address -> address.has(MultiaddrProtocol.P2P_CIRCUIT));
         Pending<Connection> result = host.pending();
-        ProtocolHost.Answer answer = new ProtocolHost.Answer() {
+        ProtocolHost.ConnectCallback answer = new ProtocolHost.ConnectCallback() {
             private int running = alsoById ? 2 : 1;
 
             @Override

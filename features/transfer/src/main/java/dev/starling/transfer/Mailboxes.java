@@ -53,7 +53,7 @@ public final class Mailboxes implements TextServer {
     private final LoopEnv<MailboxOutput> env;
     private final LinkLoop.Timer tickTimer;
     private final LinkLoop.Timer persistTimer;
-    private final Map<Long, ClientSession> sessions = new ConcurrentHashMap<>();
+    private final Map<Long, MailboxSession> sessions = new ConcurrentHashMap<>();
     private final ServiceMonitor monitor = new ServiceMonitor("mailbox");
     private volatile ServicePolicy policy = ServicePolicy.OPEN;
     private volatile int connectionsMax = Integer.MAX_VALUE;
@@ -112,7 +112,7 @@ public final class Mailboxes implements TextServer {
             sessions.values().stream()
                     .filter(session -> !isAllowed(session.address))
                     .sorted(Comparator.comparingLong(session -> session.number))
-                    .forEach(ClientSession::revoke);
+                    .forEach(MailboxSession::revoke);
         });
     }
 
@@ -157,7 +157,7 @@ public final class Mailboxes implements TextServer {
     }
 
     /** Returns the newest client of the address that has the most, if a full server owes room to a client at this address. */
-    private Optional<ClientSession> victimFor(Optional<IpAddress> address) {
+    private Optional<MailboxSession> victimFor(Optional<IpAddress> address) {
         return FairShare.victim(
                 List.copyOf(sessions.values()),
                 session -> FairShare.holder(session.address),
@@ -217,28 +217,28 @@ public final class Mailboxes implements TextServer {
 
     /** Adds a client whose address is unknown. It is dismissed if the server has an allow-list. */
     @Override
-    public Visit enter(Visitor visitor) {
+    public ClientSession accept(ClientConnection visitor) {
         return enter(visitor, Optional.empty());
     }
 
     /** Adds a client. It is dismissed if the allow-list excludes its address or the server is full. */
     @Override
-    public Visit enter(Visitor visitor, IpAddress address) {
+    public ClientSession accept(ClientConnection visitor, IpAddress address) {
         return enter(visitor, Optional.of(address));
     }
 
-    private Visit enter(Visitor visitor, Optional<IpAddress> address) {
-        ClientSession entered = new ClientSession(visitor, address);
+    private ClientSession enter(ClientConnection visitor, Optional<IpAddress> address) {
+        MailboxSession entered = new MailboxSession(visitor, address);
         host.eventLoop().execute(entered::begin);
         return entered;
     }
 
-    private final class ClientSession implements Visit {
-        private final Visitor visitor;
+    private final class MailboxSession implements ClientSession {
+        private final ClientConnection visitor;
         private final Optional<IpAddress> address;
         private long number;
 
-        ClientSession(Visitor visitor, Optional<IpAddress> address) {
+        MailboxSession(ClientConnection visitor, Optional<IpAddress> address) {
             this.visitor = visitor;
             this.address = address;
         }
@@ -247,11 +247,11 @@ public final class Mailboxes implements TextServer {
             number = numbers++;
             Optional<String> refusal = screen(address);
             if (refusal.isPresent()) {
-                visitor.dismiss("this server refuses the connection: " + refusal.get());
+                visitor.disconnect("this server refuses the connection: " + refusal.get());
                 return;
             }
             if (sessions.size() >= connectionsMax) {
-                victimFor(address).ifPresent(ClientSession::evict);
+                victimFor(address).ifPresent(MailboxSession::evict);
             }
             sessions.put(number, this);
             monitor.add("accepted", 1);
@@ -261,13 +261,13 @@ public final class Mailboxes implements TextServer {
         private void evict() {
             reportConnections("disconnected a mailbox client for a new one");
             monitor.refused("connection", Refusal.QUOTA, address, Optional.empty());
-            visitor.dismiss("this server is full, and your address has the most connections");
+            visitor.disconnect("this server is full, and your address has the most connections");
             end();
         }
 
         void revoke() {
             monitor.refused("connection", Refusal.REVOKED, address, Optional.empty());
-            visitor.dismiss("this server no longer allows your address");
+            visitor.disconnect("this server no longer allows your address");
             end();
         }
 
@@ -289,7 +289,7 @@ public final class Mailboxes implements TextServer {
         }
 
         @Override
-        public void left() {
+        public void disconnected() {
             host.eventLoop().execute(this::end);
         }
     }
@@ -304,15 +304,15 @@ public final class Mailboxes implements TextServer {
     private void perform(MailboxOutput output) {
         switch (output) {
             case MailboxOutput.Send(long number, String text) -> {
-                ClientSession session = sessions.get(number);
+                MailboxSession session = sessions.get(number);
                 if (session != null) {
                     session.visitor.send(text);
                 }
             }
             case MailboxOutput.Dismiss(long number, String reason) -> {
-                ClientSession session = sessions.get(number);
+                MailboxSession session = sessions.get(number);
                 if (session != null) {
-                    session.visitor.dismiss(reason);
+                    session.visitor.disconnect(reason);
                 }
             }
             case MailboxOutput.Changed change -> {

@@ -274,7 +274,7 @@ final class PieceReceiver {
 
     private void arrived(
             TransferFraming wire, Listing listing, Store.Part part, PieceExchange.LocalPieces held, int piece) {
-        part.has(piece);
+        part.markComplete(piece);
         if (held.add(piece)) {
             has.incrementAndGet();
             hasBytes.addAndGet(listing.bytesOf(piece));

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  */
 public interface Store {
     /** Returns the free space in bytes, or empty if it is unknown. */
-    OptionalLong free();
+    OptionalLong freeBytes();
 
     /**
      * Starts a download, or resumes an earlier one of the same content.
@@ -74,7 +74,7 @@ public interface Store {
         }
 
         /** Records that a piece is complete, so that a later attempt need not download it again. */
-        void has(int piece);
+        void markComplete(int piece);
 
         /** Sets the nine permission bits that the listing's folder gets when it is finished; 0 means that they are unknown. */
         default void folderMode(int mode) {}

@@ -13,7 +13,7 @@ final class Disk implements Store, Store.Part {
     Runnable beforeFinish = () -> {};
 
     @Override
-    public OptionalLong free() {
+    public OptionalLong freeBytes() {
         return OptionalLong.empty();
     }
 
@@ -49,7 +49,7 @@ final class Disk implements Store, Store.Part {
     }
 
     @Override
-    public synchronized void has(int piece) {
+    public synchronized void markComplete(int piece) {
         pieces.set(piece);
     }
 

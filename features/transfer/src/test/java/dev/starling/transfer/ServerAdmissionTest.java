@@ -156,13 +156,13 @@ class ServerAdmissionTest {
         assertThat(receivers).allMatch(client -> client.received == 500_000 + "ok\n".length());
     }
 
-    private final class MailboxClient implements TextServer.Visitor {
+    private final class MailboxClient implements TextServer.ClientConnection {
         final List<String> messages = new ArrayList<>();
-        final TextServer.Visit visit;
+        final TextServer.ClientSession visit;
         boolean dismissed;
 
         MailboxClient(Mailboxes mailboxes, IpAddress address) {
-            visit = mailboxes.enter(this, address);
+            visit = mailboxes.accept(this, address);
             visit.received("{\"type\":\"bind\",\"appid\":\"test\",\"side\":\"a\"}");
             visit.received("{\"type\":\"allocate\"}");
             settle();
@@ -174,7 +174,7 @@ class ServerAdmissionTest {
         }
 
         @Override
-        public void dismiss(String reason) {
+        public void disconnect(String reason) {
             dismissed = true;
         }
     }

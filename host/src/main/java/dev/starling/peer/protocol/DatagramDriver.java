@@ -32,7 +32,7 @@ public interface DatagramDriver extends AutoCloseable {
      * Returns the current IPv4 default gateway, or empty if there is no gateway or it cannot be determined. This may
      * read a file or query the system, so do not call it on an event loop.
      */
-    default Optional<IpAddress> router() {
+    default Optional<IpAddress> defaultGateway() {
         return Optional.empty();
     }
 

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  *     this list, and the machine receives {@code SocketOpened} for each before any other input
  * @param datagramBytesMax the maximum datagram size of the protocol; longer datagrams are dropped and counted
  * @param events receives the machine's events on the machine's event loop; must not block
- * @param broken called once, on the machine's event loop, if the machine throws, which stops it and closes its sockets.
+ * @param onFailure called once, on the machine's event loop, if the machine throws, which stops it and closes its sockets.
  *     In a simulation, the exception fails the run instead
  * @param <C> the machine's command type
  * @param <E> the machine's event type
@@ -27,7 +27,7 @@ public record DatagramJob<C, E>(
         List<Endpoint> sockets,
         int datagramBytesMax,
         Consumer<? super E> events,
-        Consumer<? super Throwable> broken) {
+        Consumer<? super Throwable> onFailure) {
     public DatagramJob {
         sockets = List.copyOf(sockets);
     }

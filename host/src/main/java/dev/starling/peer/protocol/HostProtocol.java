@@ -67,7 +67,7 @@ public interface HostProtocol {
      *
      * @param addresses all addresses that were tried or are known
      */
-    default Optional<String> whyUnreached(Optional<PeerId> peer, List<Multiaddr> addresses) {
+    default Optional<String> explainDialFailure(Optional<PeerId> peer, List<Multiaddr> addresses) {
         return Optional.empty();
     }
 

@@ -115,9 +115,9 @@ public interface ProtocolHost {
      *
      * @param known addresses in addition to those in the peer store; they are dialed unchecked, so use
      *     {@link #connectUntrusted} for addresses from a remote peer
-     * @param answer called once, on the host's event loop, never inside this call
+     * @param callback called once, on the host's event loop, never inside this call
      */
-    void connect(PeerId peer, List<Multiaddr> known, Duration timeout, Answer answer);
+    void connect(PeerId peer, List<Multiaddr> known, Duration timeout, ConnectCallback callback);
 
     /**
      * Connects like {@link #connect}, to addresses that a remote peer has supplied. The host resolves DNS names first
@@ -126,44 +126,50 @@ public interface ProtocolHost {
      *
      * @param source the address of the peer that supplied them, or the value of {@link PeerBook#UNKNOWN_SOURCE} if that is
      *     unknown
-     * @param answer called once, on the host's event loop
+     * @param callback called once, on the host's event loop
      */
-    void connectUntrusted(PeerId peer, List<Multiaddr> addresses, IpAddress source, Duration timeout, Answer answer);
+    void connectUntrusted(
+            PeerId peer, List<Multiaddr> addresses, IpAddress source, Duration timeout, ConnectCallback callback);
 
     /**
      * Connects to a peer whose addresses may be outdated, such as a provider. If they fail or do not respond within 500 ms, the host also
      * searches for the peer, as it does when it knows only an id.
      *
      * @param source the peer that supplied the addresses, as for {@link #connectUntrusted}, or empty if the application did
-     * @param answer called once, on the host's event loop
+     * @param callback called once, on the host's event loop
      */
     void connectOrSearch(
-            PeerId peer, List<Multiaddr> addresses, Optional<IpAddress> source, Duration timeout, Answer answer);
+            PeerId peer,
+            List<Multiaddr> addresses,
+            Optional<IpAddress> source,
+            Duration timeout,
+            ConnectCallback callback);
 
     /**
      * Dials a new connection to these addresses and those in the peer store, even if a relayed connection exists, which
      * {@link #connect} would return.
      *
-     * @param meeting true for a hole punch, in which the remote peer calls {@link #acceptHolePunch} at the same time. This host
+     * @param holePunch true for a hole punch, in which the remote peer calls {@link #acceptHolePunch} at the same time. This host
      *     then dials from its listening port, and also treats an inbound connection from that peer as its own dial
-     * @param answer called once, on the host's event loop
+     * @param callback called once, on the host's event loop
      */
-    void connectDirectly(PeerId peer, List<Multiaddr> to, boolean meeting, Duration timeout, Answer answer);
+    void connectDirectly(
+            PeerId peer, List<Multiaddr> to, boolean holePunch, Duration timeout, ConnectCallback callback);
 
     /**
      * Dials a new connection to one address without a peer id, and accepts any peer that responds.
      *
-     * @param answer called once, on the host's event loop
+     * @param callback called once, on the host's event loop
      */
-    void connectToAnyPeerAt(Multiaddr to, Duration timeout, Answer answer);
+    void connectToAnyPeerAt(Multiaddr to, Duration timeout, ConnectCallback callback);
 
     /**
      * Dials like {@link #connectDirectly}, but from the given free local port, whose earlier traffic has opened a NAT
      * mapping to the address.
      *
-     * @param answer called once, on the host's event loop
+     * @param callback called once, on the host's event loop
      */
-    void connectFromPort(int port, PeerId peer, Multiaddr to, Duration timeout, Answer answer);
+    void connectFromPort(int port, PeerId peer, Multiaddr to, Duration timeout, ConnectCallback callback);
 
     /**
      * Listens for libp2p connections on an additional address, which is not advertised. May block, so do not call it on
@@ -180,9 +186,9 @@ public interface ProtocolHost {
      * Performs a dial-back: tests whether a peer accepts unsolicited connections at one address by dialing it from a
      * non-listening port. The connection is not shared with other protocols, and the caller must close it.
      *
-     * @param answer called once, on the host's event loop
+     * @param callback called once, on the host's event loop
      */
-    void dialBack(PeerId peer, Multiaddr address, Duration timeout, Answer answer);
+    void dialBack(PeerId peer, Multiaddr address, Duration timeout, ConnectCallback callback);
 
     /**
      * Performs the passive side of a hole punch with a peer that is dialing this host at the same time. With TCP this
@@ -217,7 +223,7 @@ public interface ProtocolHost {
      * The callback for a connection request. Exactly one method is called, on the host's event loop, and it must not
      * block.
      */
-    interface Answer {
+    interface ConnectCallback {
         /** Called with the established connection. */
         void connected(HostConnection connection);
 

@@ -9,11 +9,11 @@ import java.time.Duration;
  */
 public interface TextServer {
     /** Called when a client has connected. Returns the receiver for that client's messages. */
-    Visit enter(Visitor visitor);
+    ClientSession accept(ClientConnection client);
 
-    /** Called instead of {@link #enter(Visitor)} if the client's address is known. */
-    default Visit enter(Visitor visitor, IpAddress address) {
-        return enter(visitor);
+    /** Called instead of {@link #accept(ClientConnection)} if the client's address is known. */
+    default ClientSession accept(ClientConnection client, IpAddress address) {
+        return accept(client);
     }
 
     /** Accounts for a received message, and returns how long the transport must wait before it reads the next one. */
@@ -25,23 +25,23 @@ public interface TextServer {
      * The server's handle to a client connection. The server may call it from any thread, and its methods must not
      * block.
      */
-    interface Visitor {
+    interface ClientConnection {
         /** Sends a message to the client. */
         void send(String text);
 
         /** Closes the connection with a human-readable reason for the client. */
-        void dismiss(String reason);
+        void disconnect(String reason);
     }
 
     /**
      * The server's session for one client. The transport calls it on the thread that handles the client's connection,
      * so it must not block.
      */
-    interface Visit {
+    interface ClientSession {
         /** Called with a message from the client. */
         void received(String text);
 
         /** Called when the connection has ended. */
-        void left();
+        void disconnected();
     }
 }

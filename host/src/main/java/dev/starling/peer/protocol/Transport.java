@@ -48,7 +48,7 @@ public interface Transport {
      * Dials like {@link #dial}, but from a listening port if possible. If the remote peer dials that port at the same
      * time, the NATs and firewalls on both sides treat the inbound packets as responses.
      */
-    default Dialing dialFromOwnPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+    default Dialing dialFromListenPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         return dial(address, connected, failure);
     }
 
@@ -57,8 +57,8 @@ public interface Transport {
      * time. One connection results. With TCP simultaneous open, it comes from either dial. With other transports, it is
      * the remote peer's dial, which the listener accepts.
      */
-    default Dialing meet(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return dialFromOwnPort(address, connected, failure);
+    default Dialing acceptHolePunch(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return dialFromListenPort(address, connected, failure);
     }
 
     /**
@@ -66,7 +66,7 @@ public interface Transport {
      * already opened a NAT mapping to the address.
      */
     default Dialing dialFromPort(int port, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return dialFromOwnPort(address, connected, failure);
+        return dialFromListenPort(address, connected, failure);
     }
 
     /**
@@ -90,7 +90,7 @@ public interface Transport {
      * Dials like {@link #dialFromAnyPort}. A transport with built-in security authenticates with a key other than this
      * peer's.
      */
-    default Dialing dialUnnamed(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+    default Dialing dialAnonymously(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         return dialFromAnyPort(address, connected, failure);
     }
 }

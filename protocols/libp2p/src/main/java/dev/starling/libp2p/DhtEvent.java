@@ -28,9 +28,9 @@ public sealed interface DhtEvent {
      *
      * @param peers the peers that stored the record, or the closest peers, nearest first; for a search, the peers that
      *     were found or that hold a value
-     * @param asked the number of peers queried
+     * @param queried the number of peers queried
      */
-    record Done(List<KadPeer> peers, int asked) implements DhtEvent {}
+    record Done(List<KadPeer> peers, int queried) implements DhtEvent {}
 
     /** The query has failed. */
     record Failed(Reason reason, String text) implements DhtEvent {}
@@ -38,7 +38,7 @@ public sealed interface DhtEvent {
     /** The reason why a query failed. */
     enum Reason {
         /** This node knows no other node. */
-        ALONE,
+        NO_PEERS,
         /** None of the queried peers had a result. */
         NOT_FOUND,
         /** No peer accepted the record. */
@@ -46,6 +46,6 @@ public sealed interface DhtEvent {
         /** The key is invalid, or the value is invalid for its key. */
         INVALID,
         /** This node has left the network. */
-        LEFT
+        CLOSED
     }
 }

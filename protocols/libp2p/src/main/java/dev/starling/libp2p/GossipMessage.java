@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param encoded the bytes as they were received, which are forwarded unchanged
  * @param from the author's peer id
- * @param number the sequence number: eight bytes that increase with each message of an author
+ * @param sequenceNumber the sequence number: eight bytes that increase with each message of an author
  * @param signature the signature over the other fields except {@code key}
  * @param key the author's encoded public key
  */
@@ -20,7 +20,7 @@ public record GossipMessage(
         String topic,
         @Nullable Bytes data,
         @Nullable Bytes from,
-        @Nullable Bytes number,
+        @Nullable Bytes sequenceNumber,
         @Nullable Bytes signature,
         @Nullable Bytes key) {
     /** Returns the payload, which is empty if the field is absent. */

@@ -167,7 +167,7 @@ public record IdentifyMessage(
     }
 
     /** Returns this message updated with the fields of a push. */
-    public IdentifyMessage changedBy(IdentifyMessage push) {
+    public IdentifyMessage updatedWith(IdentifyMessage push) {
         return new IdentifyMessage(
                 push.key.or(() -> key),
                 push.listenAddresses.isEmpty() ? listenAddresses : push.listenAddresses,

@@ -15,7 +15,7 @@ public interface MessageIds {
      */
     MessageIds DEFAULT = message -> {
         Bytes from = message.from();
-        Bytes number = message.number();
+        Bytes number = message.sequenceNumber();
         return from == null || number == null
                 ? Bytes.wrap(Hashes.sha256(message.content().backingArray()))
                 : Bytes.concat(from, number);

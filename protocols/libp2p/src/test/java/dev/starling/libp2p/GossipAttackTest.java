@@ -111,7 +111,7 @@ class GossipAttackTest {
                 good.topic(),
                 Bytes.utf8("x".repeat(5000)),
                 author.peerId().bytes(),
-                present(good.number()),
+                present(good.sequenceNumber()),
                 present(good.signature()),
                 present(good.key()));
         Node witness = net.node();

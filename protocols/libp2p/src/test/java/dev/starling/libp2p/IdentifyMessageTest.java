@@ -59,12 +59,12 @@ class IdentifyMessageTest {
                 Optional.empty(),
                 Optional.of("starling/0.2.0"),
                 Optional.empty());
-        IdentifyMessage now = WHOLE.changedBy(push);
+        IdentifyMessage now = WHOLE.updatedWith(push);
         assertThat(now.listenAddresses()).containsExactly(ONE);
         assertThat(now.agentVersion()).contains("starling/0.2.0");
         assertThat(now.protocols()).isEqualTo(WHOLE.protocols());
         assertThat(now.key()).isEqualTo(WHOLE.key());
-        assertThat(WHOLE.changedBy(IdentifyMessage.EMPTY)).isEqualTo(WHOLE);
+        assertThat(WHOLE.updatedWith(IdentifyMessage.EMPTY)).isEqualTo(WHOLE);
     }
 
     @Test

@@ -94,7 +94,7 @@ public final class Worker implements AutoCloseable {
     }
 
     /** Returns another worker for the same program. */
-    public Worker another() {
+    public Worker duplicate() {
         return new Worker(program, limits, ready);
     }
 

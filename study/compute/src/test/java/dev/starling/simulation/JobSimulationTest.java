@@ -222,7 +222,7 @@ class JobSimulationTest {
         }
 
         @Override
-        public Running another() {
+        public Running duplicate() {
             return this;
         }
 

@@ -8,19 +8,21 @@ import java.time.Duration;
  *
  * @param session the distribution of the time for which a peer stays online
  * @param absence the distribution of the time for which it stays offline
- * @param crashes the fraction of sessions that end with a crash instead of a graceful close, from 0 to 1
- * @param forgets the fraction of restarts that lose the stored state, from 0 to 1; relevant only for peers with a store
+ * @param crashFraction the fraction of sessions that end with a crash instead of a graceful close, from 0 to 1
+ * @param stateLossFraction the fraction of restarts that lose the stored state, from 0 to 1; relevant only for peers with a store
  */
-public record Churn(DurationDistribution session, DurationDistribution absence, double crashes, double forgets) {
+public record Churn(
+        DurationDistribution session, DurationDistribution absence, double crashFraction, double stateLossFraction) {
     /**
      * Creates a churn model.
      *
      * @throws IllegalArgumentException if a fraction is not between 0 and 1
      */
     public Churn {
-        if (!(crashes >= 0 && crashes <= 1 && forgets >= 0 && forgets <= 1)) {
-            throw new IllegalArgumentException("the probabilities crashes and forgets must be between 0 and 1, not "
-                    + crashes + " and " + forgets);
+        if (!(crashFraction >= 0 && crashFraction <= 1 && stateLossFraction >= 0 && stateLossFraction <= 1)) {
+            throw new IllegalArgumentException(
+                    "the probabilities crashFraction and stateLossFraction must be between 0 and 1, not "
+                            + crashFraction + " and " + stateLossFraction);
         }
     }
 

@@ -53,7 +53,7 @@ public final class ChurnRun {
         if (!world.contains(peer) || !present.remove(peer)) {
             return;
         }
-        boolean crash = random.nextDouble() < churn.crashes();
+        boolean crash = random.nextDouble() < churn.crashFraction();
         // The model alone determines the length of a session.
         StoppedPeer absent = crash ? world.crash(peer) : world.leave(Linger.disable(peer));
         if (crash) {
@@ -65,7 +65,7 @@ public final class ChurnRun {
     }
 
     private void rejoin(StoppedPeer absent, SplittableRandom random) {
-        boolean forgets = random.nextDouble() < churn.forgets();
+        boolean forgets = random.nextDouble() < churn.stateLossFraction();
         Peer peer = forgets ? world.restartWithoutState(absent) : world.restart(absent);
         joins++;
         present.add(peer);

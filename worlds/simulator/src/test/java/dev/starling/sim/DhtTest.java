@@ -280,6 +280,6 @@ final class DhtTest {
             stream.readAll(1);
         }
         world.run(Duration.ofSeconds(11));
-        assertThat(server.status().kept()).isEqualTo(2000);
+        assertThat(server.status().storedRecords()).isEqualTo(2000);
     }
 }

@@ -33,8 +33,8 @@ class EnduranceTest {
     /** As by default but for the rate of one address, from which all come here. */
     private static final SwarmConfig.Inbound WELCOMING = SwarmConfig.STRICT
             .inbound()
-            .pendingNs(SOON.toNanos())
-            .youngNs(1_000_000)
+            .upgradeTimeoutNs(SOON.toNanos())
+            .evictionGraceNs(1_000_000)
             .addressPeriodNs(1)
             .addressBurst(1_000_000)
             .sitePeriodNs(1)

@@ -146,7 +146,7 @@ final class QuicDialTest {
     @Test
     @StillUses(accounts = "internal.quic.stream.", reason = "no connection reads the dialed link")
     void an_anonymous_dial_reveals_neither_the_peer_id_nor_the_listening_port() {
-        links.dialUnnamed(address, dial, dial);
+        links.dialAnonymously(address, dial, dial);
         run(1500);
         assertThat(accepted.getFirst().remote()).isNotEqualTo(client.peerId());
         assertThat(accepted.getFirst().remoteAddress().toString()).doesNotContain("/udp/4001/");
@@ -157,14 +157,14 @@ final class QuicDialTest {
     void neither_an_anonymous_dial_nor_one_from_a_chosen_port_shares_its_socket() {
         links.dialFromPort(5000, address, dial, dial);
         links.dialFromAnyPort(address, dial, dial);
-        links.dialUnnamed(address, dial, dial);
+        links.dialAnonymously(address, dial, dial);
         run(1500);
         assertThat(accepted).map(Connection::remoteAddress).hasSize(3).doesNotHaveDuplicates();
     }
 
     private Pending<Connection> probe(PeerId expected) {
         Pending<Connection> result = world.pending();
-        ProtocolHost.of(client).dialBack(expected, address, TIMEOUT, new ProtocolHost.Answer() {
+        ProtocolHost.of(client).dialBack(expected, address, TIMEOUT, new ProtocolHost.ConnectCallback() {
             @Override
             public void connected(HostConnection connection) {
                 result.complete(connection);
@@ -193,7 +193,7 @@ final class QuicDialTest {
 
     @Test
     void a_hole_punch_sends_little_elicits_nothing_and_times_out_after_ten_seconds() {
-        links.meet(address, dial, dial);
+        links.acceptHolePunch(address, dial, dial);
         run(9900);
         assertThat(dial.codes).isEmpty();
         run(1200);
@@ -204,7 +204,7 @@ final class QuicDialTest {
 
     @Test
     void a_cancelled_hole_punch_stops_sending() {
-        Dialing punch = links.meet(address, dial, dial);
+        Dialing punch = links.acceptHolePunch(address, dial, dial);
         run(500);
         punch.cancel();
         long sent = counter(client, "link-bytes-out");

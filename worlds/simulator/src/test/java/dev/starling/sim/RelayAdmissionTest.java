@@ -119,7 +119,7 @@ final class RelayAdmissionTest {
                 RelayLimits.DEFAULT
                         .reservations(1)
                         .circuits(8)
-                        .circuitsOfPeer(8)
+                        .circuitsPerPeer(8)
                         .circuit(CircuitLimit.NONE),
                 ServicePolicy.OPEN);
         behindNat();

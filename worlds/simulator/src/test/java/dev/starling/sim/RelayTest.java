@@ -146,9 +146,9 @@ final class RelayTest {
     void who_has_no_place_cannot_be_called_and_the_caller_learns_why() {
         Peer relay = relay(RelayLimits.DEFAULT
                 .reservations(0)
-                .reservationsOfIp(1)
+                .reservationsPerIp(1)
                 .circuits(1)
-                .circuitsOfPeer(1)
+                .circuitsPerPeer(1)
                 .circuit(CircuitLimit.NONE));
         Peer one = atHome(relay);
         Peer two = atHome(relay);
@@ -163,9 +163,9 @@ final class RelayTest {
     void a_relay_that_was_full_is_asked_again() {
         Peer relay = relay(RelayLimits.DEFAULT
                 .reservations(1)
-                .reservationsOfIp(1)
+                .reservationsPerIp(1)
                 .circuits(1)
-                .circuitsOfPeer(1)
+                .circuitsPerPeer(1)
                 .circuit(CircuitLimit.NONE));
         Peer first = atHome(relay);
         untilReachable(first);

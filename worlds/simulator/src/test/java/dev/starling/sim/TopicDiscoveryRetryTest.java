@@ -64,7 +64,7 @@ class TopicDiscoveryRetryTest {
         AtomicBoolean reported = new AtomicBoolean();
         Gossip.on(peer).discovery(new Discovery() {
             @Override
-            public void look(String name, Consumer<? super PeerId> found) {
+            public void discover(String name, Consumer<? super PeerId> found) {
                 if (!reported.getAndSet(true)) {
                     found.accept(other.peerId());
                 }

@@ -168,8 +168,8 @@ final class RealLinkDriver implements LinkDriver {
     }
 
     @Override
-    public Dialing dialFromOwnPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return begin(Transport::dialFromOwnPort, address, connected, failure);
+    public Dialing dialFromListenPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return begin(Transport::dialFromListenPort, address, connected, failure);
     }
 
     @Override
@@ -185,8 +185,8 @@ final class RealLinkDriver implements LinkDriver {
     }
 
     @Override
-    public Dialing meet(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return begin(Transport::meet, address, connected, failure);
+    public Dialing acceptHolePunch(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return begin(Transport::acceptHolePunch, address, connected, failure);
     }
 
     @Override
@@ -195,8 +195,8 @@ final class RealLinkDriver implements LinkDriver {
     }
 
     @Override
-    public Dialing dialUnnamed(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return begin(Transport::dialUnnamed, address, connected, failure);
+    public Dialing dialAnonymously(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return begin(Transport::dialAnonymously, address, connected, failure);
     }
 
     @Override

@@ -77,7 +77,7 @@ final class CodeOptions {
                 : String.join(" ", code);
         Code typed;
         try {
-            typed = Code.typed(text);
+            typed = Code.parseUserInput(text);
         } catch (IllegalArgumentException e) {
             throw command.usage(String.valueOf(e.getMessage()));
         }

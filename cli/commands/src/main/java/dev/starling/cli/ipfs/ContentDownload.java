@@ -62,7 +62,7 @@ final class ContentDownload {
             status.ended = true;
         }
         result.changes().renamed().forEach(console::note);
-        result.changes().leftOut().forEach(sentence -> console.note("left out: " + sentence));
+        result.changes().omitted().forEach(sentence -> console.note("left out: " + sentence));
         GetProgress end = result.progress();
         console.result(
                 () -> JsonLine.event("received")
@@ -71,15 +71,15 @@ final class ContentDownload {
                         .with("bytes", end.doneBytes())
                         .with("files", end.files())
                         .with("keptBytes", end.resumedBytes())
-                        .with("leftOut", result.changes().leftOut().size())
-                        .with("ok", result.changes().leftOut().isEmpty()),
+                        .with("leftOut", result.changes().omitted().size())
+                        .with("ok", result.changes().omitted().isEmpty()),
                 () -> "saved " + console.paint().strong(TerminalText.inline(target.toString())) + " ("
                         + (end.files() == 1 ? "" : end.files() + " files, ") + SizeText.of((double) end.doneBytes())
                         + (end.resumedBytes() == 0
                                 ? ""
                                 : ", of which " + SizeText.of((double) end.resumedBytes()) + " were there")
                         + ")");
-        return result.changes().leftOut().isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
+        return result.changes().omitted().isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
     }
 
     private static Progress display(GetProgress now) {

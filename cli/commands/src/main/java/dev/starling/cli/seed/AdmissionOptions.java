@@ -240,14 +240,14 @@ final class AdmissionOptions {
         RelayLimits usual = SeedOptions.RELAY_LIMITS;
         int reservations = check.count("-max-reservations", relayReservations, RelayOptions.PEERS, RESERVATIONS_MAX);
         RelayLimits limits = usual.reservations(reservations)
-                .reservationsOfIp(check.count(
+                .reservationsPerIp(check.count(
                         "-max-reservations-per-ip",
                         relayReservationsOfIp,
-                        Math.max(reservations, usual.reservationsOfIp()),
+                        Math.max(reservations, usual.reservationsPerIp()),
                         RESERVATIONS_MAX))
                 .circuits(check.count("-max-circuits", relayCircuits, usual.circuits(), CIRCUITS_MAX))
-                .circuitsOfPeer(check.count(
-                        "-max-circuits-per-peer", relayCircuitsOfPeer, usual.circuitsOfPeer(), CIRCUITS_OF_PEER_MAX))
+                .circuitsPerPeer(check.count(
+                        "-max-circuits-per-peer", relayCircuitsOfPeer, usual.circuitsPerPeer(), CIRCUITS_OF_PEER_MAX))
                 .bytesPerSecond(userRate);
         List<String> entries = relayAllow.stream()
                 .map(entry -> Contacts.isName(entry) ? entry : check.resolve(entry))
@@ -310,7 +310,8 @@ final class AdmissionOptions {
         TurnLimits usual = TurnLimits.DEFAULT;
         TurnLimits limits = usual.allocations(
                         check.count("-max-allocations", turnAllocations, usual.allocations(), SOCKETS_MAX))
-                .ofUser(check.count("-max-allocations-per-user", turnAllocationsOfUser, usual.ofUser(), SOCKETS_MAX))
+                .allocationsPerUser(check.count(
+                        "-max-allocations-per-user", turnAllocationsOfUser, usual.allocationsPerUser(), SOCKETS_MAX))
                 .bytesPerSecond(userRate);
         return Optional.of(new ServiceSettings.Turn(
                 limits, check.policy(check.networks(turnAllow), turnRate, totalRate(userRate)), accounts));

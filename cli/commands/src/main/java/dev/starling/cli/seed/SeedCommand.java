@@ -132,7 +132,7 @@ public final class SeedCommand extends CliCommand {
     private int reservationCapacity = RelayOptions.PEERS;
 
     /** The number of circuits of one peer for which the stream limits were sized at the start. */
-    private int circuitCapacity = SeedOptions.RELAY_LIMITS.circuitsOfPeer();
+    private int circuitCapacity = SeedOptions.RELAY_LIMITS.circuitsPerPeer();
     /** Whether a reload has read a {@code [seed]} table. */
     private boolean reloadedTable;
 
@@ -264,7 +264,7 @@ public final class SeedCommand extends CliCommand {
     }
 
     private static int circuitsOfPeer(ServiceSettings settings) {
-        return settings.relay().map(wanted -> wanted.limits().circuitsOfPeer()).orElse(0);
+        return settings.relay().map(wanted -> wanted.limits().circuitsPerPeer()).orElse(0);
     }
 
     private static int reservations(ServiceSettings settings) {

@@ -130,9 +130,9 @@ final class SeedMetrics {
 
     private static void dht(Scrape scrape, Dht dht) {
         Dht.Status status = dht.status();
-        SeedMetric.DHT_NODES.add(scrape, status.known());
-        SeedMetric.DHT_RECORDS.add(scrape, status.kept());
-        SeedMetric.DHT_SIZE.add(scrape, status.members());
+        SeedMetric.DHT_NODES.add(scrape, status.routingTableSize());
+        SeedMetric.DHT_RECORDS.add(scrape, status.storedRecords());
+        SeedMetric.DHT_SIZE.add(scrape, status.estimatedNetworkSize());
         Dht.Traffic traffic = dht.traffic();
         SeedMetric.DHT_MESSAGES.add(scrape, traffic.messages());
         SeedMetric.DHT_BYTES.add(scrape, traffic.bytes());

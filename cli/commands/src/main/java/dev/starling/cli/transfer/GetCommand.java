@@ -210,7 +210,7 @@ public final class GetCommand extends CliCommand {
         });
         Code given;
         try {
-            given = asTyped ? new Code(typed.strip()) : Code.typed(withoutOptions(typed));
+            given = asTyped ? new Code(typed.strip()) : Code.parseUserInput(withoutOptions(typed));
         } catch (IllegalArgumentException e) {
             boolean content = typed.matches("(?s)(Qm|baf)\\w{40,}.*|.*ip[fn]s[:/].*");
             throw usage(e.getMessage() + (content ? "; for IPFS content, use 'starling ipfs get'" : ""));
@@ -222,7 +222,7 @@ public final class GetCommand extends CliCommand {
         return given;
     }
 
-    /** Reduces a pasted command with options to its code. {@link Code#typed} recognizes a command without options. */
+    /** Reduces a pasted command with options to its code. {@link Code#parseUserInput} recognizes a command without options. */
     private String withoutOptions(String typed) {
         return PastedCommand.parse(typed, "get|receive|recv|rx", this)
                 .filter(PastedCommand::hasOptions)
@@ -345,7 +345,7 @@ public final class GetCommand extends CliCommand {
     }
 
     private static void requireFreeSpace(IncomingTransfer getting, Offered.Files files, FileAccess.DownloadTarget to) {
-        OptionalLong free = to.store().free();
+        OptionalLong free = to.store().freeBytes();
         if (free.isPresent() && free.getAsLong() < files.bytes()) {
             throw postponed(
                     getting,

@@ -6,7 +6,7 @@ import dev.starling.peer.protocol.ProtocolHost;
 import java.time.Duration;
 
 /** The outcome of a dial for which no caller waits. Other protocols learn of a success from the host. */
-record BackgroundDial(ProtocolHost host) implements ProtocolHost.Answer {
+record BackgroundDial(ProtocolHost host) implements ProtocolHost.ConnectCallback {
     static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     @Override

@@ -115,7 +115,7 @@ final class BeaconMachine
             for (int at = 0; at < all.size() && open.contains(socket); at += Beacon.CONTACTS_MAX) {
                 byte[] beacon = Beacon.encode(
                         all.subList(at, Math.min(all.size(), at + Beacon.CONTACTS_MAX)),
-                        new Endpoint(link.subnet.own(), link.port),
+                        new Endpoint(link.subnet.address(), link.port),
                         env.random());
                 env.out(new DatagramOutput.Send<>(socket, GROUP, beacon));
             }

@@ -21,9 +21,9 @@ public final class FleetRelay {
 
     private static final RelayLimits LIMITS = RelayLimits.DEFAULT
             .reservations(2 * Membership.MEMBERS_MAX)
-            .reservationsOfIp(2 * Membership.MEMBERS_MAX)
+            .reservationsPerIp(2 * Membership.MEMBERS_MAX)
             .circuits(4096)
-            .circuitsOfPeer(2 * Membership.MEMBERS_MAX)
+            .circuitsPerPeer(2 * Membership.MEMBERS_MAX)
             .circuit(CircuitLimit.NONE);
 
     private final Peer peer;

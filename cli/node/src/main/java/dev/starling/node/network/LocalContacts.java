@@ -147,7 +147,7 @@ public final class LocalContacts {
                         && address.components().size() == 2)
                 .flatMap(address -> address.endpoint().filter(at -> !at.ip().isLoopback()).stream())
                 .flatMap(at -> network.subnets().stream()
-                        .filter(subnet -> subnet.own().equals(at.ip()))
+                        .filter(subnet -> subnet.address().equals(at.ip()))
                         .map(subnet -> new BeaconMachine.Link(subnet, queries ? BeaconMachine.QUERY_PORT : at.port())))
                 .findFirst();
     }

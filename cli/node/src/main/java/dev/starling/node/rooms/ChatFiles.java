@@ -323,7 +323,7 @@ public final class ChatFiles implements AutoCloseable {
         }
         Target to = environment.target(files.name());
         String size = SizeText.of((double) files.bytes());
-        if (to.store().free().orElse(Long.MAX_VALUE) < files.bytes()) {
+        if (to.store().freeBytes().orElse(Long.MAX_VALUE) < files.bytes()) {
             getting.refuse("not enough room");
             throw new PeerException(
                     PeerException.Code.STORAGE,

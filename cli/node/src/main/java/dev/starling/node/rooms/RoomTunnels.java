@@ -146,7 +146,7 @@ final class RoomTunnels implements HostProtocol, Transport {
         attempts.put(address, attempt);
         try {
             host.connectDirectly(
-                    target, List.of(address.withPeerId(target)), false, timeout, new ProtocolHost.Answer() {
+                    target, List.of(address.withPeerId(target)), false, timeout, new ProtocolHost.ConnectCallback() {
                         @Override
                         public void connected(HostConnection connection) {
                             connected.complete(true);

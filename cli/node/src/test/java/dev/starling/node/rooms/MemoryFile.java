@@ -26,7 +26,7 @@ final class MemoryFile implements Contents, Store, Store.Part {
     }
 
     @Override
-    public OptionalLong free() {
+    public OptionalLong freeBytes() {
         return OptionalLong.of(bytes.length);
     }
 
@@ -56,7 +56,7 @@ final class MemoryFile implements Contents, Store, Store.Part {
     }
 
     @Override
-    public void has(int piece) {}
+    public void markComplete(int piece) {}
 
     @Override
     public String finish() {

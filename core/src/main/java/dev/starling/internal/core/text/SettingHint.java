@@ -17,13 +17,13 @@ public enum SettingHint {
     ORIGINS("Settings.origins", "--origin"),
     PRIVATE_ADDRESSES("TorrentOptions.privateAddresses", "--private"),
     RELAY_CIRCUITS("RelayLimits.circuits", "--relay-max-circuits"),
-    RELAY_CIRCUITS_OF_PEER("RelayLimits.circuitsOfPeer", "--relay-max-circuits-per-peer"),
+    RELAY_CIRCUITS_OF_PEER("RelayLimits.circuitsPerPeer", "--relay-max-circuits-per-peer"),
     RELAY_RESERVATIONS("RelayLimits.reservations", "--relay-max-reservations"),
-    RELAY_RESERVATIONS_OF_IP("RelayLimits.reservationsOfIp", "--relay-max-reservations-per-ip"),
+    RELAY_RESERVATIONS_OF_IP("RelayLimits.reservationsPerIp", "--relay-max-reservations-per-ip"),
     REPLACE_KEY("KeyFile.write with replace", "--force"),
     TRANSIT_CONNECTIONS("Settings.connections", "--transit-max-connections"),
     TURN_ALLOCATIONS("TurnLimits.allocations", "--turn-max-allocations"),
-    TURN_ALLOCATIONS_OF_USER("TurnLimits.ofUser", "--turn-max-allocations-per-user");
+    TURN_ALLOCATIONS_OF_USER("TurnLimits.allocationsPerUser", "--turn-max-allocations-per-user");
 
     private final String method;
     private final String option;

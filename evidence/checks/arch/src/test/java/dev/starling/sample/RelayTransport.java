@@ -74,18 +74,24 @@ final class RelayTransport implements HostProtocol, Transport {
                 failure.failed(code, reason);
             }
         });
-        host().connect(relay.peerId().orElseThrow(), List.of(relay), CONNECT_TIMEOUT, new ProtocolHost.Answer() {
-            @Override
-            public void connected(HostConnection toRelay) {
-                StreamLink<String> link = new StreamLink<>(toRelay.loop(), address, address, connected, report);
-                toRelay.loop().execute(() -> toRelay.open(List.of(HOP), new StreamUse<>(request, link)));
-            }
+        host().connect(
+                        relay.peerId().orElseThrow(),
+                        List.of(relay),
+                        CONNECT_TIMEOUT,
+                        new ProtocolHost.ConnectCallback() {
+                            @Override
+                            public void connected(HostConnection toRelay) {
+                                StreamLink<String> link =
+                                        new StreamLink<>(toRelay.loop(), address, address, connected, report);
+                                toRelay.loop()
+                                        .execute(() -> toRelay.open(List.of(HOP), new StreamUse<>(request, link)));
+                            }
 
-            @Override
-            public void failed(PeerException cause) {
-                report.failed("relay-unreachable", String.valueOf(cause.getMessage()));
-            }
-        });
+                            @Override
+                            public void failed(PeerException cause) {
+                                report.failed("relay-unreachable", String.valueOf(cause.getMessage()));
+                            }
+                        });
         return () -> cancelled.set(true);
     }
 

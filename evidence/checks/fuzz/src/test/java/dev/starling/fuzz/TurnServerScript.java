@@ -53,7 +53,7 @@ final class TurnServerScript extends ScriptEnv<DatagramOutput<Void>> {
 
     private static final TurnLimits LIMITS = TurnLimits.DEFAULT
             .allocations(5)
-            .ofUser(2)
+            .allocationsPerUser(2)
             .peers(2)
             .bytesPerSecond(2000)
             .requestsPerSecond(1000);
@@ -97,7 +97,7 @@ final class TurnServerScript extends ScriptEnv<DatagramOutput<Void>> {
         while (!wanted.isEmpty()) {
             open(false);
         }
-        pass(2L * LIMITS.secondsMax());
+        pass(2L * LIMITS.lifetimeSecondsMax());
         assertThat(sockets).as("all is given back").isEmpty();
         assertThat(server.deadlineNs()).isEqualTo(Env.NEVER);
     }

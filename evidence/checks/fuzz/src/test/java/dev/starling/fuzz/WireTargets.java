@@ -165,7 +165,7 @@ final class WireTargets {
             message.agentVersion().ifPresent(WireTargets::shortText);
             message.protocolVersion().ifPresent(WireTargets::shortText);
             message.record().ifPresent(record -> EncodingTargets.read(() -> PeerRecord.open(record)));
-            assertThat(message.changedBy(IdentifyMessage.EMPTY)).isEqualTo(message);
+            assertThat(message.updatedWith(IdentifyMessage.EMPTY)).isEqualTo(message);
             // Malformed UTF-8 was replaced by longer characters: what is over the limit then is lost in writing.
             IdentifyMessage once = IdentifyMessage.of(message.encoded(IdentifyMessage.MESSAGE_BYTES_MAX));
             assertThat(once.listenAddresses()).isEqualTo(message.listenAddresses());

@@ -38,7 +38,7 @@ public final class MuxScript {
             .sending(YamuxConfig.DEFAULT
                     .sending()
                     .frameBytesMax(300)
-                    .turnBytes(50)
+                    .quantumBytes(50)
                     .buffers(2000, 1100, 5000)
                     .resetsMax(4))
             .windows(YamuxConfig.DEFAULT.windows().bytesMax(1 << 20).totalBytesMax(3 << 19));

@@ -61,7 +61,9 @@ class DhtSimulationTest {
         Baseline.check(simulation);
     }
 
-    @SimulationTest(seeds = 2, regressions = "13,slow-dns:client@2+10444=3000,outage:client@5+15245,disk-error:client@2242+726=5,"
+    @SimulationTest(
+            seeds = 2,
+            regressions = "13,slow-dns:client@2+10444=3000,outage:client@5+15245,disk-error:client@2242+726=5,"
                     + "disk-error:client@3912+47344=100,crash-during-write:client@51451+847=1,"
                     + "pause:client@54576+5424")
     void one_query_outlasts_all_faults_of_the_caller(Simulation simulation) {
@@ -150,7 +152,7 @@ class DhtSimulationTest {
     @Tag("slow")
     void a_table_with_more_servers_than_a_bucket_holds_is_whole_after_the_faults(Simulation simulation) {
         KadConfig usual = KadConfig.DEFAULT;
-        KadConfig config = usual.closest(3);
+        KadConfig config = usual.bucketSize(3);
         simulation.seedNode().excludeFaults(FaultKind.values());
         Map<Node, Dht> tables = new HashMap<>();
         List<Node> servers = new ArrayList<>();
@@ -176,8 +178,8 @@ class DhtSimulationTest {
         KadConfig.Store usual = KadConfig.DEFAULT.store();
         long lifeNs = life.toNanos();
         return KadConfig.DEFAULT
-                .every(lifeNs, lifeNs / 2)
-                .store(usual.lifeNs(lifeNs).addressesNs(lifeNs).providersOfSender(recordsOfProvider));
+                .intervalsNs(lifeNs, lifeNs / 2)
+                .store(usual.recordTtlNs(lifeNs).addressTtlNs(lifeNs).providersPerSender(recordsOfProvider));
     }
 
     private static Dht join(Simulation simulation, Node node, List<Node> servers, KadConfig config) {
@@ -197,7 +199,7 @@ class DhtSimulationTest {
     }
 
     private static void assertRecords(List<Node> servers, Map<Node, Dht> tables, int count) {
-        servers.forEach(server -> assertThat(tables.get(server).status().kept())
+        servers.forEach(server -> assertThat(tables.get(server).status().storedRecords())
                 .as("the records on %s", server)
                 .isEqualTo(count));
     }

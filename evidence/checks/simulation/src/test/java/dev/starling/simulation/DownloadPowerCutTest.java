@@ -36,7 +36,7 @@ class DownloadPowerCutTest {
     private static void download(DownloadFolder store) {
         try (Store.Part part = store.part(Listing.file("album", CONTENT.length, 0, 0))) {
             part.write(0, CONTENT, 0, CONTENT.length);
-            part.has(0);
+            part.markComplete(0);
             part.finish();
         }
     }

@@ -408,7 +408,7 @@ class FeatureWavesTest {
         }
 
         @Override
-        public Running another() {
+        public Running duplicate() {
             return this;
         }
 
@@ -421,7 +421,7 @@ class FeatureWavesTest {
         }
 
         @Override
-        public String edition() {
+        public String version() {
             return "1";
         }
 
@@ -437,7 +437,7 @@ class FeatureWavesTest {
         public void reopened(int unit) {}
 
         @Override
-        public void givenUp(int unit, String reason) {}
+        public void abandoned(int unit, String reason) {}
     }
 
     /** A user who reads each message and takes each file out of the inbox. */

@@ -205,9 +205,9 @@ class HostWavesTest {
                 options -> options.relay(
                                 RelayLimits.DEFAULT
                                         .reservations(2)
-                                        .reservationsOfIp(512)
+                                        .reservationsPerIp(512)
                                         .circuits(2)
-                                        .circuitsOfPeer(2)
+                                        .circuitsPerPeer(2)
                                         .circuit(CircuitLimit.NONE),
                                 ServicePolicy.OPEN)
                         .peer(Waves::quiet));
@@ -237,9 +237,9 @@ class HostWavesTest {
                 options -> options.turn(
                                 TurnLimits.DEFAULT
                                         .allocations(3)
-                                        .ofUser(2)
+                                        .allocationsPerUser(2)
                                         .bytesPerSecond(1 << 20)
-                                        .secondsMax(600),
+                                        .lifetimeSecondsMax(600),
                                 ServicePolicy.OPEN)
                         .turnUser("ann", "secret")
                         .peer(Waves::quiet));
@@ -333,13 +333,13 @@ class HostWavesTest {
                 .mode(DhtOptions.Mode.SERVER)
                 .config(KadConfig.DEFAULT.store(KadConfig.DEFAULT
                         .store()
-                        .lifeNs(lifeNs)
-                        .addressesNs(lifeNs)
+                        .recordTtlNs(lifeNs)
+                        .addressTtlNs(lifeNs)
                         .valueBytesMax(1000)
-                        .valuesOfSender(2)
+                        .valuesPerSender(2)
                         .providersMax(4)
-                        .providersOfSender(3)
-                        .providersOfKey(2)));
+                        .providersPerSender(3)
+                        .providersPerKey(2)));
         Peer first = waves.peer();
         Dht.on(first, small);
         List<Dht> tables = IntStream.range(0, 2)
@@ -387,7 +387,7 @@ class HostWavesTest {
         int judged = 4;
         GossipConfig small = GossipConfig.DEFAULT.limits(GossipConfig.Limits.DEFAULT
                 .messageBytesMax(1000)
-                .topicsOfPeer(2)
+                .topicsPerPeer(2)
                 .seenMax(16)
                 .cacheBytesMax(8000)
                 .validatingMax(judged));

@@ -75,7 +75,7 @@ class MailboxSearchTest {
         Transfers inviting = machine();
         world.spawn("holder", () -> inviting.exchange("list", codes::add, using(second)));
         world.run(ofSeconds(10));
-        Code other = Code.typed(codes.getFirst().nameplate() + "-crossover-clockwork");
+        Code other = Code.parseUserInput(codes.getFirst().nameplate() + "-crossover-clockwork");
         Transfers unrelated = machine();
         world.spawn(
                 "unrelated",
@@ -101,7 +101,7 @@ class MailboxSearchTest {
                 () -> assertThatThrownBy(() -> inviting.exchange("list", codes::add, using(first)))
                         .hasMessageContaining("different code"));
         world.run(ofSeconds(10));
-        Code wrong = Code.typed(codes.getFirst().nameplate() + "-crossover-clockwork");
+        Code wrong = Code.parseUserInput(codes.getFirst().nameplate() + "-crossover-clockwork");
         assertThatThrownBy(() -> machine()
                         .exchange("ticket", code -> {}, using(first, second).andThen(options -> options.code(wrong))))
                 .hasMessageContaining("different code");

@@ -101,9 +101,9 @@ class ReachedLimitsTest {
     private Seed seed(int reservations, int circuits, int circuitsOfPeer) {
         RelayLimits limits = RelayLimits.DEFAULT
                 .reservations(reservations)
-                .reservationsOfIp(512)
+                .reservationsPerIp(512)
                 .circuits(circuits)
-                .circuitsOfPeer(circuitsOfPeer)
+                .circuitsPerPeer(circuitsOfPeer)
                 .circuit(CircuitLimit.NONE);
         return Seed.start(
                 world, options -> options.relay(limits, ServicePolicy.OPEN).peer(this::log));
@@ -281,7 +281,7 @@ class ReachedLimitsTest {
     void many_peers_at_one_address_do_not_block_the_peer_that_they_call() {
         Seed seed = seed(8, 8, 3);
         fillCircuitsFromOneAddress(seed);
-        assertReported(seed.peer(), "relay-circuits-of-peer", "3 circuits of one peer", "RelayLimits.circuitsOfPeer");
+        assertReported(seed.peer(), "relay-circuits-of-peer", "3 circuits of one peer", "RelayLimits.circuitsPerPeer");
     }
 
     @Test
@@ -318,13 +318,13 @@ class ReachedLimitsTest {
         Mailboxes mailboxes = seed.mailboxes().orElseThrow();
         List<String> dismissed = new ArrayList<>();
         for (String ip : List.of("192.0.2.1", "192.0.2.1", "192.0.2.1", "198.51.100.1")) {
-            mailboxes.enter(
-                    new TextServer.Visitor() {
+            mailboxes.accept(
+                    new TextServer.ClientConnection() {
                         @Override
                         public void send(String text) {}
 
                         @Override
-                        public void dismiss(String reason) {
+                        public void disconnect(String reason) {
                             dismissed.add(ip);
                         }
                     },

@@ -187,7 +187,7 @@ class RecoverySimulationTest {
         simulation.world().run(ofSeconds(1));
         nodes.stream().skip(1).forEach(node -> dial(node, addresses(nodes.getFirst(), /* relayed= */ false)));
         Runnable full =
-                () -> nodes.forEach(node -> assertThat(tables.get(node).status().known())
+                () -> nodes.forEach(node -> assertThat(tables.get(node).status().routingTableSize())
                         .as("the table of %s", node)
                         .isEqualTo(count - 1));
         simulation.eventually("the tables fill", ofMinutes(2), full::run);

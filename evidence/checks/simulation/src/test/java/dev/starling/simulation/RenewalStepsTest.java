@@ -38,9 +38,9 @@ final class RenewalStepsTest {
         RelayLimits limits = RelayLimits.DEFAULT
                 .reservationSeconds(LEASE.toSeconds())
                 .reservations(1)
-                .reservationsOfIp(1)
+                .reservationsPerIp(1)
                 .circuits(1)
-                .circuitsOfPeer(1)
+                .circuitsPerPeer(1)
                 .circuit(CircuitLimit.NONE);
         Node relay = scenario.node(
                 "relay", node -> scenario.openAlone(node, options -> options.protocol(new RelayService(limits))));

@@ -182,7 +182,7 @@ final class ReopeningStepsTest {
         }
 
         @Override
-        public Running another() {
+        public Running duplicate() {
             return this;
         }
 

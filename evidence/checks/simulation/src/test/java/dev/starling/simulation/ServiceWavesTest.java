@@ -14,7 +14,7 @@ import dev.starling.core.Bytes;
 import dev.starling.document.Document;
 import dev.starling.documents.Browser;
 import dev.starling.documents.BrowserRooms;
-import dev.starling.documents.Visit;
+import dev.starling.documents.BrowserSession;
 import dev.starling.internal.core.crypto.Hashes;
 import dev.starling.internal.documents.rooms.SyncMessages;
 import dev.starling.internal.host.rendezvous.RendezvousPoint;
@@ -109,7 +109,7 @@ class ServiceWavesTest {
                 options -> options.openRooms()
                         .roomsMax(2)
                         .memoryBytesMax(50_000)
-                        .limits(RoomConfig.DEFAULT.visitorsMax(2)));
+                        .limits(RoomConfig.DEFAULT.browsersMax(2)));
         waves.run(
                 wave -> {
                     List<Page> pages = new ArrayList<>();
@@ -135,7 +135,7 @@ class ServiceWavesTest {
     /** A client of y-websocket. */
     private static final class Page implements Browser {
         final Document document = new Document(1_000);
-        final Visit visit;
+        final BrowserSession visit;
         boolean dismissed;
 
         Page(BrowserRooms rooms, String room) {
@@ -160,7 +160,7 @@ class ServiceWavesTest {
         public void send(String text) {}
 
         @Override
-        public void dismiss(int code, String why) {
+        public void disconnect(int code, String why) {
             dismissed = true;
         }
     }
@@ -240,8 +240,10 @@ class ServiceWavesTest {
 
     @Test
     void a_rendezvous_point_regains_the_registrations_of_closed_topics_and_of_absent_peers() throws Exception {
-        Peer point = waves.peer(options -> options.protocol(new RendezvousPoint(
-                RendezvousLimits.DEFAULT.registrations(4).registrationsOfPeer(3).ttlSeconds(7200, 7200))));
+        Peer point = waves.peer(options -> options.protocol(new RendezvousPoint(RendezvousLimits.DEFAULT
+                .registrations(4)
+                .registrationsPerPeer(3)
+                .ttlSeconds(7200, 7200))));
         Consumer<PeerOptions> client =
                 options -> options.bootstrap(point.addresses().getFirst().toString());
         Peer resident = waves.peer(client);

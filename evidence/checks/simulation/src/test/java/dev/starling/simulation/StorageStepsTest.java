@@ -175,7 +175,7 @@ final class StorageStepsTest {
                     assertThat(scenario.completed()).doesNotContain("finish");
                     try (Store.Part part = store.part(Listing.file("album", CONTENT.length, 0, 0))) {
                         part.write(0, CONTENT, 0, CONTENT.length);
-                        part.has(0);
+                        part.markComplete(0);
                         part.finish();
                         scenario.complete("finish", () -> {});
                     }
@@ -239,7 +239,7 @@ final class StorageStepsTest {
             scenario.complete("begin", () -> {
                 try (Store.Part part = store.part(listing)) {
                     part.write(0, CONTENT, 0, CONTENT.length);
-                    part.has(0);
+                    part.markComplete(0);
                 }
                 FileSync.tree(node.folder());
             });

@@ -133,7 +133,7 @@ class TopicLimitsTest {
         Peer point = world.peer(options -> configure(options.listen("/ip4/0.0.0.0/tcp/4001")
                 .protocol(new RendezvousPoint(RendezvousLimits.DEFAULT
                         .registrations(100)
-                        .registrationsOfPeer(2)
+                        .registrationsPerPeer(2)
                         .ttlSeconds(7200, 7200)))));
         Peer peer = world.peer(options -> configure(options.listen("/ip4/0.0.0.0/tcp/4001")
                 .bootstrap(point.addresses().getFirst().toString())));

@@ -42,15 +42,16 @@ class UnreadStateTest {
     }
 
     private static void request(Peer peer, String request, List<String> responses) {
-        TextServer.Visit visit = Mailboxes.on(peer, MailboxLimits.DEFAULT, "").enter(new TextServer.Visitor() {
-            @Override
-            public void send(String text) {
-                responses.add(text);
-            }
+        TextServer.ClientSession visit = Mailboxes.on(peer, MailboxLimits.DEFAULT, "")
+                .accept(new TextServer.ClientConnection() {
+                    @Override
+                    public void send(String text) {
+                        responses.add(text);
+                    }
 
-            @Override
-            public void dismiss(String reason) {}
-        });
+                    @Override
+                    public void disconnect(String reason) {}
+                });
         visit.received("{\"type\":\"bind\",\"appid\":\"test\",\"side\":\"a\"}");
         visit.received(request);
     }
@@ -105,7 +106,7 @@ class UnreadStateTest {
             run(world, host, true, peer -> {
                 Dht dht = dht(peer);
                 world.sleep(Duration.ofSeconds(80));
-                records.add(dht.status().kept());
+                records.add(dht.status().storedRecords());
             });
             assertThat(records).containsExactly(1);
             Baseline.close(world);

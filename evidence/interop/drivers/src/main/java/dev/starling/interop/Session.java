@@ -2,7 +2,8 @@ package dev.starling.interop;
 
 import dev.starling.core.Bytes;
 import dev.starling.internal.core.crypto.Hashes;
-import dev.starling.peer.Answer;
+import dev.starling.peer.GroupQuery;
+import dev.starling.peer.GroupResponse;
 import dev.starling.peer.Message;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -11,7 +12,6 @@ import dev.starling.peer.PeerStatus;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Publication;
 import dev.starling.peer.PublishOptions;
-import dev.starling.peer.Question;
 import dev.starling.peer.StreamMessage;
 import dev.starling.peer.World;
 import java.time.Duration;
@@ -124,14 +124,14 @@ final class Session {
         reports.write(report);
     }
 
-    private Optional<byte[]> asked(Question question) {
+    private Optional<byte[]> asked(GroupQuery question) {
         Map<String, Object> report = Reports.of("query");
         report.put("message", JsonMapper.shared().readTree(question.json().text()));
         reports.write(report);
         return Optional.ofNullable(answer).map(text -> Bytes.utf8(text).toArray());
     }
 
-    private void answered(Answer given) {
+    private void answered(GroupResponse given) {
         Map<String, Object> report = Reports.of("answer");
         reports.body(report, given.payload());
         report.put("address", given.from().ip().toString());

@@ -49,7 +49,7 @@ final class JobPageTest {
                 }
 
                 @Override
-                public Running another() {
+                public Running duplicate() {
                     return this;
                 }
 
@@ -66,7 +66,7 @@ final class JobPageTest {
         }
 
         @Override
-        public String edition() {
+        public String version() {
             return "";
         }
 
@@ -85,10 +85,10 @@ final class JobPageTest {
         public void reopened(int unit) {}
 
         @Override
-        public void givenUp(int unit, String reason) {}
+        public void abandoned(int unit, String reason) {}
 
         @Override
-        public void caught(String worker) {}
+        public void banned(String worker) {}
     }
 
     private static Peer peer(World world, String... bootstrap) {

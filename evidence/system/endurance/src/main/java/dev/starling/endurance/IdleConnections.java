@@ -85,8 +85,8 @@ final class IdleConnections {
                         .trimming(SwarmConfig.STRICT
                                 .connections()
                                 .trimming()
-                                .inbound(new SwarmConfig.Marks(most, most))
-                                .outbound(new SwarmConfig.Marks(most, most))
+                                .inbound(new SwarmConfig.Watermarks(most, most))
+                                .outbound(new SwarmConfig.Watermarks(most, most))
                                 .graceNs(1)
                                 .silenceNs(1))));
     }

@@ -5,7 +5,7 @@ import dev.starling.core.Bytes;
 import dev.starling.core.IpAddress;
 import dev.starling.documents.Browser;
 import dev.starling.documents.BrowserRooms;
-import dev.starling.documents.Visit;
+import dev.starling.documents.BrowserSession;
 import dev.starling.identity.Identity;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.http.HttpException;
@@ -364,7 +364,7 @@ public final class RoomServer implements AutoCloseable {
         }
 
         @Override
-        public void dismiss(int code, String why) {
+        public void disconnect(int code, String why) {
             if (code != GOING_AWAY) {
                 refused(why);
             }
@@ -382,7 +382,7 @@ public final class RoomServer implements AutoCloseable {
         String password = target.query().getOrDefault("password", "");
         BrowserConnection browser = new BrowserConnection(connection, room);
         boolean signals = room.isEmpty();
-        Optional<Visit> signalling = signals ? rooms.joinSignalling(password, browser) : Optional.empty();
+        Optional<BrowserSession> signalling = signals ? rooms.joinSignalling(password, browser) : Optional.empty();
         if (signals && signalling.isEmpty()) {
             // The upgrade is refused, because y-webrtc reconnects without backoff after a connection that was open.
             String why = "the password is missing or wrong; give it as in ws://HOST:PORT/?password=SECRET";
@@ -392,7 +392,7 @@ public final class RoomServer implements AutoCloseable {
         }
         connection.start();
         RateLimiter limiter = new RateLimiter();
-        Visit visit = signalling.orElseGet(() -> enter(room, password, browser));
+        BrowserSession visit = signalling.orElseGet(() -> enter(room, password, browser));
         try {
             connection.read(
                     new WebSocketConnection.Listener() {
@@ -413,7 +413,7 @@ public final class RoomServer implements AutoCloseable {
                             if (code == TOO_BIG) {
                                 rooms.onMessageTooLong(MESSAGE_BYTES_MAX);
                             }
-                            browser.dismiss(code == TOO_BIG ? TOO_BIG_FINAL : code, why);
+                            browser.disconnect(code == TOO_BIG ? TOO_BIG_FINAL : code, why);
                         }
                     },
                     PING_INTERVAL_MS);
@@ -430,7 +430,7 @@ public final class RoomServer implements AutoCloseable {
      * Enters a room on a platform thread. Deriving a room's key takes 100 ms, which would block a virtual thread's
      * carrier.
      */
-    private Visit enter(String room, String password, Browser browser) {
+    private BrowserSession enter(String room, String password, Browser browser) {
         return CompletableFuture.supplyAsync(() -> rooms.joinRoom(room, password, browser), entering)
                 .join();
     }

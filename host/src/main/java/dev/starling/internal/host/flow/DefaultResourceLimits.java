@@ -30,7 +30,7 @@ public final class DefaultResourceLimits {
         int inAll = sum(in, in);
         int asked = sum(out, yamux.streams().waitingMax());
         long connectionBytes =
-                Math.min(systemBytes, yamux.windows().totalBytesMax() + (long) in * YamuxConfig.Windows.FIRST_BYTES);
+                Math.min(systemBytes, yamux.windows().totalBytesMax() + (long) in * YamuxConfig.Windows.INITIAL_BYTES);
         ResourceLimits base = ResourceLimits.DEFAULT;
         return base
                 .system(new Limit(
@@ -57,13 +57,13 @@ public final class DefaultResourceLimits {
                         new Count(sum(inAll, in), sum(asked, out), sum(sum(inAll, in), sum(asked, out))),
                         connectionBytes))
                 .protocol(new Limit(
-                        Count.ANY_NUMBER, new Count(SYSTEM_STREAMS, SYSTEM_STREAMS, SYSTEM_STREAMS), systemBytes))
-                .protocolOfPeer(new Limit(
-                        Count.ANY_NUMBER, new Count(inAll, sum(out, out), sum(inAll, sum(out, out))), connectionBytes))
-                .connection(new Limit(new Count(1, 1, 1), Count.ANY_NUMBER, connectionBytes))
+                        Count.UNLIMITED, new Count(SYSTEM_STREAMS, SYSTEM_STREAMS, SYSTEM_STREAMS), systemBytes))
+                .protocolPerPeer(new Limit(
+                        Count.UNLIMITED, new Count(inAll, sum(out, out), sum(inAll, sum(out, out))), connectionBytes))
+                .connection(new Limit(new Count(1, 1, 1), Count.UNLIMITED, connectionBytes))
                 // Windows stop growing at 60 % of a memory limit, so this lets one window reach its maximum size.
                 .stream(new Limit(
-                Count.ANY_NUMBER, new Count(1, 1, 1), 2L * yamux.windows().bytesMax()));
+                Count.UNLIMITED, new Count(1, 1, 1), 2L * yamux.windows().bytesMax()));
     }
 
     private static int sum(int a, int b) {

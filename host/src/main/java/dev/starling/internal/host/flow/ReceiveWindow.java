@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
  */
 public final class ReceiveWindow {
     /** The limit that both sides assume for a new stream. */
-    public static final int INITIAL_BYTES = YamuxConfig.Windows.FIRST_BYTES;
+    public static final int INITIAL_BYTES = YamuxConfig.Windows.INITIAL_BYTES;
 
     /** A fast reader's window grows to this size whatever the RTT, because scheduling delays dominate on short paths. */
     private static final int BULK_BYTES = 2 << 20;

@@ -9,15 +9,15 @@ import dev.starling.internal.srp.SrpCommand;
 import dev.starling.internal.srp.SrpEvent;
 import dev.starling.internal.srp.SrpMachine;
 import dev.starling.internal.srp.SrpPacket;
-import dev.starling.peer.Answer;
 import dev.starling.peer.GroupKeys;
+import dev.starling.peer.GroupQuery;
+import dev.starling.peer.GroupResponse;
 import dev.starling.peer.Message;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerGroup;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Publication;
 import dev.starling.peer.PublishOptions;
-import dev.starling.peer.Question;
 import dev.starling.peer.StreamMessage;
 import dev.starling.peer.Subscription;
 import java.time.Duration;
@@ -45,8 +45,8 @@ final class JoinedCluster implements PeerGroup {
     private final ClusterKeys keys;
     private final Bytes id;
     private final List<Mailbox<StreamMessage>> streams = new CopyOnWriteArrayList<>();
-    private final List<Mailbox<Question>> questions = new CopyOnWriteArrayList<>();
-    private final List<Mailbox<Answer>> answers = new CopyOnWriteArrayList<>();
+    private final List<Mailbox<GroupQuery>> questions = new CopyOnWriteArrayList<>();
+    private final List<Mailbox<GroupResponse>> answers = new CopyOnWriteArrayList<>();
     /** Guarded by its own monitor. */
     private final SequencedMap<Bytes, Pending<Message>> fetches = new LinkedHashMap<>();
 
@@ -245,7 +245,7 @@ final class JoinedCluster implements PeerGroup {
     }
 
     @Override
-    public Subscription query(String json, Consumer<Answer> handler) {
+    public Subscription query(String json, Consumer<GroupResponse> handler) {
         Objects.requireNonNull(handler, "handler");
         requireCurrent();
         Bytes question = Bytes.utf8(json);
@@ -256,7 +256,7 @@ final class JoinedCluster implements PeerGroup {
                     "a query of " + question.length() + " bytes exceeds the limit of " + most + " bytes; shorten it");
         }
         long token = peer.nextToken();
-        Mailbox<Answer> mailbox = new Mailbox<>(peer.driver(), name("answers"), handler, closed -> {
+        Mailbox<GroupResponse> mailbox = new Mailbox<>(peer.driver(), name("answers"), handler, closed -> {
             answers.remove(closed);
             peer.requests().removeQuery(token);
         });
@@ -272,8 +272,8 @@ final class JoinedCluster implements PeerGroup {
     }
 
     @Override
-    public Subscription onQuery(Function<Question, Optional<byte[]>> handler) {
-        Mailbox<Question> mailbox = new Mailbox<>(
+    public Subscription onQuery(Function<GroupQuery, Optional<byte[]>> handler) {
+        Mailbox<GroupQuery> mailbox = new Mailbox<>(
                 peer.driver(),
                 name("questions"),
                 question -> handler.apply(question)
@@ -329,7 +329,7 @@ final class JoinedCluster implements PeerGroup {
                 && !peer.rotations().isRetired(keys)
                 && isFor(event.clusterId(), keys.clusterId())
                 && isFor(event.subclusterId(), keys.subclusterId())) {
-            Question question = new Question(event.queryId(), event.json());
+            GroupQuery question = new GroupQuery(event.queryId(), event.json());
             questions.forEach(mailbox -> offer(mailbox, question));
         }
     }

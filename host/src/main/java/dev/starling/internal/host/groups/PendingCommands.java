@@ -7,7 +7,7 @@ import dev.starling.internal.host.serving.Linger;
 import dev.starling.internal.srp.ClusterKeys;
 import dev.starling.internal.srp.SrpCommand;
 import dev.starling.internal.srp.SrpEvent;
-import dev.starling.peer.Answer;
+import dev.starling.peer.GroupResponse;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.Publication;
@@ -130,7 +130,7 @@ final class PendingCommands {
     }
 
     private final Map<Long, TrackedPublication> publications = new LinkedHashMap<>();
-    private final Map<Long, Consumer<Answer>> queries = new LinkedHashMap<>();
+    private final Map<Long, Consumer<GroupResponse>> queries = new LinkedHashMap<>();
     private final Map<Long, Pending<Boolean>> streams = new LinkedHashMap<>();
 
     private volatile boolean lastWriteFailed;
@@ -177,7 +177,7 @@ final class PendingCommands {
         publications.remove(token);
     }
 
-    synchronized void addQuery(long token, Consumer<Answer> handler) {
+    synchronized void addQuery(long token, Consumer<GroupResponse> handler) {
         queries.put(token, handler);
     }
 
@@ -233,12 +233,12 @@ final class PendingCommands {
     }
 
     void answered(SrpEvent.Answered event) {
-        Consumer<Answer> handler;
+        Consumer<GroupResponse> handler;
         synchronized (this) {
             handler = queries.get(event.token());
         }
         if (handler != null) {
-            handler.accept(new Answer(event.from(), event.message()));
+            handler.accept(new GroupResponse(event.from(), event.message()));
         }
     }
 

@@ -27,7 +27,6 @@ import dev.starling.internal.host.serving.Linger;
 import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.host.spi.InternalProtocolStore;
 import dev.starling.libp2p.PeerBook;
-import dev.starling.peer.Answer;
 import dev.starling.peer.ConnectionEvent;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerStore;
@@ -291,13 +290,13 @@ record DefaultProtocolHost(
     }
 
     @Override
-    public void connect(PeerId peer, List<Multiaddr> known, Duration timeout, Answer answer) {
+    public void connect(PeerId peer, List<Multiaddr> known, Duration timeout, ConnectCallback answer) {
         submit(Optional.of(peer), known, false, timeout, answer);
     }
 
     @Override
     public void connectUntrusted(
-            PeerId peer, List<Multiaddr> addresses, IpAddress source, Duration timeout, Answer answer) {
+            PeerId peer, List<Multiaddr> addresses, IpAddress source, Duration timeout, ConnectCallback answer) {
         submit(
                 new ConnectRequests.ConnectRequest(
                         Optional.of(peer), addresses, Optional.of(source), false, timeout.toNanos(), adapt(answer)),
@@ -306,7 +305,11 @@ record DefaultProtocolHost(
 
     @Override
     public void connectOrSearch(
-            PeerId peer, List<Multiaddr> addresses, Optional<IpAddress> source, Duration timeout, Answer answer) {
+            PeerId peer,
+            List<Multiaddr> addresses,
+            Optional<IpAddress> source,
+            Duration timeout,
+            ConnectCallback answer) {
         submit(
                 new ConnectRequests.ConnectRequest(
                                 Optional.of(peer), addresses, source, false, timeout.toNanos(), adapt(answer))
@@ -315,12 +318,13 @@ record DefaultProtocolHost(
     }
 
     @Override
-    public void connectToAnyPeerAt(Multiaddr to, Duration timeout, Answer answer) {
+    public void connectToAnyPeerAt(Multiaddr to, Duration timeout, ConnectCallback answer) {
         submit(Optional.empty(), List.of(to), true, timeout, answer);
     }
 
     @Override
-    public void connectDirectly(PeerId peer, List<Multiaddr> to, boolean meeting, Duration timeout, Answer answer) {
+    public void connectDirectly(
+            PeerId peer, List<Multiaddr> to, boolean meeting, Duration timeout, ConnectCallback answer) {
         connectFrom(
                 meeting ? TransportRegistry.SourcePort.LISTENING : TransportRegistry.SourcePort.ANY,
                 peer,
@@ -330,14 +334,18 @@ record DefaultProtocolHost(
     }
 
     @Override
-    public void connectFromPort(int port, PeerId peer, Multiaddr to, Duration timeout, Answer answer) {
+    public void connectFromPort(int port, PeerId peer, Multiaddr to, Duration timeout, ConnectCallback answer) {
         connectFrom(new TransportRegistry.SourcePort.Port(port), peer, List.of(to), timeout, answer);
     }
 
     private void connectFrom(
-            TransportRegistry.SourcePort from, PeerId peer, List<Multiaddr> to, Duration timeout, Answer answer) {
+            TransportRegistry.SourcePort from,
+            PeerId peer,
+            List<Multiaddr> to,
+            Duration timeout,
+            ConnectCallback answer) {
         links.dialFrom(from, to);
-        submit(Optional.of(peer), to, true, timeout, new Answer() {
+        submit(Optional.of(peer), to, true, timeout, new ConnectCallback() {
             @Override
             public void connected(HostConnection connection) {
                 links.forgetPorts(to);
@@ -353,17 +361,17 @@ record DefaultProtocolHost(
     }
 
     private void submit(
-            Optional<PeerId> peer, List<Multiaddr> known, boolean forceNew, Duration timeout, Answer answer) {
+            Optional<PeerId> peer, List<Multiaddr> known, boolean forceNew, Duration timeout, ConnectCallback answer) {
         submit(new ConnectRequests.ConnectRequest(peer, known, forceNew, timeout.toNanos(), adapt(answer)), answer);
     }
 
-    private void submit(ConnectRequests.ConnectRequest request, Answer answer) {
+    private void submit(ConnectRequests.ConnectRequest request, ConnectCallback answer) {
         long startNs = eventLoop.nowNs();
         eventLoop.execute(
                 () -> swarm.requestConnection(request, startNs, attempt -> guarded(() -> answer.started(attempt))));
     }
 
-    private ConnectRequests.Callback adapt(Answer answer) {
+    private ConnectRequests.Callback adapt(ConnectCallback answer) {
         return new ConnectRequests.Callback() {
             @Override
             public void reached(HostedConnection connection) {
@@ -378,8 +386,8 @@ record DefaultProtocolHost(
     }
 
     @Override
-    public void dialBack(PeerId peer, Multiaddr address, Duration timeout, Answer answer) {
-        eventLoop.execute(() -> swarm.dialBack(peer, address, timeout, new Answer() {
+    public void dialBack(PeerId peer, Multiaddr address, Duration timeout, ConnectCallback answer) {
+        eventLoop.execute(() -> swarm.dialBack(peer, address, timeout, new ConnectCallback() {
             @Override
             public void connected(HostConnection connection) {
                 guarded(() -> answer.connected(connection));
@@ -394,7 +402,7 @@ record DefaultProtocolHost(
 
     @Override
     public Dialing acceptHolePunch(Multiaddr address, Dialing.Failure failure) {
-        return links.meet(address, swarm::incoming, failure);
+        return links.acceptHolePunch(address, swarm::incoming, failure);
     }
 
     @Override

@@ -27,7 +27,7 @@ final class DialBackConnection implements ConnectionLifecycleListener {
     private final LinkLoop home;
     private final long number;
     private final PeerId peer;
-    private final ProtocolHost.Answer answer;
+    private final ProtocolHost.ConnectCallback answer;
     private final LinkLoop.Timer end;
     private @Nullable Dialing dialing;
     private @Nullable HostedConnection connection;
@@ -39,7 +39,7 @@ final class DialBackConnection implements ConnectionLifecycleListener {
             LinkLoop home,
             long number,
             PeerId peer,
-            ProtocolHost.Answer answer) {
+            ProtocolHost.ConnectCallback answer) {
         this.host = host;
         this.connectionResources = connectionResources;
         this.home = home;
@@ -56,7 +56,7 @@ final class DialBackConnection implements ConnectionLifecycleListener {
             return;
         }
         end.at(home.nowNs() + timeout.toNanos());
-        dialing = links.dialUnnamed(address, this::arrived, (code, reason) -> {
+        dialing = links.dialAnonymously(address, this::arrived, (code, reason) -> {
             connectionResources.release(number);
             fail(reason);
         });

@@ -252,7 +252,7 @@ final class ProtocolRegistry {
     /** Collects the protocols' diagnostics for a failed dial. Runs on the host's event loop. */
     List<String> whyUnreached(Optional<PeerId> peer, List<Multiaddr> addresses) {
         List<String> diagnostics = new ArrayList<>();
-        each(protocol -> protocol.whyUnreached(peer, addresses).ifPresent(diagnostics::add));
+        each(protocol -> protocol.explainDialFailure(peer, addresses).ifPresent(diagnostics::add));
         return diagnostics;
     }
 

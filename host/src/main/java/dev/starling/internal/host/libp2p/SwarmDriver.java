@@ -456,7 +456,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
     }
 
     /** Performs a dial-back, which tests whether a peer can be dialed at an address. */
-    void dialBack(PeerId peer, Multiaddr address, Duration timeout, ProtocolHost.Answer answer) {
+    void dialBack(PeerId peer, Multiaddr address, Duration timeout, ProtocolHost.ConnectCallback answer) {
         new DialBackConnection(host, connectionResources, home, 2 * inbound.incrementAndGet(), peer, answer)
                 .begin(host.transports(), address, timeout);
     }

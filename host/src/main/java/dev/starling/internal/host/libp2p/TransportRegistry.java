@@ -190,7 +190,7 @@ final class TransportRegistry implements LinkDriver {
             return world.dial(location, connected, failure);
         }
         return switch (from) {
-            case SourcePort.ListenPort() -> world.dialFromOwnPort(location, connected, failure);
+            case SourcePort.ListenPort() -> world.dialFromListenPort(location, connected, failure);
             case SourcePort.Any() -> world.dialFromAnyPort(location, connected, failure);
             case SourcePort.Port(int number) -> world.dialFromPort(number, location, connected, failure);
         };
@@ -251,9 +251,9 @@ final class TransportRegistry implements LinkDriver {
     }
 
     @Override
-    public Dialing dialFromOwnPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+    public Dialing dialFromListenPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         markContacted(address);
-        return world.dialFromOwnPort(address.withoutPeerId().orElse(address), connected, failure);
+        return world.dialFromListenPort(address.withoutPeerId().orElse(address), connected, failure);
     }
 
     @Override
@@ -262,9 +262,9 @@ final class TransportRegistry implements LinkDriver {
     }
 
     @Override
-    public Dialing meet(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+    public Dialing acceptHolePunch(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         markContacted(address);
-        return world.meet(address.withoutPeerId().orElse(address), connected, failure);
+        return world.acceptHolePunch(address.withoutPeerId().orElse(address), connected, failure);
     }
 
     /** Only the world's transports have a choice of ports. */
@@ -276,10 +276,10 @@ final class TransportRegistry implements LinkDriver {
     }
 
     @Override
-    public Dialing dialUnnamed(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+    public Dialing dialAnonymously(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         // A dial-back tests the address itself, so it never passes through a relay.
         Transport transport = address.has(MultiaddrProtocol.P2P_CIRCUIT) ? world : transportFor(address);
-        return transport.dialUnnamed(address, connected, failure);
+        return transport.dialAnonymously(address, connected, failure);
     }
 
     @Override

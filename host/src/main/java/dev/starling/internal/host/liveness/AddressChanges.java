@@ -62,7 +62,7 @@ final class AddressChanges {
         Optional<IpAddress> local = Liveness.ip(connection.localAddress()).filter(ip -> !connection.relayed());
         return networks.stream()
                 .flatMap(network -> network.subnets().stream())
-                .anyMatch(subnet -> local.equals(Optional.of(subnet.own())));
+                .anyMatch(subnet -> local.equals(Optional.of(subnet.address())));
     }
 
     private static long createdNs(HostConnection connection) {

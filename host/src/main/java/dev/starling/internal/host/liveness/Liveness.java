@@ -506,7 +506,7 @@ public final class Liveness implements PathChoice {
             return;
         }
         nextObservationNs = loop().nowNs() + Timing.KEEP_ALIVE_NS;
-        ProtocolHost.Answer answer = new ProtocolHost.Answer() {
+        ProtocolHost.ConnectCallback answer = new ProtocolHost.ConnectCallback() {
             @Override
             public void connected(HostConnection connection) {
                 closeIfRedundant(connection);

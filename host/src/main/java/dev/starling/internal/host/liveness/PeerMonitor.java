@@ -355,7 +355,7 @@ final class PeerMonitor {
     }
 
     private void search(@Nullable MonitoredConnection silent) {
-        ProtocolHost.Answer answer = new ProtocolHost.Answer() {
+        ProtocolHost.ConnectCallback answer = new ProtocolHost.ConnectCallback() {
             @Override
             public void connected(HostConnection connection) {
                 add(connection);

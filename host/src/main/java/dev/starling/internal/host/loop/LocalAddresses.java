@@ -59,7 +59,7 @@ public final class LocalAddresses {
         List<Endpoint> all = new ArrayList<>();
         for (LocalNetwork network : networks) {
             for (Subnet subnet : network.subnets()) {
-                IpAddress ip = subnet.own();
+                IpAddress ip = subnet.address();
                 if (ip.v4() || (!bound.ip().v4() && ip.high() >>> 54 != LINK_LOCAL_PREFIX)) {
                     all.add(new Endpoint(ip, bound.port()));
                 }

@@ -101,8 +101,8 @@ public final class JoinedNetworks {
             }
             for (LocalNetwork network : joined.values()) {
                 for (Subnet subnet : network.subnets()) {
-                    if (subnet.own().v4() == ip.v4()) {
-                        all.add(at(subnet.own(), address));
+                    if (subnet.address().v4() == ip.v4()) {
+                        all.add(at(subnet.address(), address));
                     }
                 }
             }

@@ -139,7 +139,7 @@ public final class MdnsDiscovery implements LocalDiscovery {
                 socket,
                 group(network),
                 network.subnets().stream()
-                        .map(subnet -> new MdnsCommand.Subnet(subnet.own(), subnet.prefixBits()))
+                        .map(subnet -> new MdnsCommand.Subnet(subnet.address(), subnet.prefixBits()))
                         .toList());
     }
 

@@ -173,7 +173,7 @@ final class BootstrapProbe {
         return new Finding(none ? Status.FAILED : Status.WARNING, summary + "; " + advice, details);
     }
 
-    private static final class Dial implements ProtocolHost.Answer {
+    private static final class Dial implements ProtocolHost.ConnectCallback {
         final String node;
         volatile boolean reached;
         volatile boolean tlsFailed;

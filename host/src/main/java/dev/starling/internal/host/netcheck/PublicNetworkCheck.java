@@ -105,7 +105,7 @@ public final class PublicNetworkCheck {
 
     private Finding lookUp(Peer peer) {
         Dht dht = Dht.on(peer, target.dht().mode(DhtOptions.Mode.CLIENT));
-        if (!waiter.until(() -> dht.status().known() > 0)) {
+        if (!waiter.until(() -> dht.status().routingTableSize() > 0)) {
             return new Finding(
                     Status.FAILED,
                     "no bootstrap node answered a DHT request; check that one is a DHT server of this network",

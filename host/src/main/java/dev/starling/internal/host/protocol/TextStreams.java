@@ -126,11 +126,11 @@ public final class TextStreams {
         }
     }
 
-    private static final class ServerEnd extends StreamEnd implements TextServer.Visitor {
+    private static final class ServerEnd extends StreamEnd implements TextServer.ClientConnection {
         private final LinkLoop loop;
         private final Optional<IpAddress> address;
         private final TextServer server;
-        private TextServer.@Nullable Visit visit;
+        private TextServer.@Nullable ClientSession visit;
 
         ServerEnd(HostConnection connection, TextServer server) {
             loop = connection.loop();
@@ -142,7 +142,7 @@ public final class TextStreams {
 
         @Override
         public void ready(Boolean value) {
-            visit = address.map(ip -> server.enter(this, ip)).orElseGet(() -> server.enter(this));
+            visit = address.map(ip -> server.accept(this, ip)).orElseGet(() -> server.accept(this));
         }
 
         @Override
@@ -165,7 +165,7 @@ public final class TextStreams {
         @Override
         public void ended(String code, String reason) {
             if (visit != null) {
-                visit.left();
+                visit.disconnected();
             }
         }
 
@@ -175,12 +175,12 @@ public final class TextStreams {
         }
 
         @Override
-        public void dismiss(String reason) {
+        public void disconnect(String reason) {
             loop.execute(this::finish);
         }
     }
 
-    private static final class Client extends StreamEnd implements TextLink, ProtocolHost.Answer {
+    private static final class Client extends StreamEnd implements TextLink, ProtocolHost.ConnectCallback {
         private final String protocol;
         private final TextLink.Handler handler;
         /** The host's event loop until there is a connection, and then the connection's event loop. */

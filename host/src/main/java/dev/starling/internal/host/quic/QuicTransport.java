@@ -141,7 +141,7 @@ public final class QuicTransport implements Transport {
 
     /** Dials from a new socket, because the remote NAT may already admit the others. */
     @Override
-    public Dialing dialUnnamed(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+    public Dialing dialAnonymously(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         return dialFromNewSocket(0, credentials::anonymousClient, new Attempt(this, address, failure), connected);
     }
 
@@ -161,7 +161,7 @@ public final class QuicTransport implements Transport {
     }
 
     @Override
-    public Dialing meet(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+    public Dialing acceptHolePunch(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         Attempt attempt = new Attempt(this, address, failure);
         return attempt.start(to -> {
             QuicSocket listener = find(to, true)

@@ -26,7 +26,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -70,7 +69,7 @@ public final class RendezvousPoint implements HostProtocol {
     private static RendezvousLimits limitsFor(long heapBytes) {
         RendezvousLimits least = RendezvousLimits.DEFAULT;
         int total = Math.clamp(heapBytes / HEAP_BYTES_PER_REGISTRATION, least.registrations(), 10_000_000);
-        return least.registrations(total).registrationsOfPeer(Math.max(least.registrationsOfPeer(), total / 16));
+        return least.registrations(total).registrationsPerPeer(Math.max(least.registrationsPerPeer(), total / 16));
     }
 
     @Override
@@ -148,7 +147,9 @@ public final class RendezvousPoint implements HostProtocol {
             List<ByteBuffer> responses = new ArrayList<>();
             for (int bytes = 0; bytes < UNSENT_BYTES_MAX && !requests.isEmpty(); ) {
                 RendezvousMessage request = requests.remove();
-                if (request instanceof RendezvousMessage.Register && connection.isOpen() && StarlingPeers.isStarling(connection)) {
+                if (request instanceof RendezvousMessage.Register
+                        && connection.isOpen()
+                        && StarlingPeers.isStarling(connection)) {
                     setPresent(connection.remote());
                 }
                 RendezvousMessage response = book.answer(
@@ -179,13 +180,13 @@ public final class RendezvousPoint implements HostProtocol {
                     new Limit(
                             "rendezvous-of-peer",
                             "refused to register a topic",
-                            limits.registrationsOfPeer() + " registrations for each peer",
+                            limits.registrationsPerPeer() + " registrations for each peer",
                             remedy);
                 case RATE ->
                     new Limit(
                             "rendezvous-rate",
                             "refused a rendezvous request",
-                            Math.max(30, limits.registrationsOfPeer())
+                            Math.max(30, limits.registrationsPerPeer())
                                     + " requests and 30 new peer records a minute for each peer",
                             remedy);
             };

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.config.SwarmConfig;
-import dev.starling.config.SwarmConfig.Marks;
 import dev.starling.config.SwarmConfig.Trimming;
+import dev.starling.config.SwarmConfig.Watermarks;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.Connection;
 import dev.starling.peer.ConnectionEvent;
@@ -63,8 +63,8 @@ class RegardTest {
         Trimming trimming = SwarmConfig.STRICT
                 .connections()
                 .trimming()
-                .inbound(new Marks(9, 9))
-                .outbound(new Marks(2, 2))
+                .inbound(new Watermarks(9, 9))
+                .outbound(new Watermarks(2, 2))
                 .graceNs(500_000_000L)
                 .silenceNs(1);
         Libp2pHost host =

@@ -40,7 +40,7 @@ class ResourcesOfHostTest {
     }
 
     private static Limit streams(int in, int out) {
-        return new Limit(Count.ANY_NUMBER, new Count(in, out, in + out), MIB);
+        return new Limit(Count.UNLIMITED, new Count(in, out, in + out), MIB);
     }
 
     private static Connection connect(Libp2pHost from, Libp2pHost to) {
@@ -118,7 +118,7 @@ class ResourcesOfHostTest {
     @Test
     void a_peer_has_no_more_streams_of_a_protocol_than_its_share_and_other_protocols_go_on() throws Exception {
         CountDownLatch end = new CountDownLatch(1);
-        Libp2pHost host = net.host(1, o -> o.resources(limits -> limits.protocolOfPeer("/few/1", streams(2, 2))));
+        Libp2pHost host = net.host(1, o -> o.resources(limits -> limits.protocolPerPeer("/few/1", streams(2, 2))));
         host.handle("/few/1", stream -> {
             stream.write(new byte[] {1});
             end.await();
@@ -164,7 +164,7 @@ class ResourcesOfHostTest {
 
     @Test
     void a_stream_of_ours_beyond_the_limit_is_refused_with_the_reason() {
-        Libp2pHost host = net.host(1, o -> o.resources(limits -> limits.protocolOfPeer("/few/1", streams(2, 1))));
+        Libp2pHost host = net.host(1, o -> o.resources(limits -> limits.protocolPerPeer("/few/1", streams(2, 1))));
         Libp2pHost other = net.host(2);
         other.handle("/few/1", Stream::read);
         Connection connection = connect(host, other);
@@ -183,7 +183,7 @@ class ResourcesOfHostTest {
         Libp2pHost host = net.host(
                 1,
                 o -> o.resources(limits ->
-                        limits.protocolOfPeer("/slow/1", new Limit(Count.ANY_NUMBER, new Count(9, 9, 9), 200 << 10))));
+                        limits.protocolPerPeer("/slow/1", new Limit(Count.UNLIMITED, new Count(9, 9, 9), 200 << 10))));
         host.handle("/slow/1", stream -> {
             read.await();
             stream.readAll(1 << 20);

@@ -3,8 +3,8 @@ package dev.starling.internal.host.libp2p;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.config.SwarmConfig;
-import dev.starling.config.SwarmConfig.Marks;
 import dev.starling.config.SwarmConfig.Trimming;
+import dev.starling.config.SwarmConfig.Watermarks;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Stream;
 import dev.starling.testing.Eventually;
@@ -25,8 +25,8 @@ class TrimmingByUseTest {
             Trimming trimming = SwarmConfig.STRICT
                     .connections()
                     .trimming()
-                    .inbound(new Marks(9, 9))
-                    .outbound(new Marks(2, 2))
+                    .inbound(new Watermarks(9, 9))
+                    .outbound(new Watermarks(2, 2))
                     .graceNs(GRACE_NS)
                     .silenceNs(1);
             Libp2pHost host =

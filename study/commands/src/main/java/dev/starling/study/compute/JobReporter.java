@@ -105,14 +105,14 @@ final class JobReporter implements UnitListener {
     /** Prints the volunteers' contributions and the summary, and returns the exit code. */
     int finish(JobStatus status, int unconfirmed) throws IOException {
         List<WorkerStatus> helpers = status.workers().stream()
-                .filter(one -> !one.peer().equals(Job.OWN) && (one.credit() > 0 || one.caught()))
+                .filter(one -> !one.peer().equals(Job.OWN) && (one.credit() > 0 || one.banned()))
                 .toList();
         if (console.json()) {
             helpers.forEach(one -> console.out()
                     .lineNow(JsonLine.event("helper")
                             .with("peer", one.peer())
                             .with("credit", one.credit())
-                            .with("caught", one.caught())
+                            .with("caught", one.banned())
                             .end()));
         }
         if (unconfirmed > 0) {

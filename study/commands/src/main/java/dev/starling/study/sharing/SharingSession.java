@@ -287,7 +287,7 @@ final class SharingSession {
             }
             to = to.withUnusedName();
         }
-        OptionalLong free = to.store().free();
+        OptionalLong free = to.store().freeBytes();
         if (free.isPresent() && free.getAsLong() < found.bytes()) {
             throw new CommandFailed(to.target() + " needs " + SizeText.of((double) found.bytes()) + ", but only "
                     + SizeText.of((double) free.getAsLong())

@@ -94,7 +94,7 @@ public final class Job implements AutoCloseable {
         this.program = program.clone();
         this.units = units;
         this.options = options;
-        begin = new WorkFrame.Begin(options.name(), digest(program), units.count(), options.limits(), units.edition());
+        begin = new WorkFrame.Begin(options.name(), digest(program), units.count(), options.limits(), units.version());
         finished = host.pending();
         steps = new MessageQueue<>(host);
         machine = new JobMachine(options.rules(), units.count(), directory);
@@ -110,15 +110,16 @@ public final class Job implements AutoCloseable {
     /**
      * Restores a unit that was settled before a restart. It must be called before {@link #begin}.
      *
-     * @param answer the value of {@link SettledUnit#answer}, or the empty string if only this machine computed it
+     * @param resultToken the value of {@link SettledUnit#resultToken}, or the empty string if only this machine computed it
      * @param workers the workers of the {@link SettledUnit}
-     * @throws IllegalArgumentException if the answer is malformed
+     * @throws IllegalArgumentException if the token is malformed
      */
-    public void restoreSettled(int unit, String answer, Iterable<String> workers) {
+    public void restoreSettled(int unit, String resultToken, Iterable<String> workers) {
         List<Integer> who = new ArrayList<>();
         workers.forEach(worker -> who.add(directory.numberOf(worker)));
         tally.count(1, 0, 0);
-        run.submit(new OverlayInput.Command<>(new WorkCommand.Recall(unit, SettledUnit.answer(answer), who)));
+        run.submit(new OverlayInput.Command<>(
+                new WorkCommand.Recall(unit, SettledUnit.parseResultToken(resultToken), who)));
     }
 
     /**
@@ -137,7 +138,7 @@ public final class Job implements AutoCloseable {
     }
 
     /**
-     * Restores the ban of a worker that was caught before a restart. It must be called after the settled units are
+     * Restores the ban of a worker that was banned before a restart. It must be called after the settled units are
      * restored.
      */
     public void restoreBan(String worker) {
@@ -353,7 +354,7 @@ public final class Job implements AutoCloseable {
                         worker == OWN_NUMBER || streams.containsKey(worker),
                         Math.max(credit, before.credit()),
                         inLoop ? machine.trusts(worker) : before.trusted(),
-                        before.caught()));
+                        before.banned()));
         if (inLoop) {
             tally.computations(machine.computations());
         }
@@ -370,7 +371,7 @@ public final class Job implements AutoCloseable {
             case WorkEvent.GivenUp e -> {
                 tally.count(0, 1, 0);
                 view.happened(IncidentKind.GIVEN_UP, e.unit(), "");
-                steps.put(() -> units.givenUp(e.unit(), problems.getOrDefault(e.unit(), commonProblem)));
+                steps.put(() -> units.abandoned(e.unit(), problems.getOrDefault(e.unit(), commonProblem)));
             }
             case WorkEvent.Disputed e -> {
                 tally.count(0, 0, 1);
@@ -384,7 +385,7 @@ public final class Job implements AutoCloseable {
                         name,
                         before -> new JobStatus.WorkerStatus(
                                 name, streams.containsKey(e.worker()), before.credit(), false, true));
-                steps.put(() -> units.caught(name));
+                steps.put(() -> units.banned(name));
             }
             case WorkEvent.Finished e -> steps.put(this::finish);
             // Only a worker's machine emits these.
@@ -477,7 +478,7 @@ public final class Job implements AutoCloseable {
     }
 
     /**
-     * Blocks until every unit is settled or given up and {@link JobUnits} has been notified. Returns false on timeout.
+     * Blocks until every unit is settled or abandoned and {@link JobUnits} has been notified. Returns false on timeout.
      *
      * @throws PeerException with STORAGE if a result could not be stored
      */

@@ -7,12 +7,13 @@ import java.util.List;
  *
  * @param units the number of units
  * @param done the settled units
- * @param givenUp the units that no worker could complete
+ * @param abandoned the units that no worker could complete
  * @param computations the results received
  * @param disputes the units on which two workers disagreed
  * @param workers the current and former workers
  */
-public record JobStatus(int units, int done, int givenUp, long computations, int disputes, List<WorkerStatus> workers) {
+public record JobStatus(
+        int units, int done, int abandoned, long computations, int disputes, List<WorkerStatus> workers) {
     public JobStatus {
         workers = List.copyOf(workers);
     }
@@ -24,7 +25,7 @@ public record JobStatus(int units, int done, int givenUp, long computations, int
      * @param connected whether it is connected
      * @param credit the fuel of its accepted results
      * @param trusted whether most of its results are accepted without confirmation
-     * @param caught whether it gave a wrong result and gets no more units
+     * @param banned whether it gave a wrong result and gets no more units
      */
-    public record WorkerStatus(String peer, boolean connected, long credit, boolean trusted, boolean caught) {}
+    public record WorkerStatus(String peer, boolean connected, long credit, boolean trusted, boolean banned) {}
 }

@@ -14,7 +14,7 @@ public interface JobUnits {
      * Returns a version of the inputs, of up to 100 characters. It must change when a unit's input changes, so that
      * volunteers discard results from before a restart.
      */
-    String edition();
+    String version();
 
     /** Returns a unit's input, which the program reads from standard input. It may block. */
     byte[] input(int unit) throws IOException;
@@ -22,11 +22,11 @@ public interface JobUnits {
     /** Stores a unit's accepted result. It may be called again for the same unit after {@link #reopened}. */
     void settled(SettledUnit unit) throws IOException;
 
-    /** Withdraws a unit's result, because it rested on a worker that was caught. */
+    /** Withdraws a unit's result, because it rested on a worker that is now banned. */
     void reopened(int unit) throws IOException;
 
     /** Reports that a unit has no result and is not tried again. */
-    void givenUp(int unit, String reason) throws IOException;
+    void abandoned(int unit, String reason) throws IOException;
 
     /**
      * Reports that a worker has leased a unit or returned an unconfirmed result.
@@ -39,6 +39,6 @@ public interface JobUnits {
     /** Reports a worker's first offer to compute. */
     default void joined(String worker) throws IOException {}
 
-    /** Reports a worker that gave a wrong result. Its results no longer count, even after a restart. */
-    default void caught(String worker) throws IOException {}
+    /** Reports the ban of a worker that gave a wrong result. Its results no longer count, even after a restart. */
+    default void banned(String worker) throws IOException {}
 }

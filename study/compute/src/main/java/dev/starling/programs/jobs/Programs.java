@@ -23,7 +23,7 @@ public interface Programs {
         Outcome run(byte[] input);
 
         /** Returns another executor for the same program. */
-        Running another();
+        Running duplicate();
 
         /** Stops the current run and prevents further ones. Any thread may call this. */
         @Override
@@ -38,8 +38,8 @@ public interface Programs {
             }
 
             @Override
-            public Running another() {
-                return running(worker.another());
+            public Running duplicate() {
+                return running(worker.duplicate());
             }
 
             @Override

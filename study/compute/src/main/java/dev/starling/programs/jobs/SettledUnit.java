@@ -18,12 +18,12 @@ public record SettledUnit(int unit, Outcome outcome, List<String> workers) {
     }
 
     /** Returns the result's digest and fuel in the form that {@link Job#restoreSettled} takes. */
-    public String answer() {
+    public String resultToken() {
         Answer answer = UnitExecutor.answer(outcome);
         return answer.digest().hex() + ":" + answer.fuel();
     }
 
-    static Answer answer(String text) {
+    static Answer parseResultToken(String text) {
         if (text.isEmpty()) {
             return new Answer(Bytes.EMPTY, 0);
         }

@@ -213,7 +213,7 @@ final class UnitExecutor implements AutoCloseable {
             Outcome outcome = running.run(input);
             boolean wanted = execution.ends();
             // The process is released first, because reporting the result starts the next unit.
-            leave(new Slot(task.job(), wanted ? running : running.another()));
+            leave(new Slot(task.job(), wanted ? running : running.duplicate()));
             if (wanted) {
                 report(task, execution, job, outcome);
             }

@@ -37,7 +37,7 @@ record UnitNote(
             return new UnitNote(
                     parts[1],
                     parts[2].equals(NONE) ? null : Long.valueOf(parts[2]),
-                    parts[3].equals(NONE) ? null : SettledUnit.answer(parts[3]));
+                    parts[3].equals(NONE) ? null : SettledUnit.parseResultToken(parts[3]));
         } catch (IllegalArgumentException damaged) {
             return null;
         }

@@ -46,7 +46,7 @@ class JobsTest {
                 }
 
                 @Override
-                public Running another() {
+                public Running duplicate() {
                     return this;
                 }
 
@@ -74,7 +74,7 @@ class JobsTest {
         }
 
         @Override
-        public String edition() {
+        public String version() {
             return "";
         }
 
@@ -103,12 +103,12 @@ class JobsTest {
         }
 
         @Override
-        public void givenUp(int unit, String reason) {
+        public void abandoned(int unit, String reason) {
             results.put(unit, reason);
         }
 
         @Override
-        public void caught(String worker) {
+        public void banned(String worker) {
             caught.add(worker);
         }
 

@@ -58,7 +58,7 @@ class StrangersAtWorkTest {
                 }
 
                 @Override
-                public Running another() {
+                public Running duplicate() {
                     return open(program, limits);
                 }
 
@@ -73,10 +73,10 @@ class StrangersAtWorkTest {
         }
     }
 
-    private record Numbers(int count, String edition, Map<Integer, String> results) implements JobUnits {
+    private record Numbers(int count, String version, Map<Integer, String> results) implements JobUnits {
         @Override
         public byte[] input(int unit) {
-            return Bytes.utf8(edition + unit).toArray();
+            return Bytes.utf8(version + unit).toArray();
         }
 
         @Override
@@ -90,7 +90,7 @@ class StrangersAtWorkTest {
         }
 
         @Override
-        public void givenUp(int unit, String reason) {
+        public void abandoned(int unit, String reason) {
             results.put(unit, reason);
         }
     }
@@ -146,7 +146,7 @@ class StrangersAtWorkTest {
             Stream unasked = toJob(boss);
             say(unasked, new WorkFrame.Result(999, outcome("lie")));
             assertThat(read(unasked)).isEqualTo(new WorkFrame.Control(new WorkMessage.Thanks(999, 0)));
-            assertThat(job.status().workers()).noneMatch(JobStatus.WorkerStatus::caught);
+            assertThat(job.status().workers()).noneMatch(JobStatus.WorkerStatus::banned);
             assertThat(numbers.results).doesNotContainValue("lie");
         }
     }
@@ -234,7 +234,7 @@ class StrangersAtWorkTest {
                     assertThat(numbers.results)
                             .hasSize(20)
                             .allSatisfy((unit, result) -> assertThat(result).isEqualTo(edition + unit));
-                    assertThat(job.status().workers()).hasSize(2).noneMatch(JobStatus.WorkerStatus::caught);
+                    assertThat(job.status().workers()).hasSize(2).noneMatch(JobStatus.WorkerStatus::banned);
                 }
                 world.sleep(Duration.ofSeconds(10));
                 assertThat(open).as("places where programs run").hasValue(0);

@@ -243,7 +243,7 @@ public final class FileDownload implements DownloadHandler.Owner, AutoCloseable 
                 long before = written;
                 written += bytes.length;
                 for (long piece = before / plan.pieceBytes; (piece + 1) * plan.pieceBytes <= written; piece++) {
-                    part.has((int) piece);
+                    part.markComplete((int) piece);
                 }
             }
         } catch (PeerException e) {
@@ -277,7 +277,7 @@ public final class FileDownload implements DownloadHandler.Owner, AutoCloseable 
     /** Verifies and publishes the file after all data has been written. */
     private void finish() {
         if (written % plan.pieceBytes != 0) {
-            part.has((int) (written / plan.pieceBytes));
+            part.markComplete((int) (written / plan.pieceBytes));
         }
         boolean right = plan.sha1.isEmpty() || plan.sha1.get().equals(digest());
         synchronized (this) {

@@ -67,7 +67,7 @@ public final class MemoryShare implements Contents, Store.Part {
     }
 
     @Override
-    public void has(int piece) {
+    public void markComplete(int piece) {
         present.set(piece);
     }
 

@@ -53,8 +53,8 @@ public record EclipseExperiment(int peers, int hostile, boolean defended, int se
         SplittableRandom random = new SplittableRandom(seed);
         Bytes key = KadNetwork.id(random).bytes();
         KadConfig usual = KadConfig.DEFAULT;
-        KadConfig.Search search = usual.search();
-        KadConfig config = defended ? usual : usual.search(search.regionMax(0));
+        KadConfig.Lookup search = usual.lookup();
+        KadConfig config = defended ? usual : usual.lookup(search.regionMax(0));
         KadNetwork network = new KadNetwork(seed, peers, attackerIds(KadKey.of(key), random), config);
         network.joinGradually(0, peers, JOINING);
         network.runTo(network.tick() + SETTLING);

@@ -149,7 +149,7 @@ public record KademliaExperiment(int peers, double churn, int minutes, int searc
         }
 
         private void closest(Bytes key, DhtEvent news) {
-            int wanted = KadConfig.DEFAULT.closest();
+            int wanted = KadConfig.DEFAULT.bucketSize();
             List<KadPeer> really = network.closest(KadKey.of(key), wanted);
             closestSought += really.size();
             if (news instanceof DhtEvent.Done(List<KadPeer> named, int asked)) {

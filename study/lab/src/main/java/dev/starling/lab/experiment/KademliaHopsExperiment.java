@@ -46,9 +46,9 @@ public record KademliaHopsExperiment(int peers, int atOnce, int paths, int looku
     public Outcome run(long seed) {
         RunSeeds seeds = new RunSeeds(seed);
         KadConfig usual = KadConfig.DEFAULT;
-        KadConfig.Search search = usual.search();
-        KadConfig config = usual.search(search.concurrency(atOnce, paths));
-        KeySpace space = new KeySpace(seeds.topology(), peers, config.closest());
+        KadConfig.Lookup search = usual.lookup();
+        KadConfig config = usual.lookup(search.concurrency(atOnce, paths));
+        KeySpace space = new KeySpace(seeds.topology(), peers, config.bucketSize());
         Watch watch = new Watch();
         Crowd<LookupNode.Frame, KadKey, Lookup<Integer>> crowd =
                 new Crowd<>(seeds, peers, Links.UNIT, i -> new LookupNode(space, config, i), watch);
@@ -63,7 +63,7 @@ public record KademliaHopsExperiment(int peers, int atOnce, int paths, int looku
             crowd.command(random.nextInt(peers), target);
             crowd.run(Integer.MAX_VALUE - 1);
             Lookup<Integer> over = watch.last();
-            List<Integer> closest = space.closest(target, config.closest());
+            List<Integer> closest = space.closest(target, config.bucketSize());
             // The peers in the local routing table count as the first hop.
             hops[i] = over.depth(closest.getFirst()) + 1;
             rounds[i] = (double) (crowd.tick() - begun) / ROUND_TICKS;
@@ -76,7 +76,7 @@ public record KademliaHopsExperiment(int peers, int atOnce, int paths, int looku
                 .with("asked", median(asked))
                 .with("hopsMean", Statistics.mean(hops))
                 .with("roundsMean", Statistics.mean(rounds))
-                .with("hopsExpected", expectedHops(peers, config.closest()))
+                .with("hopsExpected", expectedHops(peers, config.bucketSize()))
                 .with("success", (double) found / lookups);
     }
 

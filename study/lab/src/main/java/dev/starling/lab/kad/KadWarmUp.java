@@ -41,7 +41,7 @@ final class KadWarmUp {
         this.peers = peers.stream()
                 .sorted(Comparator.comparing(peer -> KadKey.ofPeer(peer).first(), Long::compareUnsigned))
                 .toList();
-        closest = config.closest();
+        closest = config.bucketSize();
         space = new KeySpace(
                 seed, peers.stream().mapToLong(peer -> KadKey.ofPeer(peer).first()), closest);
     }

@@ -37,10 +37,15 @@ public final class LookupNode
     public void handle(OverlayInput<Frame, KadKey> input, Env<? super OverlayOutput<Frame, Lookup<Integer>>> env) {
         switch (input) {
             case OverlayInput.Command<Frame, KadKey>(KadKey target) -> {
-                KadConfig.Search search = config.search();
+                KadConfig.Lookup search = config.lookup();
                 Lookup<Integer> fresh = new Lookup<>(
-                        target, config.closest(), search.atOnce(), search.paths(), search.queriesMax(), space::key);
-                fresh.begin(space.answer(self, target, config.closest()));
+                        target,
+                        config.bucketSize(),
+                        search.alpha(),
+                        search.disjointPaths(),
+                        search.queriesMax(),
+                        space::key);
+                fresh.begin(space.answer(self, target, config.bucketSize()));
                 lookup = fresh;
                 advance(fresh, env);
             }
@@ -48,7 +53,7 @@ public final class LookupNode
                 switch (frame) {
                     case Frame.Question(KadKey target) ->
                         env.out(new OverlayOutput.Send<>(
-                                from, new Frame.Answer(space.answer(self, target, config.closest()))));
+                                from, new Frame.Answer(space.answer(self, target, config.bucketSize()))));
                     case Frame.Answer(List<Integer> closer) -> {
                         Lookup<Integer> present = lookup;
                         if (present != null) {

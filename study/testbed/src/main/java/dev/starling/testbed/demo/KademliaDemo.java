@@ -78,8 +78,8 @@ final class KademliaDemo implements Demo {
     /** Returns the configuration: α = 1, one path, and no defence against Sybil attacks, which would add requests. */
     private static KadConfig config() {
         KadConfig normal = KadConfig.DEFAULT;
-        KadConfig.Search search = normal.search();
-        return normal.closest(K).search(search.concurrency(1, 1).regionMax(0));
+        KadConfig.Lookup search = normal.lookup();
+        return normal.bucketSize(K).lookup(search.concurrency(1, 1).regionMax(0));
     }
 
     private void add() {

@@ -29,9 +29,9 @@ public record NatMeshExperiment(int pairs, int connected, int direct, Optional<D
 
     static final RelayLimits AS_A_SEED = RelayLimits.DEFAULT
             .reservations(4096)
-            .reservationsOfIp(512)
+            .reservationsPerIp(512)
             .circuits(4096)
-            .circuitsOfPeer(HOMES_MAX)
+            .circuitsPerPeer(HOMES_MAX)
             .circuit(CircuitLimit.NONE)
             .bytesPerSecond(1 << 20);
     private static final Duration LATENCY = Duration.ofMillis(25);

@@ -29,7 +29,7 @@ final class KademliaOverlay implements RunningOverlay {
      * Uses buckets of 8 instead of 20. With 20, every node of a network this small would know all others, and no lookup
      * would need a second hop.
      */
-    private static final KadConfig CONFIG = KadConfig.DEFAULT.closest(8);
+    private static final KadConfig CONFIG = KadConfig.DEFAULT.bucketSize(8);
 
     private static final int KNOWN_MIN = 4;
 
@@ -71,7 +71,7 @@ final class KademliaOverlay implements RunningOverlay {
     @Override
     public boolean settled() {
         int enough = Math.min(KNOWN_MIN, members.size() - 1);
-        return members.values().stream().allMatch(dht -> dht.status().known() >= enough);
+        return members.values().stream().allMatch(dht -> dht.status().routingTableSize() >= enough);
     }
 
     @Override
@@ -89,7 +89,9 @@ final class KademliaOverlay implements RunningOverlay {
     /** Returns the total number of routing table entries. */
     @Override
     public int linkEnds() {
-        return members.values().stream().mapToInt(dht -> dht.status().known()).sum();
+        return members.values().stream()
+                .mapToInt(dht -> dht.status().routingTableSize())
+                .sum();
     }
 
     // ---- rounds

@@ -23,7 +23,7 @@ final class JobJson {
             json.writeBooleanProperty("over", over);
             json.writeNumberProperty("units", status.units());
             json.writeNumberProperty("done", status.done());
-            json.writeNumberProperty("givenUp", status.givenUp());
+            json.writeNumberProperty("givenUp", status.abandoned());
             json.writeNumberProperty("computations", status.computations());
             json.writeNumberProperty("disputes", status.disputes());
             json.writeNumberProperty("each", picture.each());
@@ -46,7 +46,7 @@ final class JobJson {
                                     worker.connected(),
                                     worker.credit(),
                                     worker.trusted(),
-                                    worker.caught())));
+                                    worker.banned())));
             JsonBytes.array(
                     json,
                     "incidents",

@@ -79,7 +79,7 @@ public final class SimDatagramDriver implements LinkEnvironment.Datagrams {
     }
 
     @Override
-    public Optional<IpAddress> router() {
+    public Optional<IpAddress> defaultGateway() {
         return Optional.ofNullable(host.site.router());
     }
 

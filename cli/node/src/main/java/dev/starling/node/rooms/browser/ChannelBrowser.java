@@ -3,7 +3,7 @@ package dev.starling.node.rooms.browser;
 import dev.starling.core.Bytes;
 import dev.starling.documents.Browser;
 import dev.starling.documents.BrowserRooms;
-import dev.starling.documents.Visit;
+import dev.starling.documents.BrowserSession;
 import dev.starling.internal.host.flow.ByteBudget;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.peer.PeerException;
@@ -52,7 +52,7 @@ final class ChannelBrowser implements Browser {
     }
 
     /** Passes messages in both directions until the channel closes. */
-    void serve(World world, BrowserRooms rooms, Visit visit) {
+    void serve(World world, BrowserRooms rooms, BrowserSession visit) {
         world.spawn("browser writer", this::write);
         ByteArrayOutputStream joined = new ByteArrayOutputStream();
         try (channel;
@@ -139,7 +139,7 @@ final class ChannelBrowser implements Browser {
     }
 
     @Override
-    public void dismiss(int code, String why) {
+    public void disconnect(int code, String why) {
         if (ownPage) {
             send("close " + code + " " + why);
         }

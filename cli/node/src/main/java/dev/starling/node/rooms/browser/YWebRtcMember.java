@@ -2,7 +2,7 @@ package dev.starling.node.rooms.browser;
 
 import dev.starling.core.Bytes;
 import dev.starling.documents.Browser;
-import dev.starling.documents.Visit;
+import dev.starling.documents.BrowserSession;
 import dev.starling.internal.documents.rooms.RoomSeal;
 import dev.starling.internal.host.link.TextLink;
 import dev.starling.internal.host.problems.Limit;
@@ -81,11 +81,11 @@ public final class YWebRtcMember {
             }
 
             @Override
-            public void dismiss(int code, String why) {
+            public void disconnect(int code, String why) {
                 // The server dismisses this member only when the command ends.
             }
         };
-        Visit visit = room.rooms.joinSignalling(room.password, self).orElseThrow();
+        BrowserSession visit = room.rooms.joinSignalling(room.password, self).orElseThrow();
         handler.opened();
         return new TextLink() {
             @Override

@@ -119,7 +119,7 @@ public final class KadMain {
         Host host = hosts.get(command.path("host").asInt(0));
         Dht dht = host.dht;
         return switch (command.get("command").asString()) {
-            case "members" -> Lines.of("known", dht.status().known());
+            case "members" -> Lines.of("known", dht.status().routingTableSize());
             case "findPeer" -> {
                 PeerId wanted = PeerId.parse(command.get("peer").asString());
                 yield Lines.of(

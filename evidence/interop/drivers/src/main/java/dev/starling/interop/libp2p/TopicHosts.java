@@ -55,7 +55,7 @@ public final class TopicHosts {
 
     private TopicHosts(World world, int count, int mesh) {
         GossipConfig config =
-                mesh == 0 ? GossipConfig.DEFAULT : GossipConfig.DEFAULT.mesh(GossipConfig.Mesh.DEFAULT.wanted(mesh));
+                mesh == 0 ? GossipConfig.DEFAULT : GossipConfig.DEFAULT.mesh(GossipConfig.Mesh.DEFAULT.degree(mesh));
         for (int i = 0; i < count; i++) {
             Peer peer = world.peer(options -> options.srp(false).listen("/ip4/127.0.0.1/tcp/0"));
             hosts.add(new Host(peer, Gossip.on(peer, config)));

@@ -206,7 +206,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     // ---- browsers
 
     private void entered(Visitor visitor, Env<? super RoomOutput> env) {
-        if (visitors.size() >= config.visitorsMax()) {
+        if (visitors.size() >= config.browsersMax()) {
             refuse(RoomRefusal.FULL, env);
             env.out(new RoomOutput.Dismiss(visitor.number, TRY_LATER, "the room is full"));
             return;
@@ -299,7 +299,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
             boolean first = !from.clients.contains(state.client());
             if (state.json() != null && state.json().length() > config.stateBytesMax()) {
                 refuse(RoomRefusal.STATE_TOO_LONG, env);
-            } else if (first && state.json() != null && from.clients.size() >= config.clientsOfOneMax()) {
+            } else if (first && state.json() != null && from.clients.size() >= config.clientsPerConnectionMax()) {
                 if (presences.clock(state.client()) < state.clock()) {
                     refuse(RoomRefusal.TOO_MANY, env);
                 }

@@ -408,7 +408,7 @@ class RoomMachineTest {
 
     @Test
     void limits_hold_and_what_is_refused_is_said() {
-        room = new RoomMachine(document, RoomConfig.DEFAULT.visitorsMax(1).documentBytesMax(100));
+        room = new RoomMachine(document, RoomConfig.DEFAULT.browsersMax(1).documentBytesMax(100));
         give(new RoomInput.Entered(1));
         give(new RoomInput.Entered(2));
         assertThat(refused()).containsExactly(RoomRefusal.FULL);

@@ -137,7 +137,7 @@ final class IpfsDestination implements Destination {
 
     @Override
     public long capacityBytes() {
-        return download.free().orElse(Long.MAX_VALUE);
+        return download.freeBytes().orElse(Long.MAX_VALUE);
     }
 
     @Override
@@ -309,7 +309,7 @@ final class IpfsDestination implements Destination {
         }
 
         @Override
-        public long earlierBytes() {
+        public long existingBytes() {
             try {
                 BasicFileAttributes attributes = attempt().files().isResumed()
                         ? Files.readAttributes(path(), BasicFileAttributes.class, NOFOLLOW_LINKS)

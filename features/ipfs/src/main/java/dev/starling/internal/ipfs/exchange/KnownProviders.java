@@ -64,7 +64,7 @@ final class KnownProviders {
 
     private void dial(Multiaddr address, Provider provider, Pending<Connection> result) {
         provider.dialing = true;
-        ProtocolHost.Answer answer = new ProtocolHost.Answer() {
+        ProtocolHost.ConnectCallback answer = new ProtocolHost.ConnectCallback() {
             @Override
             public void connected(HostConnection connection) {
                 provider.dialing = false;

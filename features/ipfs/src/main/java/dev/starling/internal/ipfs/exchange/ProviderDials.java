@@ -51,7 +51,7 @@ final class ProviderDials {
     /** Dials addresses that {@code source} has supplied, and looks the peer up if they do not lead to it. */
     Pending<Connection> connect(PeerId peer, List<Multiaddr> addresses, IpAddress source) {
         Pending<Connection> result = host.pending();
-        host.connectOrSearch(peer, addresses, Optional.of(source), TIMEOUT, new ProtocolHost.Answer() {
+        host.connectOrSearch(peer, addresses, Optional.of(source), TIMEOUT, new ProtocolHost.ConnectCallback() {
             @Override
             public void started(Dialing attempt) {
                 result.onCancel(() -> host.eventLoop().execute(attempt::cancel));

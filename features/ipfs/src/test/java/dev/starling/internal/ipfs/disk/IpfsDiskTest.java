@@ -102,7 +102,7 @@ class IpfsDiskTest {
                 ipfs.get(IpfsPath.of(root), IpfsDisk.destination(target)).changes();
         assertThat(target.toFile().list()).containsExactlyInAnyOrder("here", "a_b", "a_b (2)", "n".repeat(255));
         assertThat(changes.renamed()).hasSize(3);
-        assertThat(changes.leftOut()).hasSize(3).contains("the link \"above\" to \"../x\" leads out of the folder");
+        assertThat(changes.omitted()).hasSize(3).contains("the link \"above\" to \"../x\" leads out of the folder");
     }
 
     @Test

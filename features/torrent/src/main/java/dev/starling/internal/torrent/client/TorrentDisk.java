@@ -204,7 +204,7 @@ final class TorrentDisk {
                             ? torrent.isPiece(piece, chain.hash.end().backingArray())
                             : verify(piece, new byte[READ_BYTES]);
                     if (right) {
-                        files.has(piece);
+                        files.markComplete(piece);
                     }
                     listener.checked(piece, right);
                 },

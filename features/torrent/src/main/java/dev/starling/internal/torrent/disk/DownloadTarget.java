@@ -76,7 +76,7 @@ public final class DownloadTarget {
             }
             return existing(torrent, to.target(), files);
         }
-        OptionalLong free = to.free();
+        OptionalLong free = to.freeBytes();
         if (free.isPresent() && free.getAsLong() < listing.bytes() && !to.hasPartialDownload()) {
             throw Subcode.UNUSABLE_TARGET.exception(
                     PeerException.Code.STORAGE,

@@ -247,7 +247,7 @@ public final class PartialDownloadStore implements Store.Part {
     }
 
     @Override
-    public void has(int piece) {
+    public void markComplete(int piece) {
         byte[] bytes = unverified.remove(piece);
         if (bytes == null) {
             return;

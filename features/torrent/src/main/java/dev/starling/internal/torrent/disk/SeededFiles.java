@@ -150,7 +150,7 @@ public final class SeededFiles implements Store.Part {
     }
 
     @Override
-    public void has(int piece) {}
+    public void markComplete(int piece) {}
 
     @Override
     public String finish() {

@@ -69,8 +69,8 @@ public final class SelectedFiles implements Store.Part {
     }
 
     @Override
-    public void has(int piece) {
-        selected.has(Arrays.binarySearch(pieces, piece));
+    public void markComplete(int piece) {
+        selected.markComplete(Arrays.binarySearch(pieces, piece));
     }
 
     @Override

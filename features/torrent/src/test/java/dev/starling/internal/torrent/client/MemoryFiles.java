@@ -47,7 +47,7 @@ final class MemoryFiles implements Store.Part, Contents {
     }
 
     @Override
-    public void has(int piece) {
+    public void markComplete(int piece) {
         present.set(piece);
     }
 

@@ -108,7 +108,7 @@ class LocalFilesTest {
     void the_record_of_a_removed_part_is_reused() throws IOException {
         try (Store.Part part = DownloadFolder.of(folder, "x").part(Listing.file("x", 2, 0, 0))) {
             part.write(0, new byte[2], 0, 2);
-            part.has(0);
+            part.markComplete(0);
         }
         Files.delete(folder.resolve("x.part"));
         save(DownloadFolder.of(folder, "x"), Listing.file("x", 1, 0, 0), "1");
@@ -141,7 +141,7 @@ class LocalFilesTest {
         Listing listing = Listing.file(offered, 1, 0, 0);
         try (Store.Part part = DownloadFolder.at(folder.resolve(former)).part(listing)) {
             part.write(0, new byte[] {'1'}, 0, 1);
-            part.has(0);
+            part.markComplete(0);
         }
         try (Store.Part part = DownloadFolder.of(folder, offered).part(listing)) {
             assertThat(part.present().stream()).containsExactly(0);

@@ -178,7 +178,7 @@ public final class PartialDownload implements Store.Part {
     }
 
     @Override
-    public void has(int piece) {
+    public void markComplete(int piece) {
         working.add(piece);
     }
 

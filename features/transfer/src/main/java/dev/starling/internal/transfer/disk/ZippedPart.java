@@ -101,7 +101,7 @@ public final class ZippedPart implements Store.Part {
     }
 
     @Override
-    public void has(int piece) {
+    public void markComplete(int piece) {
         // No later attempt could use the piece.
     }
 

@@ -102,15 +102,15 @@ public final class MailboxWebServer implements AutoCloseable {
 
     private void visit(WebSocketConnection connection, IpAddress address) throws IOException {
         connection.start();
-        TextServer.Visit visit = mailboxes.enter(
-                new TextServer.Visitor() {
+        TextServer.ClientSession visit = mailboxes.accept(
+                new TextServer.ClientConnection() {
                     @Override
                     public void send(String text) {
                         connection.send(text);
                     }
 
                     @Override
-                    public void dismiss(String reason) {
+                    public void disconnect(String reason) {
                         connection.dismiss(POLICY_VIOLATION, reason);
                     }
                 },
@@ -132,7 +132,7 @@ public final class MailboxWebServer implements AutoCloseable {
                     },
                     PING_INTERVAL_MS);
         } finally {
-            visit.left();
+            visit.disconnected();
         }
     }
 

@@ -134,7 +134,7 @@ final class PageUploads implements AutoCloseable {
         createFolder();
         Listing listing = listing(key);
         DownloadFolder place = place(listing);
-        OptionalLong free = place.free();
+        OptionalLong free = place.freeBytes();
         if (free.isPresent() && free.getAsLong() < key.bytes) {
             throw new PeerException(
                     PeerException.Code.STORAGE,
@@ -260,7 +260,7 @@ final class PageUploads implements AutoCloseable {
             file.done = now;
             long whole = now == bytes ? Math.ceilDiv(bytes, file.pieceBytes) : now / file.pieceBytes;
             for (long piece = before / file.pieceBytes; piece < whole; piece++) {
-                file.part.has((int) piece);
+                file.part.markComplete((int) piece);
             }
         }
     }

@@ -92,7 +92,7 @@ class DownloadFolderTest {
         DownloadFolder store = DownloadFolder.of(folder, "nest");
         try (Store.Part part = store.part(nest("in/x.txt"))) {
             part.write(0, HELLO, 0, HELLO.length);
-            part.has(0);
+            part.markComplete(0);
             assertThat(names()).containsExactly("nest.part", "nest.part.has");
             part.finish();
         }
@@ -111,7 +111,7 @@ class DownloadFolderTest {
         Listing film = Listing.file("film", 3 << 20, 0, 0);
         try (Store.Part part = DownloadFolder.of(folder, "film").part(film)) {
             part.write(1 << 20, new byte[1 << 20], 0, 1 << 20);
-            part.has(1);
+            part.markComplete(1);
         }
         try (Store.Part part = DownloadFolder.of(folder, "film").part(film)) {
             assertThat(part.present().stream()).containsExactly(1);
@@ -131,7 +131,7 @@ class DownloadFolderTest {
                 List.of(new Listing.Entry("a", false, 1, 0, 0), new Listing.Entry("b", false, 1 << 20, 0, 0)));
         try (Store.Part part = DownloadFolder.of(folder, "two").part(two, 1 << 20)) {
             part.write(0, HELLO, 0, 1);
-            part.has(2);
+            part.markComplete(2);
         }
         try (Store.Part part = DownloadFolder.of(folder, "two").part(two, 1 << 20)) {
             assertThat(part.present().stream()).containsExactly(2);
@@ -143,7 +143,7 @@ class DownloadFolderTest {
         Listing film = Listing.file("film", 3 << 20, 0, 0);
         try (Store.Part part = DownloadFolder.of(folder, "film").part(film)) {
             part.write(0, HELLO, 0, HELLO.length);
-            part.has(0);
+            part.markComplete(0);
             assertThatThrownBy(() -> DownloadFolder.of(folder, "film").part(film))
                     .isInstanceOf(PeerException.class)
                     .hasMessageContaining("film.part is being written by another program");
@@ -217,7 +217,7 @@ class DownloadFolderTest {
         Listing listing = Listing.file("image", content.length, 0, 0);
         try (Store.Part part = DownloadFolder.of(folder, "image").part(listing)) {
             part.write(0, content, 0, 2);
-            part.has(0);
+            part.markComplete(0);
         }
         try (Store.Part part = DownloadFolder.of(folder, "image").part(listing)) {
             part.finish();
@@ -231,7 +231,7 @@ class DownloadFolderTest {
         try (Store.Part part = DownloadFolder.of(folder, "nest").part(nest("a"))) {
             part.write(0, HELLO, 0, HELLO.length);
             if (recorded) {
-                part.has(0);
+                part.markComplete(0);
             }
         }
         Files.writeString(folder.resolve("nest.part/a"), "hello and more");

@@ -52,7 +52,7 @@ class CodeTest {
         "7-My-Secret, 7-My-Secret"
     })
     void people_type_it_in_their_own_ways(String typed, String code) {
-        assertThat(Code.typed("  " + typed + "\n")).isEqualTo(new Code(code));
+        assertThat(Code.parseUserInput("  " + typed + "\n")).isEqualTo(new Code(code));
     }
 
     @ParameterizedTest
@@ -70,10 +70,10 @@ class CodeTest {
     @Test
     void a_tab_completes_a_word_and_no_attempt_is_spent_where_it_cannot() {
         assertThat(List.of("7-cro\tclo\t", "7-Cro\t-clockwork", "7\tcrossover\tclockwork\t"))
-                .map(Code::typed)
+                .map(Code::parseUserInput)
                 .containsOnly(new Code("7-crossover-clockwork"));
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> Code.typed("7-cro\tcl\t"))
+                .isThrownBy(() -> Code.parseUserInput("7-cro\tcl\t"))
                 .withMessageContaining("5 words begin with \"cl\"");
     }
 }

@@ -121,7 +121,8 @@ public final class MdnsResolver {
             // The draft ignores a name with several addresses.
             if (addresses.size() == 1 && isOnLink(addresses.getFirst(), subnets)) {
                 IpAddress ip = addresses.getFirst();
-                boolean own = subnets.stream().anyMatch(subnet -> subnet.own().equals(ip));
+                boolean own =
+                        subnets.stream().anyMatch(subnet -> subnet.address().equals(ip));
                 finish(lookup, Optional.of(new Answer(ip, from, own)));
             } else if (!addresses.isEmpty()) {
                 listener.count("mdns-bad-address");
@@ -178,7 +179,7 @@ public final class MdnsResolver {
         next.dueNs = nowNs + WAITS_NS[next.queries++];
         pacingNs = nowNs + PACING_NS;
         links.forEach((link, subnets) -> {
-            int type = subnets.getFirst().own().v4() ? DnsRecord.A : DnsRecord.AAAA;
+            int type = subnets.getFirst().address().v4() ? DnsRecord.A : DnsRecord.AAAA;
             DnsMessage.Question question = new DnsMessage.Question(next.name, type, false);
             listener.multicast(link, DnsEncoder.encode(DnsMessage.query(List.of(question), List.of())));
         });

@@ -174,7 +174,7 @@ final class DirectTransport implements Transport {
     }
 
     @Override
-    public Dialing dialUnnamed(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+    public Dialing dialAnonymously(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         // AutoNAT dials an IP address other than the client's only after the client has sent at least 30 kB.
         return dial(new Attempt(address, true, connected, failure), Identity::generate);
     }

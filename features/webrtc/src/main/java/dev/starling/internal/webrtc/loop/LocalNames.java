@@ -48,7 +48,7 @@ final class LocalNames implements MdnsResolver.Listener {
         if (bound.isWildcard()) {
             return network.v4() || !bound.v4();
         }
-        return network.subnets().stream().anyMatch(subnet -> subnet.own().equals(bound));
+        return network.subnets().stream().anyMatch(subnet -> subnet.address().equals(bound));
     }
 
     private void join(LocalNetwork network) {

@@ -245,8 +245,8 @@ final class TransportsTest {
         assertThat(server.status().counters()).containsEntry("host.webrtc-negotiation-refused", 1L);
     }
 
-    private static ProtocolHost.Answer completing(Pending<Object> result) {
-        return new ProtocolHost.Answer() {
+    private static ProtocolHost.ConnectCallback completing(Pending<Object> result) {
+        return new ProtocolHost.ConnectCallback() {
             @Override
             public void connected(HostConnection connection) {
                 result.complete(connection.remote());

@@ -61,8 +61,8 @@ public record DelayedLinkDriver(LinkDriver links, PathDelay delay) implements Li
     }
 
     @Override
-    public Dialing dialFromOwnPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return links.dialFromOwnPort(address, connected, failure);
+    public Dialing dialFromListenPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return links.dialFromListenPort(address, connected, failure);
     }
 
     @Override
@@ -71,8 +71,8 @@ public record DelayedLinkDriver(LinkDriver links, PathDelay delay) implements Li
     }
 
     @Override
-    public Dialing meet(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return links.meet(address, connected, failure);
+    public Dialing acceptHolePunch(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return links.acceptHolePunch(address, connected, failure);
     }
 
     @Override
@@ -81,8 +81,8 @@ public record DelayedLinkDriver(LinkDriver links, PathDelay delay) implements Li
     }
 
     @Override
-    public Dialing dialUnnamed(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return links.dialUnnamed(address, connected, failure);
+    public Dialing dialAnonymously(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return links.dialAnonymously(address, connected, failure);
     }
 
     private LinkHandler wrap(Link link, LinkAcceptor acceptor) {

@@ -30,7 +30,7 @@ public final class RemoteIdentifyState {
     /** Stores the first message or applies a push to the earlier state. Returns the complete new state. */
     public Identified update(IdentifyMessage message, boolean recordVerified, boolean pushed) {
         Identified before = current;
-        IdentifyMessage whole = pushed && before != null ? before.message().changedBy(message) : message;
+        IdentifyMessage whole = pushed && before != null ? before.message().updatedWith(message) : message;
         Identified now = new Identified(whole, recordVerified || (pushed && before != null && before.recordVerified()));
         current = now;
         if (latest.isDone()) {

@@ -20,7 +20,7 @@ public final class HostLimits {
         String direction = outbound ? "outbound" : "inbound";
         String total = (outbound ? all.outMax() : all.inMax()) + " " + direction + " connections, and " + all.max()
                 + " in total";
-        SwarmConfig.Marks marks =
+        SwarmConfig.Watermarks marks =
                 outbound ? all.trimming().outbound() : all.trimming().inbound();
         return Optional.ofNullable(
                 switch (code) {

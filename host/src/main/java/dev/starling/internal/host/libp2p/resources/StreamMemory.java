@@ -34,7 +34,7 @@ public final class StreamMemory {
      * @return false if the memory limit is reached
      */
     public boolean reserve(int bytes) {
-        int counted = Math.min(bytes, YamuxConfig.Windows.FIRST_BYTES);
+        int counted = Math.min(bytes, YamuxConfig.Windows.INITIAL_BYTES);
         return counted <= FREE_BYTES || counted <= reserved || grow(counted);
     }
 

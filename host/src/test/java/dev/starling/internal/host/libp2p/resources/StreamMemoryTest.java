@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** What streams may hold that nobody has read: all of the first window, and of more what was taken when it grew. */
 final class StreamMemoryTest {
-    private static final int FIRST = YamuxConfig.Windows.FIRST_BYTES;
+    private static final int FIRST = YamuxConfig.Windows.INITIAL_BYTES;
 
     private final PeerSettings options = new PeerSettings();
     private final Resources resources =

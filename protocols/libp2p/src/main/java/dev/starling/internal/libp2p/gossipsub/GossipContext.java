@@ -36,7 +36,7 @@ final class GossipContext {
 
     GossipContext(GossipConfig config) {
         this.config = config;
-        seen = new SeenMessages(config.limits().seenMax(), config.gossip().seenNs());
+        seen = new SeenMessages(config.limits().seenMax(), config.gossip().seenTtlNs());
         cache = new MessageCache(config.gossip(), config.limits().cacheBytesMax());
     }
 

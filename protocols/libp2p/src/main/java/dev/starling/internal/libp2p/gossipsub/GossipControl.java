@@ -70,7 +70,7 @@ final class GossipControl {
             peer.requestedIds += ids.size();
             context.count(GossipCount.IWANT_SENT);
             context.control(peer).iwant(ids.stream().map(unknown::get).toList(), limits.controlBytes());
-            context.promises.add(ids.getFirst(), peer, context.nowNs() + config.promiseNs());
+            context.promises.add(ids.getFirst(), peer, context.nowNs() + config.iwantFollowupNs());
         }
     }
 
@@ -111,7 +111,7 @@ final class GossipControl {
             }
         }
         Map<IdForm, List<Bytes>> byForm = new EnumMap<>(IdForm.class);
-        int targetCount = Math.max(config.peers(), (int) (config.share() * candidates.size()));
+        int targetCount = Math.max(config.degreeLazy(), (int) (config.factor() * candidates.size()));
         for (GossipPeer peer : context.sample(candidates, targetCount)) {
             List<Bytes> ids = byForm.computeIfAbsent(peer.form, form -> {
                 List<Bytes> written = new ArrayList<>(recent.size());
@@ -146,7 +146,7 @@ final class GossipControl {
             if (cached == null || peer.unwanted.containsKey(id)) {
                 continue;
             }
-            if (cached.countRequest(peer) > config.answers()) {
+            if (cached.countRequest(peer) > config.retransmissionsMax()) {
                 context.count(GossipCount.ASKED_TOO_OFTEN);
                 continue;
             }
@@ -193,7 +193,7 @@ final class GossipControl {
 
     /** Sends IDONTWANT for a large message to the mesh, so that those peers do not send duplicates. */
     void sendIDontWant(TopicState topic, Bytes id, GossipMessage message, @Nullable GossipPeer from) {
-        if (message.content().length() < config.announceBytes()) {
+        if (message.content().length() < config.idontwantThresholdBytes()) {
             return;
         }
         Map<IdForm, List<GossipPeer>> byForm = new EnumMap<>(IdForm.class);
@@ -223,7 +223,7 @@ final class GossipControl {
             peer.requestedIds = 0;
             peer.iwants = 0;
             peer.unwantedIds = 0;
-            peer.unwanted.values().removeIf(since -> tick - since >= config.windows());
+            peer.unwanted.values().removeIf(since -> tick - since >= config.historyLength());
             return peer.unwanted.isEmpty();
         });
     }

@@ -51,7 +51,7 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
         this.config = config;
         context = new GossipContext(config);
         peerScores = new PeerScores(config.scoring(), SCORES_MAX);
-        recentlyLeft = new ExpiringMap<>(Math.max(1, config.limits().topicsOfPeer()));
+        recentlyLeft = new ExpiringMap<>(Math.max(1, config.limits().topicsPerPeer()));
         meshes = new MeshMaintainer(context);
         gossip = new GossipControl(context);
         pipeline = new MessagePipeline(context, gossip, identity, verifier);
@@ -114,7 +114,7 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
         GossipPeer peer = context.neighbours.get(subscriber);
         if (state != null && peer != null && peer.topics.contains(state)) {
             context.begin(env);
-            meshes.graftBelow(config.mesh().high(), state, peer);
+            meshes.graftBelow(config.mesh().degreeHigh(), state, peer);
             context.finish();
         }
     }
@@ -238,7 +238,7 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
         TopicState topic = context.topics.get(name);
         if (topic != null && topic.joined) {
             topic.joined = false;
-            recentlyLeft.put(name, true, context.nowNs() + config.gossip().seenNs());
+            recentlyLeft.put(name, true, context.nowNs() + config.gossip().seenTtlNs());
             pipeline.losses.forget(name);
             meshes.leave(topic);
             removeIfUnused(topic);
@@ -338,11 +338,11 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
             }
         } else if (known == null || !peer.topics.contains(known)) {
             boolean shared = known != null && known.joined;
-            if (!shared && peer.topics.size() >= config.limits().topicsOfPeer()) {
+            if (!shared && peer.topics.size() >= config.limits().topicsPerPeer()) {
                 context.count(GossipCount.SUBSCRIPTIONS_FULL);
                 return;
             }
-            if (shared && context.topics.size() > config.limits().topicsOfPeer()) {
+            if (shared && context.topics.size() > config.limits().topicsPerPeer()) {
                 // The peer may have applied the same limit to our subscription before it joined the topic.
                 context.control(peer).subscription(subscription.topic(), /* joins= */ true);
             }
@@ -378,7 +378,7 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
         nextHeartbeatNs = nowNs + config.mesh().heartbeatNs();
         tick++;
         gossip.heartbeat(tick);
-        if (nowNs - lastDecayNs >= config.scoring().decayNs()) {
+        if (nowNs - lastDecayNs >= config.scoring().decayIntervalNs()) {
             lastDecayNs = nowNs;
             context.neighbours.values().forEach(peer -> peer.peerScore.decay(nowNs));
             peerScores.expire(nowNs);

@@ -41,7 +41,7 @@ public enum IdForm {
     /** Converts the canonical id of a message ({@link MessageIds#DEFAULT}) to this format. */
     public Bytes write(Bytes id, GossipMessage message) {
         Bytes from = message.from();
-        Bytes number = message.number();
+        Bytes number = message.sequenceNumber();
         if (from == null || number == null) {
             return id;
         }

@@ -31,15 +31,15 @@ final class MeshMaintainer {
             context.control(peer).subscription(topic.name, /* joins= */ true);
         }
         // Prefer the fanout peers, which are known to be subscribed.
-        context.choose(topic.fanout, config.wanted(), peer -> canGraft(topic, peer))
+        context.choose(topic.fanout, config.degree(), peer -> canGraft(topic, peer))
                 .forEach(peer -> graft(topic, peer));
         topic.fanout.clear();
-        fill(topic, config.wanted());
+        fill(topic, config.degree());
     }
 
     void leave(TopicState topic) {
         for (GossipPeer peer : List.copyOf(topic.mesh)) {
-            prune(topic, peer, context.config.backOff().leaveNs(), context.config.exchange());
+            prune(topic, peer, context.config.backOff().unsubscribeNs(), context.config.peerExchange());
         }
         for (GossipPeer peer : context.neighbours.values()) {
             context.control(peer).subscription(topic.name, /* joins= */ false);
@@ -61,7 +61,7 @@ final class MeshMaintainer {
 
     /** Grafts a new subscriber immediately if the mesh is too small. */
     void onSubscribed(TopicState topic, GossipPeer peer) {
-        graftBelow(config.low(), topic, peer);
+        graftBelow(config.degreeLow(), topic, peer);
     }
 
     /** Grafts a subscriber if the mesh has fewer peers than {@code size}. */
@@ -111,7 +111,7 @@ final class MeshMaintainer {
         return context
                 .choose(
                         topic.subscribers,
-                        context.config.limits().exchangedMax(),
+                        context.config.limits().prunePeersMax(),
                         peer -> peer != except && peer.score() >= 0 && !peer.record.isEmpty())
                 .stream()
                 .map(peer -> new Rpc.PeerInfo(peer.id.bytes(), peer.record))
@@ -134,17 +134,17 @@ final class MeshMaintainer {
             prune(topic, peer, pruneNs, /* exchange= */ false);
         } else if (backoff != null && nowNs < backoff.untilNs()) {
             context.count(GossipCount.GRAFT_TOO_EARLY);
-            boolean flood = nowNs - backoff.sinceNs() < context.config.backOff().floodNs();
+            boolean flood = nowNs - backoff.sinceNs() < context.config.backOff().graftFloodNs();
             peer.peerScore.penalize(flood ? 2 : 1);
             prune(topic, peer, pruneNs, /* exchange= */ false);
         } else if (peer.score() < 0) {
             context.count(GossipCount.GRAFT_REFUSED);
             prune(topic, peer, pruneNs, /* exchange= */ false);
-        } else if (topic.mesh.size() >= config.high() && !peer.outbound) {
+        } else if (topic.mesh.size() >= config.degreeHigh() && !peer.outbound) {
             // A full mesh accepts only outbound peers. Otherwise an attacker could fill it with Sybil peers that dial
             // us.
             context.count(GossipCount.GRAFT_REFUSED);
-            prune(topic, peer, pruneNs, context.config.exchange());
+            prune(topic, peer, pruneNs, context.config.peerExchange());
         } else {
             addToMesh(topic, peer);
         }
@@ -164,7 +164,7 @@ final class MeshMaintainer {
             return;
         }
         if (!peer.trusted
-                && peer.score() < context.config.scoring().thresholds().exchange()) {
+                && peer.score() < context.config.scoring().thresholds().peerExchange()) {
             context.count(GossipCount.EXCHANGE_UNTRUSTED);
             return;
         }
@@ -194,20 +194,20 @@ final class MeshMaintainer {
                 prune(topic, peer, context.config.backOff().pruneNs(), /* exchange= */ false);
             }
         }
-        if (topic.mesh.size() < config.low()) {
-            fill(topic, config.wanted());
+        if (topic.mesh.size() < config.degreeLow()) {
+            fill(topic, config.degree());
         }
-        if (topic.mesh.size() > config.high()) {
+        if (topic.mesh.size() > config.degreeHigh()) {
             pruneExcess(topic);
         }
-        if (topic.mesh.size() >= config.low()) {
+        if (topic.mesh.size() >= config.degreeLow()) {
             int outbound = 0;
             for (GossipPeer peer : topic.mesh) {
                 outbound += peer.outbound ? 1 : 0;
             }
             context.choose(
                             topic.subscribers,
-                            config.outbound() - outbound,
+                            config.degreeOut() - outbound,
                             peer -> peer.outbound && canGraft(topic, peer))
                     .forEach(peer -> graft(topic, peer));
         }
@@ -224,13 +224,13 @@ final class MeshMaintainer {
         List<GossipPeer> ranked = new ArrayList<>(topic.mesh);
         context.sample(ranked, ranked.size());
         ranked.sort(Comparator.comparingDouble(GossipPeer::score).reversed());
-        List<GossipPeer> rest = ranked.subList(config.best(), ranked.size());
+        List<GossipPeer> rest = ranked.subList(config.degreeScore(), ranked.size());
         context.sample(rest, rest.size());
-        long outbound = ranked.subList(0, config.wanted()).stream()
+        long outbound = ranked.subList(0, config.degree()).stream()
                 .filter(peer -> peer.outbound)
                 .count();
-        int to = config.wanted() - 1;
-        for (int from = config.wanted(); from < ranked.size() && outbound < config.outbound(); from++) {
+        int to = config.degree() - 1;
+        for (int from = config.degree(); from < ranked.size() && outbound < config.degreeOut(); from++) {
             if (ranked.get(from).outbound) {
                 while (ranked.get(to).outbound) {
                     to--;
@@ -241,8 +241,8 @@ final class MeshMaintainer {
                 outbound++;
             }
         }
-        for (GossipPeer peer : List.copyOf(ranked.subList(config.wanted(), ranked.size()))) {
-            prune(topic, peer, context.config.backOff().pruneNs(), context.config.exchange());
+        for (GossipPeer peer : List.copyOf(ranked.subList(config.degree(), ranked.size()))) {
+            prune(topic, peer, context.config.backOff().pruneNs(), context.config.peerExchange());
         }
     }
 
@@ -250,7 +250,7 @@ final class MeshMaintainer {
         List<GossipPeer> byScore = new ArrayList<>(topic.mesh);
         byScore.sort(Comparator.comparingDouble(GossipPeer::score));
         double median = byScore.get(byScore.size() / 2).score();
-        if (median < context.config.scoring().thresholds().improve()) {
+        if (median < context.config.scoring().thresholds().opportunisticGraft()) {
             context.choose(
                             topic.subscribers,
                             config.opportunisticGraftPeers(),

@@ -44,8 +44,8 @@ final class MessageCache {
     private long bytes;
 
     MessageCache(GossipConfig.Gossip gossip, long bytesMax) {
-        windows = gossip.windows();
-        gossipWindows = gossip.told();
+        windows = gossip.historyLength();
+        gossipWindows = gossip.historyGossip();
         this.bytesMax = bytesMax;
         history.addFirst(new ArrayDeque<>());
     }

@@ -105,7 +105,7 @@ final class MessagePipeline {
             case UNJUDGED -> known.addDuplicateSender(via);
             case GOOD -> {
                 if (context.nowNs() - known.validatedNs
-                        <= topic.rules.scoring().mesh().windowNs()) {
+                        <= topic.rules.scoring().meshDeliveries().windowNs()) {
                     via.peerScore.onDuplicateDelivery(topic);
                 }
             }
@@ -240,7 +240,7 @@ final class MessagePipeline {
             to.addAll(some);
             to.addAll(context.choose(
                     topic.subscribers,
-                    context.config.mesh().wanted() - some.size(),
+                    context.config.mesh().degree() - some.size(),
                     peer -> !to.contains(peer) && peer.ownScore() >= threshold));
         }
         return to;
@@ -248,10 +248,10 @@ final class MessagePipeline {
 
     /** Fills and returns the topic's fanout set, and extends its TTL. */
     private Set<GossipPeer> fanout(TopicState topic, double threshold) {
-        topic.fanoutUntilNs = context.nowNs() + context.config.mesh().fanoutNs();
+        topic.fanoutUntilNs = context.nowNs() + context.config.mesh().fanoutTtlNs();
         topic.fanout.addAll(context.choose(
                 topic.subscribers,
-                context.config.mesh().wanted() - topic.fanout.size(),
+                context.config.mesh().degree() - topic.fanout.size(),
                 peer -> !topic.fanout.contains(peer) && peer.ownScore() >= threshold));
         return topic.fanout;
     }

@@ -67,7 +67,7 @@ public final class MessageSigner {
      * if any.
      */
     Optional<GossipCount> policyViolation(GossipMessage message) {
-        Bytes seqno = message.number();
+        Bytes seqno = message.sequenceNumber();
         if (signing == Signing.STRICT_NO_SIGN) {
             boolean bare =
                     message.from() == null && seqno == null && message.signature() == null && message.key() == null;
@@ -81,7 +81,7 @@ public final class MessageSigner {
     /** Returns whether the message has a valid signature by its author, or true if the policy uses no signatures. */
     public boolean verify(GossipMessage message) {
         Bytes from = message.from();
-        Bytes seqno = message.number();
+        Bytes seqno = message.sequenceNumber();
         Bytes signature = message.signature();
         if (signing == Signing.STRICT_NO_SIGN) {
             return true;

@@ -51,26 +51,27 @@ final class PeerScore {
         }
 
         double score() {
-            TopicScoring.Deliveries mesh = scoring.mesh();
-            double time = inMesh ? Math.min((double) meshTimeNs / scoring.quantumNs(), scoring.timeMax()) : 0;
-            double missing = deliveriesRequired ? Math.max(0, mesh.wanted() - meshDeliveries) : 0;
+            TopicScoring.Deliveries mesh = scoring.meshDeliveries();
+            double time =
+                    inMesh ? Math.min((double) meshTimeNs / scoring.timeInMeshQuantumNs(), scoring.timeInMeshCap()) : 0;
+            double missing = deliveriesRequired ? Math.max(0, mesh.threshold() - meshDeliveries) : 0;
             return scoring.weight()
-                    * (time * scoring.ofTime()
-                            + firstDeliveries * scoring.ofFirst()
+                    * (time * scoring.timeInMeshWeight()
+                            + firstDeliveries * scoring.firstDeliveryWeight()
                             + missing * missing * mesh.weight()
-                            + meshFailurePenalty * mesh.ofPast()
-                            + invalid * invalid * scoring.ofInvalid());
+                            + meshFailurePenalty * mesh.failureWeight()
+                            + invalid * invalid * scoring.invalidWeight());
         }
 
         void decay(long nowNs, double zero) {
-            TopicScoring.Deliveries mesh = scoring.mesh();
-            firstDeliveries = decayed(firstDeliveries, scoring.firstDecay(), zero);
-            meshDeliveries = decayed(meshDeliveries, mesh.fading(), zero);
-            meshFailurePenalty = decayed(meshFailurePenalty, mesh.pastDecay(), zero);
+            TopicScoring.Deliveries mesh = scoring.meshDeliveries();
+            firstDeliveries = decayed(firstDeliveries, scoring.firstDeliveryDecay(), zero);
+            meshDeliveries = decayed(meshDeliveries, mesh.decay(), zero);
+            meshFailurePenalty = decayed(meshFailurePenalty, mesh.failureDecay(), zero);
             invalid = decayed(invalid, scoring.invalidDecay(), zero);
             if (inMesh) {
                 meshTimeNs = nowNs - graftedNs;
-                deliveriesRequired = meshTimeNs > mesh.afterNs();
+                deliveriesRequired = meshTimeNs > mesh.activationNs();
             }
         }
 
@@ -92,8 +93,8 @@ final class PeerScore {
     /** Returns the whole score, which decides about the meshes. */
     double score() {
         Colocation others = address;
-        int excessPeers = others == null ? 0 : others.peers - scoring.peersOfAddress();
-        return excessPeers <= 0 ? ownScore() : ownScore() + scoring.ofAddress() * excessPeers * excessPeers;
+        int excessPeers = others == null ? 0 : others.peers - scoring.ipColocationThreshold();
+        return excessPeers <= 0 ? ownScore() : ownScore() + scoring.ipColocationWeight() * excessPeers * excessPeers;
     }
 
     /**
@@ -114,9 +115,9 @@ final class PeerScore {
             ofTopics += topic.score();
         }
         double excessPenalty = Math.max(0, behaviourPenalty - scoring.behaviourThreshold());
-        return Math.min(ofTopics, scoring.topicsMax())
-                + applicationScore * scoring.ofApplication()
-                + excessPenalty * excessPenalty * scoring.ofBehaviour();
+        return Math.min(ofTopics, scoring.topicScoreCap())
+                + applicationScore * scoring.applicationWeight()
+                + excessPenalty * excessPenalty * scoring.behaviourWeight();
     }
 
     private TopicCounters countersOf(TopicState topic) {
@@ -142,7 +143,7 @@ final class PeerScore {
             return;
         }
         double missing = counters.deliveriesRequired
-                ? Math.max(0, counters.scoring.mesh().wanted() - counters.meshDeliveries)
+                ? Math.max(0, counters.scoring.meshDeliveries().threshold() - counters.meshDeliveries)
                 : 0;
         counters.meshFailurePenalty += missing * missing;
         counters.inMesh = false;
@@ -153,7 +154,7 @@ final class PeerScore {
     /** Records that this peer was the first to deliver a valid message. */
     void onFirstDelivery(TopicState topic) {
         TopicCounters counters = countersOf(topic);
-        counters.firstDeliveries = Math.min(counters.firstDeliveries + 1, counters.scoring.firstMax());
+        counters.firstDeliveries = Math.min(counters.firstDeliveries + 1, counters.scoring.firstDeliveryCap());
         countMeshDelivery(counters);
     }
 
@@ -165,7 +166,8 @@ final class PeerScore {
     private void countMeshDelivery(TopicCounters counters) {
         if (counters.inMesh) {
             counters.meshDeliveries = Math.min(
-                    counters.meshDeliveries + 1, counters.scoring.mesh().max());
+                    counters.meshDeliveries + 1,
+                    counters.scoring.meshDeliveries().cap());
         }
         stale = true;
     }
@@ -189,10 +191,10 @@ final class PeerScore {
         if (behaviourPenalty == 0 && topics.isEmpty()) {
             return;
         }
-        behaviourPenalty = decayed(behaviourPenalty, scoring.fading(), scoring.zero());
+        behaviourPenalty = decayed(behaviourPenalty, scoring.behaviourDecay(), scoring.decayToZero());
         if (!topics.isEmpty()) {
             topics.values().removeIf(topic -> {
-                topic.decay(nowNs, scoring.zero());
+                topic.decay(nowNs, scoring.decayToZero());
                 return topic.isBlank();
             });
         }

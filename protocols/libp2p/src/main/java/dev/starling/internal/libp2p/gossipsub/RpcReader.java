@@ -179,7 +179,7 @@ final class RpcReader {
     }
 
     private void peerInfo(ProtoReader in, List<Rpc.PeerInfo> peers) {
-        if (!hasRoom(peers.size(), limits.exchangedMax())) {
+        if (!hasRoom(peers.size(), limits.prunePeersMax())) {
             return;
         }
         Bytes peer = Bytes.EMPTY;

@@ -121,10 +121,10 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
         KadKey selfKey = KadKey.of(self.bytes());
         table = new RoutingTable(selfKey, config, counted);
         values = new ValueStore(selfKey, config.store());
-        providers = new ProviderStore(selfKey, config.store(), config.table().networkInAll());
+        providers = new ProviderStore(selfKey, config.store(), config.table().tablePeersPerNetwork());
         requestHandler = new RequestHandler(table, values, providers, validators, config, this::reachable, counted);
-        size = new NetworkSizeEstimator(config.closest());
-        requests = new PendingRequests(config.search().patienceNs());
+        size = new NetworkSizeEstimator(config.bucketSize());
+        requests = new PendingRequests(config.lookup().slowRequestNs());
     }
 
     @Override
@@ -170,8 +170,8 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
             case KadInput.Reached(List<Multiaddr> now) -> setAddresses(now);
             case KadInput.Known(List<KadPeer> peers) -> known(context.usable(peers));
             case KadInput.Kept(List<Left> left) ->
-                left.forEach(
-                        one -> requestHandler.restore(one, config.store().lifeNs(), env().nowNs(), env().epochMs()));
+                left.forEach(one ->
+                        requestHandler.restore(one, config.store().recordTtlNs(), env().nowNs(), env().epochMs()));
             case KadInput.Serves(KadPeer peer, Optional<IpAddress> seenAt) -> onServerAnnounced(peer, seenAt);
             case KadInput.ServesNoMore(KadPeer peer) -> table.remove(peer);
             case KadInput.Asked asked -> onRequest(asked);
@@ -278,7 +278,7 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
             return;
         }
         lost.remove(ask.peer());
-        if (table.onSeen(ask.peer(), seenAt, env().nowNs()) && table.size() <= config.closest()) {
+        if (table.onSeen(ask.peer(), seenAt, env().nowNs()) && table.size() <= config.bucketSize()) {
             timers.setNoLaterThan(Timer.REFRESH, env().nowNs() + JOIN_NS);
         }
         ask.callback().onResponse(ask.peer(), answer);
@@ -291,7 +291,7 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
             // not evicted.
             if (ask.type() != KadMessage.Type.PUT_VALUE
                     && table.onFailure(ask.peer())
-                    && table.size() < config.closest()) {
+                    && table.size() < config.bucketSize()) {
                 markLost(ask.peer());
             }
             ask.callback().onFailure(ask.peer());
@@ -300,7 +300,7 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
 
     private void markLost(KadPeer peer) {
         lost.add(peer);
-        if (lost.size() > config.closest()) {
+        if (lost.size() > config.bucketSize()) {
             lost.remove(lost.iterator().next());
         }
         reconnectBackoffNs = RECONNECT_NS;
@@ -308,7 +308,7 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
     }
 
     private void reconnect(long nowNs) {
-        if (!lost.isEmpty() && table.size() < config.closest()) {
+        if (!lost.isEmpty() && table.size() < config.bucketSize()) {
             probe(List.copyOf(lost));
             reconnectBackoffNs = Math.min(2 * reconnectBackoffNs, config.refreshNs());
             timers.set(Timer.MEET_AGAIN, nowNs + reconnectBackoffNs);
@@ -559,7 +559,7 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
         @Override
         public List<KadPeer> closest(KadKey to) {
             table.markRefreshed(to, env().nowNs());
-            return table.closest(to, config.closest());
+            return table.closest(to, config.bucketSize());
         }
 
         @Override

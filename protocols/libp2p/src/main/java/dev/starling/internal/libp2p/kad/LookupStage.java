@@ -33,12 +33,12 @@ final class LookupStage implements QueryStage, PendingRequests.Callback {
         this.request = request;
         this.handler = handler;
         this.ended = ended;
-        KadConfig.Search config = context.config().search();
+        KadConfig.Lookup config = context.config().lookup();
         lookup = new Lookup<>(
                 KadKey.of(request.key()),
-                context.config().closest(),
-                config.atOnce(),
-                config.paths(),
+                context.config().bucketSize(),
+                config.alpha(),
+                config.disjointPaths(),
                 config.queriesMax(),
                 KadKey::ofPeer,
                 (one, other) -> Collections.disjoint(one.addresses(), other.addresses()));

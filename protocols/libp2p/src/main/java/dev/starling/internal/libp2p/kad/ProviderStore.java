@@ -47,7 +47,7 @@ final class ProviderStore {
 
     /** Returns the maximum number of records that one peer may store here. */
     int perSenderMax() {
-        return config.providersOfSender();
+        return config.providersPerSender();
     }
 
     int size() {
@@ -65,7 +65,7 @@ final class ProviderStore {
     boolean add(Bytes multihash, KadPeer provider, Optional<IpAddress> network, long nowNs) {
         KadKey key = KadKey.of(multihash);
         remove(key, provider.id());
-        if (countBySender.getOrDefault(provider.id(), 0) >= config.providersOfSender()) {
+        if (countBySender.getOrDefault(provider.id(), 0) >= config.providersPerSender()) {
             return false;
         }
         Map<PeerId, ProviderRecord> ofKey = records.get(key);
@@ -77,7 +77,7 @@ final class ProviderStore {
                 remove(key, neighbours.getFirst().peer.id());
             }
         }
-        if (ofKey != null && ofKey.size() >= config.providersOfKey()) {
+        if (ofKey != null && ofKey.size() >= config.providersPerKey()) {
             remove(key, ofKey.keySet().iterator().next());
         }
         while (size >= config.providersMax()) {
@@ -129,8 +129,8 @@ final class ProviderStore {
      */
     List<KadPeer> of(Bytes multihash, long nowNs) {
         return records.getOrDefault(KadKey.of(multihash), Map.of()).values().stream()
-                .filter(entry -> nowNs - entry.sinceNs < config.lifeNs())
-                .map(entry -> nowNs - entry.sinceNs < config.addressesNs()
+                .filter(entry -> nowNs - entry.sinceNs < config.recordTtlNs())
+                .map(entry -> nowNs - entry.sinceNs < config.addressTtlNs()
                         ? entry.peer
                         : new KadPeer(entry.peer.id(), List.of()))
                 .toList()
@@ -143,7 +143,7 @@ final class ProviderStore {
         while (keys.hasNext()) {
             Map<PeerId, ProviderRecord> ofKey = keys.next();
             ofKey.values().removeIf(entry -> {
-                boolean expired = nowNs - entry.sinceNs >= config.lifeNs();
+                boolean expired = nowNs - entry.sinceNs >= config.recordTtlNs();
                 if (expired) {
                     onRemoved(entry.peer.id());
                 }

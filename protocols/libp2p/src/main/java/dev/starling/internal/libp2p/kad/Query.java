@@ -79,7 +79,7 @@ final class Query {
             end(
                     outcome instanceof DhtEvent.Failed
                             ? new DhtEvent.Failed(
-                                    DhtEvent.Reason.ALONE,
+                                    DhtEvent.Reason.NO_PEERS,
                                     "the DHT routing table is empty: no other node is known; give the peer a bootstrap"
                                             + " address of a DHT node")
                             : outcome);
@@ -96,7 +96,7 @@ final class Query {
 
     private void begin(QueryStage stage) {
         stages.add(stage);
-        deadlineNs = context.env().nowNs() + context.config().search().timeoutNs();
+        deadlineNs = context.env().nowNs() + context.config().lookup().timeoutNs();
     }
 
     /**
@@ -123,7 +123,7 @@ final class Query {
         queried = main.queried();
         List<KadPeer> closest = main.closest();
         boolean crowded = !enough
-                && context.config().search().regionMax() > 0
+                && context.config().lookup().regionMax() > 0
                 && context.networkSize().isCrowded(main.target(), closest);
         if (crowded) {
             context.env().out(new KadOutput.Count("kad-crowded"));
@@ -162,7 +162,7 @@ final class Query {
     private void queryRegion(List<KadPeer> closest, Set<KadPeer> region) {
         region.removeAll(closest);
         List<KadPeer> others =
-                region.stream().limit(context.config().search().regionMax()).toList();
+                region.stream().limit(context.config().lookup().regionMax()).toList();
         List<KadPeer> all = new ArrayList<>(closest);
         all.addAll(others);
         if (!target.needsResponses()) {
@@ -222,7 +222,7 @@ final class Query {
 
     /** Handles a timeout by ending the current stages with the results that they have. */
     void expire() {
-        deadlineNs = context.env().nowNs() + context.config().search().timeoutNs();
+        deadlineNs = context.env().nowNs() + context.config().lookup().timeoutNs();
         List.copyOf(stages).forEach(QueryStage::stop);
     }
 }

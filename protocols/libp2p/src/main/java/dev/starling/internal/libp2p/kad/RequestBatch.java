@@ -39,7 +39,7 @@ final class RequestBatch implements QueryStage, PendingRequests.Callback {
     }
 
     void begin() {
-        while (!remaining.isEmpty() && inFlight < context.config().search().atOnce()) {
+        while (!remaining.isEmpty() && inFlight < context.config().lookup().alpha()) {
             KadPeer peer = remaining.remove();
             message.apply(peer).ifPresent(request -> {
                 inFlight++;

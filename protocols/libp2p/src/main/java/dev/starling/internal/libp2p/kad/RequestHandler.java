@@ -73,7 +73,7 @@ final class RequestHandler {
         this.values = values;
         this.providers = providers;
         this.validators = validators;
-        closest = config.closest();
+        closest = config.bucketSize();
         sweepIntervalNs = config.refreshNs();
         this.reachable = reachable;
     }

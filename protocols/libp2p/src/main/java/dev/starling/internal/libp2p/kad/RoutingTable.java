@@ -38,7 +38,7 @@ final class RoutingTable {
 
     RoutingTable(KadKey self, KadConfig config, Predicate<IpAddress> counted) {
         this.self = self;
-        this.closest = config.closest();
+        this.closest = config.bucketSize();
         this.config = config.table();
         this.counted = counted;
     }
@@ -80,7 +80,7 @@ final class RoutingTable {
             remove(bucket, failing);
             return add(bucket, peer, network, nowNs);
         }
-        bucket.addReplacement(peer, network, nowNs, config.spares());
+        bucket.addReplacement(peer, network, nowNs, config.replacementsMax());
         return false;
     }
 
@@ -108,8 +108,8 @@ final class RoutingTable {
 
     private boolean isWithinDiversityLimits(KBucket bucket, @Nullable IpAddress network) {
         return network == null
-                || (bucket.countInNetwork(network) < config.networkInBucket()
-                        && networks.getOrDefault(network, 0) < config.networkInAll());
+                || (bucket.countInNetwork(network) < config.bucketPeersPerNetwork()
+                        && networks.getOrDefault(network, 0) < config.tablePeersPerNetwork());
     }
 
     private boolean add(KBucket bucket, KadPeer peer, @Nullable IpAddress network, long lastSeenNs) {
@@ -147,7 +147,7 @@ final class RoutingTable {
         if (index < 0 || !peer.addresses().containsAll(bucket.peer(index).addresses())) {
             return false;
         }
-        boolean evicted = bucket.countFailure(index) >= config.failures();
+        boolean evicted = bucket.countFailure(index) >= config.failuresMax();
         if (evicted) {
             remove(bucket, index);
         }

@@ -47,7 +47,7 @@ final class ValueStore {
     /** Returns whether the value of the key was stored after the given time. */
     boolean isStoredAfter(Bytes key, long sinceNs) {
         StoredValue found = values.get(KadKey.of(key));
-        return found != null && found.untilNs - config.lifeNs() > sinceNs;
+        return found != null && found.untilNs - config.recordTtlNs() > sinceNs;
     }
 
     /**
@@ -56,10 +56,10 @@ final class ValueStore {
      */
     boolean put(KadRecord record, PeerId sender, long nowNs) {
         KadKey kadKey = KadKey.of(record.key());
-        StoredValue fresh = new StoredValue(record, sender, nowNs + config.lifeNs());
+        StoredValue fresh = new StoredValue(record, sender, nowNs + config.recordTtlNs());
         StoredValue before = values.get(kadKey);
         boolean another = before == null || !before.sender.equals(sender);
-        if (another && countBySender.getOrDefault(sender, 0) >= config.valuesOfSender()) {
+        if (another && countBySender.getOrDefault(sender, 0) >= config.valuesPerSender()) {
             return false;
         }
         remove(kadKey);

@@ -71,11 +71,11 @@ public final class RelayBook {
         // The rates must allow everything that the limits permit: short reservations, and a full office that reconnects
         // at once.
         long requestNs = Math.min(REQUEST_OF_PEER_NS, limits.reservationSeconds() * SECOND / 4);
-        long burst = Math.max(REQUESTS_OF_IP, 2L * Math.min(limits.reservationsOfIp(), capacity));
+        long burst = Math.max(REQUESTS_OF_IP, 2L * Math.min(limits.reservationsPerIp(), capacity));
         return new Rates(
                 new RateTable<>(1, requestNs, REQUESTS_OF_PEER, 4 * capacity),
                 new RateTable<>(1, REQUEST_OF_IP_NS, burst, 4 * capacity),
-                RateTable.perSecond(1, Math.max(CONNECT_BURST, limits.circuitsOfPeer()), 4 * capacity),
+                RateTable.perSecond(1, Math.max(CONNECT_BURST, limits.circuitsPerPeer()), 4 * capacity),
                 RateTable.perSecond(PEERS_PER_NETWORK, (long) PEERS_PER_NETWORK * CONNECT_BURST, 4 * capacity));
     }
 
@@ -127,7 +127,7 @@ public final class RelayBook {
     private boolean isAtReservationLimit(Optional<IpAddress> from, long nowNs) {
         int[] same = new int[1];
         reservations.forEach(nowNs, (peer, ip) -> same[0] += from.isPresent() && ip.equals(from) ? 1 : 0);
-        return same[0] >= limits.reservationsOfIp();
+        return same[0] >= limits.reservationsPerIp();
     }
 
     /** Returns whether the peer has a reservation. */
@@ -166,7 +166,7 @@ public final class RelayBook {
         return circuits.stream()
                         .filter(circuit -> circuit.from.equals(peer) || circuit.to.equals(peer))
                         .count()
-                >= limits.circuitsOfPeer();
+                >= limits.circuitsPerPeer();
     }
 
     /** Releases a circuit that has ended. */

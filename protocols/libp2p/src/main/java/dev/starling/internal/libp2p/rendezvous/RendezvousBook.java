@@ -47,7 +47,7 @@ public final class RendezvousBook {
         FULL,
         /** The point was full, and has evicted a registration of the peer that had the most. */
         EVICTED,
-        /** The peer had {@link RendezvousLimits#registrationsOfPeer} registrations. */
+        /** The peer had {@link RendezvousLimits#registrationsPerPeer} registrations. */
         REGISTRATIONS_OF_PEER,
         /** The peer had exceeded its rate of requests or of new records. */
         RATE
@@ -103,8 +103,8 @@ public final class RendezvousBook {
         runId = random.nextLong() & ~NUMBER_MASK;
         registrations = new ExpiringMap<>(limits.registrations());
         // A peer registers and looks up each namespace when it starts, and again when it has learned its addresses.
-        long perMinute = Math.clamp(limits.registrationsOfPeer(), 30, 1_000_000);
-        long burst = Math.clamp(8L * limits.registrationsOfPeer(), RECORDS_BURST, 8_000_000);
+        long perMinute = Math.clamp(limits.registrationsPerPeer(), 30, 1_000_000);
+        long burst = Math.clamp(8L * limits.registrationsPerPeer(), RECORDS_BURST, 8_000_000);
         requestRates = new RateTable<>(perMinute, MINUTE, burst, limits.registrations());
         recordRates = new RateTable<>(1, 2 * SECOND, RECORDS_BURST, limits.registrations());
     }
@@ -165,8 +165,8 @@ public final class RendezvousBook {
         if (request.namespace().isEmpty() || Bytes.utf8(request.namespace()).length() > limits.nameBytesMax()) {
             return refused(RendezvousStatus.INVALID_NAMESPACE);
         }
-        long seconds = request.seconds() == 0 ? limits.secondsMin() : request.seconds();
-        if (seconds < limits.secondsMin() || seconds > limits.secondsMax()) {
+        long seconds = request.seconds() == 0 ? limits.ttlSecondsMin() : request.seconds();
+        if (seconds < limits.ttlSecondsMin() || seconds > limits.ttlSecondsMax()) {
             return refused(RendezvousStatus.INVALID_TTL);
         }
         Registrant owner = Objects.requireNonNullElseGet(registrants.get(from), () -> new Registrant(from));
@@ -202,7 +202,7 @@ public final class RendezvousBook {
 
     /** Returns whether a peer may have another registration. A full point takes one from the peer that has the most. */
     private boolean makeRoom(Registrant owner, long nowNs) {
-        if (owner.namespaces.size() >= limits.registrationsOfPeer()) {
+        if (owner.namespaces.size() >= limits.registrationsPerPeer()) {
             shortages.accept(Shortage.REGISTRATIONS_OF_PEER);
             return false;
         }
@@ -273,7 +273,9 @@ public final class RendezvousBook {
         if (!request.cookie().isEmpty() && !isCookieOf(request.namespace(), request.cookie())) {
             return new RendezvousMessage.Discovered(RendezvousStatus.INVALID_COOKIE, List.of(), Bytes.EMPTY);
         }
-        int pageSize = request.most() <= 0 ? limits.answerMax() : (int) Math.min(request.most(), limits.answerMax());
+        int pageSize = request.most() <= 0
+                ? limits.responsePeersMax()
+                : (int) Math.min(request.most(), limits.responsePeersMax());
         long since = since(request.cookie());
         TreeMap<Long, Key> all = namespaces.getOrDefault(request.namespace(), new TreeMap<>());
         List<Map.Entry<Long, Key>> fresh =

@@ -83,7 +83,7 @@ public final class Resources {
         allowedTransients = new ResourceScope("allowed-transient", limits.transients());
         peers = new ScopeTable<>("peer", peer -> limits.peer());
         protocols = new ScopeTable<>("protocol", protocol -> limits.protocol());
-        protocolsOfPeers = new ScopeTable<>("protocol-of-peer", key -> limits.protocolOfPeer(key.protocol()));
+        protocolsOfPeers = new ScopeTable<>("protocol-of-peer", key -> limits.protocolPerPeer(key.protocol()));
     }
 
     ResourceLimits limits() {

@@ -77,7 +77,7 @@ final class ConnectionTable {
     private final class TrimTimer extends TimerQueue.Timer {
         private final boolean outbound;
         private final boolean onlySpare;
-        private final SwarmConfig.Marks marks;
+        private final SwarmConfig.Watermarks marks;
         private long lastNs = Long.MIN_VALUE / 2;
 
         TrimTimer(boolean outbound, boolean onlySpare) {

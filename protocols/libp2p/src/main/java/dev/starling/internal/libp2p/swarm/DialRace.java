@@ -61,8 +61,8 @@ final class DialRace extends TimerQueue.Timer {
             this.link = link;
             this.candidate = candidate;
             this.startedNs = startedNs;
-            SwarmConfig.Pace pace = dialer.config().pace();
-            slotNs = candidate.lane() == Lane.LOCAL ? pace.attemptLocalNs() : pace.attemptNs();
+            SwarmConfig.DialTiming pace = dialer.config().timing();
+            slotNs = candidate.lane() == Lane.LOCAL ? pace.localAttemptTimeoutNs() : pace.attemptTimeoutNs();
             deadlineNs = startedNs + slotNs;
         }
 
@@ -241,7 +241,7 @@ final class DialRace extends TimerQueue.Timer {
                         .anyMatch(lane -> lane.getKey() != Lane.RELAY
                                 && !lane.getValue().candidates.isEmpty())
                 || running.values().stream().anyMatch(dial -> dial.candidate.lane() != Lane.RELAY);
-        return direct ? startedNs + dialer.config().pace().relayAfterNs() : startedNs;
+        return direct ? startedNs + dialer.config().timing().relayDelayNs() : startedNs;
     }
 
     /**
@@ -262,8 +262,8 @@ final class DialRace extends TimerQueue.Timer {
             queue.candidates.remove(next);
             Dial dial = dialer.dial(this, next, env);
             running.put(dial.link, dial);
-            SwarmConfig.Pace pace = dialer.config().pace();
-            queue.nextNs = nowNs + (lane == Lane.LOCAL ? pace.nextLocalNs() : pace.nextNs());
+            SwarmConfig.DialTiming pace = dialer.config().timing();
+            queue.nextNs = nowNs + (lane == Lane.LOCAL ? pace.localAttemptDelayNs() : pace.attemptDelayNs());
         }
         return true;
     }

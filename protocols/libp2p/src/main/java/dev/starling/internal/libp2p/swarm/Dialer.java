@@ -220,7 +220,7 @@ final class Dialer {
     boolean hasSlot(DialRace race) {
         return byLink.size() < config.limits().dialsMax()
                 && race.peer.map(peer -> dialsOf.getOrDefault(peer, 0)).orElse(race.running())
-                        < config.limits().dialsOfPeerMax();
+                        < config.limits().dialsPerPeerMax();
     }
 
     /** Returns whether a race is waiting for a dial slot. */
@@ -338,7 +338,7 @@ final class Dialer {
         // The dial had a head start and got no response, which counts as evidence of an IPv6 black hole.
         if (dial.candidate.publicIpv6()
                 && !dial.transportConnected
-                && nowNs - dial.startedNs >= config.pace().nextNs()) {
+                && nowNs - dial.startedNs >= config.timing().attemptDelayNs()) {
             blackHole.onNoResponse();
         }
     }

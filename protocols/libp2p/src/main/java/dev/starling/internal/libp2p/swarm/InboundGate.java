@@ -85,7 +85,7 @@ final class InboundGate {
                 .computeIfAbsent(newcomer.network, first -> new LinkedHashSet<>())
                 .add(newcomer);
         newcomer.ip.ifPresent(ips::onOpened);
-        timers.schedule(newcomer, env.nowNs() + config.pendingNs());
+        timers.schedule(newcomer, env.nowNs() + config.upgradeTimeoutNs());
         counters.add("in.admitted");
         env.out(new SwarmOutput.Admit(link));
     }
@@ -122,7 +122,7 @@ final class InboundGate {
         Pending oldest = largest.get().getFirst();
         SequencedSet<Pending> own = byNetwork.get(newcomer.network);
         boolean lessCrowded = (own == null ? 0 : own.size()) + 1 < largest.get().size();
-        if (!lessCrowded && newcomer.sinceNs - oldest.sinceNs < config.youngNs()) {
+        if (!lessCrowded && newcomer.sinceNs - oldest.sinceNs < config.evictionGraceNs()) {
             return false;
         }
         drop(oldest, CloseCode.PUSHED_OUT.code, "evicted because too many inbound connections are pending", env);

@@ -11,7 +11,7 @@ public final class YamuxCodec {
     public static final int HEADER_BYTES = 12;
 
     /** The initial window that both sides assume for a new stream (spec, Flow Control). */
-    public static final int FIRST_WINDOW = YamuxConfig.Windows.FIRST_BYTES;
+    public static final int FIRST_WINDOW = YamuxConfig.Windows.INITIAL_BYTES;
 
     /**
      * The part of the initial window that we use. nim-libp2p up to 2.2.1 accepts only this much, and closes the

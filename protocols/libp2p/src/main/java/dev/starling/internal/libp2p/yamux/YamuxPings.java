@@ -244,10 +244,10 @@ final class YamuxPings {
     long deadNs() {
         if (!unanswered.isEmpty()) {
             Map.Entry<Long, Ping> sent = unanswered.firstEntry();
-            return Math.max(sent.getValue().sinceNs, lastReceivedNs) + config.answerNs();
+            return Math.max(sent.getValue().sinceNs, lastReceivedNs) + config.timeoutNs();
         }
         Ping ping = waiting == null ? null : waiting.peekFirst();
-        return ping == null ? Env.NEVER : Math.max(ping.sinceNs, Math.max(lastReceivedNs, roomNs)) + config.answerNs();
+        return ping == null ? Env.NEVER : Math.max(ping.sinceNs, Math.max(lastReceivedNs, roomNs)) + config.timeoutNs();
     }
 
     long deadlineNs() {

@@ -214,7 +214,7 @@ final class YamuxSender {
             if (!stream.sendable()) {
                 continue;
             }
-            int maxBytes = ready.isEmpty() ? config.frameBytesMax() : config.turnBytes();
+            int maxBytes = ready.isEmpty() ? config.frameBytesMax() : config.quantumBytes();
             boolean sent = stream.buffer.isEmpty() ? putFin(stream, env) : putData(stream, null, maxBytes, env);
             if (!sent) {
                 ready.addFirst(stream);

@@ -44,12 +44,12 @@ class PeerScoreTest {
 
     @Test
     void whoever_is_in_the_mesh_and_passes_on_too_little_loses_and_does_not_get_rid_of_it_by_leaving() {
-        topic.rules = TopicRules.DEFAULT.scoring(TopicScoring.DEFAULT.mesh(TopicScoring.Deliveries.NONE
+        topic.rules = TopicRules.DEFAULT.scoring(TopicScoring.DEFAULT.meshDeliveries(TopicScoring.Deliveries.NONE
                 .weight(-1)
                 .counter(4, 10)
-                .afterNs(5 * SECOND)
-                .ofPast(-1)
-                .pastDecay(0.9)));
+                .activationNs(5 * SECOND)
+                .failureWeight(-1)
+                .failureDecay(0.9)));
         peer.grafted(topic, 0);
         fade(4);
         assertThat(peer.score()).isPositive();

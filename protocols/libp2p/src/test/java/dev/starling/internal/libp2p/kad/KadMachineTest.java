@@ -34,7 +34,7 @@ final class KadMachineTest {
 
     /** Days pass in these tests: members look after themselves less often. */
     private static final KadConfig CALM =
-            KadConfig.DEFAULT.every(16 * HOUR * 1_000_000_000L, 22 * HOUR * 1_000_000_000L);
+            KadConfig.DEFAULT.intervalsNs(16 * HOUR * 1_000_000_000L, 22 * HOUR * 1_000_000_000L);
 
     private final Town town = new Town(5, CALM).settle(PEERS);
 
@@ -88,7 +88,7 @@ final class KadMachineTest {
                 .singleElement()
                 .isInstanceOfSatisfying(
                         DhtEvent.Failed.class,
-                        failed -> assertThat(failed.reason()).isEqualTo(DhtEvent.Reason.ALONE));
+                        failed -> assertThat(failed.reason()).isEqualTo(DhtEvent.Reason.NO_PEERS));
         assertThat(alone.machine.deadlineNs()).isEqualTo(Env.NEVER);
     }
 

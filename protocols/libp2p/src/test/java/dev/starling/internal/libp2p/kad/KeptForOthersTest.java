@@ -24,13 +24,13 @@ final class KeptForOthersTest {
     private static KadConfig.Store limits(int valueBytes, int valuesOfSender, int providers, int ofSender, int ofKey) {
         return KadConfig.DEFAULT
                 .store()
-                .lifeNs(48 * 60 * MINUTE)
-                .addressesNs(30 * MINUTE)
+                .recordTtlNs(48 * 60 * MINUTE)
+                .addressTtlNs(30 * MINUTE)
                 .valueBytesMax(valueBytes)
-                .valuesOfSender(valuesOfSender)
+                .valuesPerSender(valuesOfSender)
                 .providersMax(providers)
-                .providersOfSender(ofSender)
-                .providersOfKey(ofKey);
+                .providersPerSender(ofSender)
+                .providersPerKey(ofKey);
     }
 
     private static KadRecord record(int number) {

@@ -27,9 +27,9 @@ final class RelayBookTest {
         return new RelayBook(RelayLimits.DEFAULT
                 .reservationSeconds(60)
                 .reservations(reservations)
-                .reservationsOfIp(ofIp)
+                .reservationsPerIp(ofIp)
                 .circuits(circuits)
-                .circuitsOfPeer(ofPeer)
+                .circuitsPerPeer(ofPeer)
                 .circuit(CircuitLimit.NONE));
     }
 

@@ -21,7 +21,7 @@ class RendezvousBookTest {
 
     private final Random random = new Random(1);
     private final RendezvousBook book = new RendezvousBook(
-            RendezvousLimits.DEFAULT.registrations(50).registrationsOfPeer(3).answerMax(10), random);
+            RendezvousLimits.DEFAULT.registrations(50).registrationsPerPeer(3).responsePeersMax(10), random);
 
     private Identity peer() {
         return Identity.generate(random);

@@ -20,9 +20,9 @@ class RendezvousSharingTest {
     private final RendezvousBook book = new RendezvousBook(
             RendezvousLimits.DEFAULT
                     .registrations(10)
-                    .registrationsOfPeer(100)
+                    .registrationsPerPeer(100)
                     .ttlSeconds(7200, 7200)
-                    .answerMax(10),
+                    .responsePeersMax(10),
             random,
             shortages::add);
     private final Identity first = Identity.generate(random);

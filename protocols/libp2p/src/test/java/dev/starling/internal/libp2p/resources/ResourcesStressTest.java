@@ -30,7 +30,7 @@ final class ResourcesStressTest {
             .system(new Limit(new Count(6, 6, 9), new Count(12, 12, 18), 8 * MIB))
             .transients(new Limit(new Count(4, 4, 6), new Count(4, 4, 6), MIB))
             .peer(new Limit(new Count(3, 3, 4), new Count(6, 6, 8), 3 * MIB))
-            .protocol(new Limit(Count.ANY_NUMBER, new Count(5, 5, 7), 2 * MIB));
+            .protocol(new Limit(Count.UNLIMITED, new Count(5, 5, 7), 2 * MIB));
 
     private final Resources resources = new Resources(TIGHT);
     private final PeerId[] peers = new PeerId[3];

@@ -73,7 +73,7 @@ final class DialLimitsTest {
                 .dialing()
                 .limits()
                 .dialsMax(2)
-                .dialsOfPeerMax(1)
+                .dialsPerPeerMax(1)
                 .connectsMax(10)));
         Swarm small = net.swarm(2, config);
         PeerId first = SwarmNet.peer(50);

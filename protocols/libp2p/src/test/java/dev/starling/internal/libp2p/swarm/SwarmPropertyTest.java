@@ -35,7 +35,7 @@ final class SwarmPropertyTest {
                             .limits()
                             .addressesMax(6)
                             .dialsMax(5)
-                            .dialsOfPeerMax(2)
+                            .dialsPerPeerMax(2)
                             .connectsMax(8))
                     .backOff(SwarmConfig.STRICT
                             .dialing()
@@ -48,8 +48,8 @@ final class SwarmPropertyTest {
             .inbound(SwarmConfig.STRICT
                     .inbound()
                     .pendingMax(4)
-                    .pendingNs(2 * SECOND)
-                    .youngNs(SECOND / 2)
+                    .upgradeTimeoutNs(2 * SECOND)
+                    .evictionGraceNs(SECOND / 2)
                     .perAddressMax(3)
                     .perSiteMax(6)
                     .addressPeriodNs(SECOND / 2)
@@ -65,8 +65,8 @@ final class SwarmPropertyTest {
                     .trimming(SwarmConfig.STRICT
                             .connections()
                             .trimming()
-                            .inbound(new SwarmConfig.Marks(4, 2))
-                            .outbound(new SwarmConfig.Marks(3, 2))
+                            .inbound(new SwarmConfig.Watermarks(4, 2))
+                            .outbound(new SwarmConfig.Watermarks(3, 2))
                             .graceNs(SECOND)
                             .silenceNs(SECOND))
                     .duplicateIdleNs(SECOND)

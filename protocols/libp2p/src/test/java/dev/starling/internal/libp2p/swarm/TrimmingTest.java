@@ -20,8 +20,8 @@ final class TrimmingTest {
             .trimming(SwarmConfig.STRICT
                     .connections()
                     .trimming()
-                    .inbound(new SwarmConfig.Marks(20, 10))
-                    .outbound(new SwarmConfig.Marks(20, 10))));
+                    .inbound(new SwarmConfig.Watermarks(20, 10))
+                    .outbound(new SwarmConfig.Watermarks(20, 10))));
 
     private final SwarmNet net = new SwarmNet(1);
     private final Swarm swarm = net.swarm(1, CONFIG);

@@ -195,7 +195,7 @@ final class AllocationHandler {
         Reserved reservation =
                 token.map(value -> reserved.get(value, env.nowNs())).orElse(null);
         int more = reservation != null && reservation.user().equals(user) ? 0 : count(port(even));
-        if (socketsByUser.getOrDefault(user, 0) + more > limits.ofUser()) {
+        if (socketsByUser.getOrDefault(user, 0) + more > limits.allocationsPerUser()) {
             refusals.add("allocation", Refusal.QUOTA, user.from());
             return reject(reply, env, 486, "Allocation Quota Reached");
         }
@@ -401,7 +401,7 @@ final class AllocationHandler {
     private int lifetimeSeconds(ResponseWriter reply) {
         long requested = Integer.toUnsignedLong(
                 reply.request().number(StunAttribute.LIFETIME).orElse(SECONDS_DEFAULT));
-        return (int) Math.min(Math.max(requested, SECONDS_DEFAULT), limits.secondsMax());
+        return (int) Math.min(Math.max(requested, SECONDS_DEFAULT), limits.lifetimeSecondsMax());
     }
 
     private boolean permit(ResponseWriter reply, Allocation existing, Env<? super DatagramOutput<Void>> env) {

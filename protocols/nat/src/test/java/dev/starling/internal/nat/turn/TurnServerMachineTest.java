@@ -36,7 +36,7 @@ class TurnServerMachineTest {
     private static final Bytes KEY = StunSeal.longTermKey("ann", "starling", "secret");
     private static final TurnLimits LIMITS = TurnLimits.DEFAULT
             .allocations(6)
-            .ofUser(3)
+            .allocationsPerUser(3)
             .peers(2)
             .bytesPerSecond(2000)
             .requestsPerSecond(1000);
@@ -182,7 +182,7 @@ class TurnServerMachineTest {
 
     @Test
     void one_user_does_not_get_everything() {
-        for (int i = 0; i < LIMITS.ofUser(); i++) {
+        for (int i = 0; i < LIMITS.allocationsPerUser(); i++) {
             assertThat(code(ask(new Endpoint(ANN.ip(), 1000 + i), TurnCodec.ALLOCATE, UDP)))
                     .isZero();
         }
@@ -461,7 +461,7 @@ class TurnServerMachineTest {
         server.configure(
                 TurnLimits.DEFAULT
                         .allocations(1)
-                        .ofUser(3)
+                        .allocationsPerUser(3)
                         .peers(2)
                         .bytesPerSecond(2000)
                         .requestsPerSecond(1000),

@@ -62,7 +62,7 @@ public final class DistributedUnits implements JobUnits {
     }
 
     @Override
-    public String edition() {
+    public String version() {
         return units.edition();
     }
 
@@ -109,12 +109,12 @@ public final class DistributedUnits implements JobUnits {
     }
 
     @Override
-    public void givenUp(int unit, String reason) {
+    public void abandoned(int unit, String reason) {
         report.givenUp(names.get(unit), reason);
     }
 
     @Override
-    public void caught(String worker) throws IOException {
+    public void banned(String worker) throws IOException {
         units.caught(worker);
         report.note(worker + " returned a wrong result; all its results are discarded");
     }

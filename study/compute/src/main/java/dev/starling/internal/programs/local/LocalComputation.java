@@ -42,7 +42,7 @@ public final class LocalComputation {
     public void run(Worker first, int many, Runnable pause) {
         List<Worker> workers = new ArrayList<>(List.of(first));
         while (workers.size() < Math.min(many, names.size())) {
-            workers.add(first.another());
+            workers.add(first.duplicate());
         }
         List<Thread> threads = workers.stream()
                 .map(worker -> Thread.ofVirtual().name("computes").start(() -> work(worker)))

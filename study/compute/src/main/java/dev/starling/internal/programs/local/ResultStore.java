@@ -93,7 +93,7 @@ public final class ResultStore {
     public void store(String name, SettledUnit settled) throws IOException {
         journal.writing(name);
         units.store(name, settled.outcome().output());
-        journal.settled(name, new Journal.Entry(settled.answer(), settled.workers(), digestOf(name)));
+        journal.settled(name, new Journal.Entry(settled.resultToken(), settled.workers(), digestOf(name)));
     }
 
     public void unsettled(String name, String note) throws IOException {

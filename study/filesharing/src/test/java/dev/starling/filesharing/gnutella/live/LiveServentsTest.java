@@ -161,8 +161,8 @@ class LiveServentsTest {
         QueryHit hit = found(seeker);
         MemoryShare copy = new MemoryShare("copy", BYTES);
         copy.write(0, original.bytes, 0, 2 * MemoryShare.PIECE_BYTES);
-        copy.has(0);
-        copy.has(1);
+        copy.markComplete(0);
+        copy.markComplete(1);
         FileDownload fetch = fetch(seeker, hit, copy, Optional.of(original.sha1()));
         assertThat(fetch.kept()).isEqualTo(2 * MemoryShare.PIECE_BYTES);
         assertThat(fetch.complete().await(Duration.ofMinutes(1))).isPresent();
@@ -188,7 +188,7 @@ class LiveServentsTest {
         owner.close();
         MemoryShare copy = MemoryShare.filled("copy", BYTES);
         for (int piece = 0; piece * MemoryShare.PIECE_BYTES < BYTES; piece++) {
-            copy.has(piece);
+            copy.markComplete(piece);
         }
         assertThat(fetch(seeker, hit, copy, Optional.of(original.sha1()))
                         .complete()
@@ -250,7 +250,7 @@ class LiveServentsTest {
         Servent seeker = leaf(null, false);
         QueryHit hit = found(seeker);
         MemoryShare spoiled = new MemoryShare("copy", BYTES);
-        spoiled.has(0);
+        spoiled.markComplete(0);
         assertThat(fetch(seeker, hit, spoiled, Optional.of(original.sha1()))
                         .complete()
                         .await(Duration.ofMinutes(1)))

@@ -88,7 +88,7 @@ class NapsterTransfersTest {
                 .satisfies(result -> assertThat(result.nick()).isEqualTo("anna"));
         MemoryShare copy = new MemoryShare("copy", BYTES);
         copy.write(0, original.bytes, 0, MemoryShare.PIECE_BYTES);
-        copy.has(0);
+        copy.markComplete(0);
         assertThat(fetch(seeker, "anna", copy).complete().await(Duration.ofMinutes(1)))
                 .isPresent();
         assertThat(copy.bytes).isEqualTo(original.bytes);

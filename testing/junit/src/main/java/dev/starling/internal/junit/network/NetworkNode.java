@@ -31,12 +31,12 @@ import org.jspecify.annotations.Nullable;
 final class NetworkNode {
     /** go-libp2p's {@code relay.DefaultResources}. Its circuits have no limit in total. */
     private static final RelayLimits RELAY =
-            RelayLimits.DEFAULT.reservations(128).reservationsOfIp(8).circuits(128 * 16);
+            RelayLimits.DEFAULT.reservations(128).reservationsPerIp(8).circuits(128 * 16);
 
     private static final RelayLimits FULL_RELAY =
-            RelayLimits.DEFAULT.reservations(0).reservationsOfIp(8).circuits(0).circuit(RELAY.circuit());
+            RelayLimits.DEFAULT.reservations(0).reservationsPerIp(8).circuits(0).circuit(RELAY.circuit());
     /** go-libp2p's default watermarks. Starling's limits for each IP address are already those of go-libp2p. */
-    private static final SwarmConfig.Marks WATERMARKS = new SwarmConfig.Marks(192, 160);
+    private static final SwarmConfig.Watermarks WATERMARKS = new SwarmConfig.Watermarks(192, 160);
     /** Starling's own protocols for NAT traversal, with which Kubo does not help. */
     private static final List<String> EXTENSIONS = List.of(
             "/starling/path/1.0.0",

@@ -248,7 +248,7 @@ public final class SimLinkDriver implements LinkDriver, VirtualHost {
     }
 
     @Override
-    public Dialing dialFromOwnPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+    public Dialing dialFromListenPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         return failDial(address, connected, failure)
                 .or(() -> quicFor(address).map(real -> real.dial(address, connected, failure)))
                 .orElseGet(() -> dial(address, connected, failure, to -> to.webSocket() ? 0 : ownPort(to)));
@@ -265,10 +265,10 @@ public final class SimLinkDriver implements LinkDriver, VirtualHost {
      * Performs the passive side of a hole punch. With QUIC, it only opens the local NAT while the remote peer dials.
      */
     @Override
-    public Dialing meet(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+    public Dialing acceptHolePunch(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         return quicFor(address)
-                .map(real -> real.meet(address, connected, failure))
-                .orElseGet(() -> dialFromOwnPort(address, connected, failure));
+                .map(real -> real.acceptHolePunch(address, connected, failure))
+                .orElseGet(() -> dialFromListenPort(address, connected, failure));
     }
 
     @Override
@@ -279,9 +279,9 @@ public final class SimLinkDriver implements LinkDriver, VirtualHost {
     }
 
     @Override
-    public Dialing dialUnnamed(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+    public Dialing dialAnonymously(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         return failDial(address, connected, failure)
-                .or(() -> quicFor(address).map(real -> real.dialUnnamed(address, connected, failure)))
+                .or(() -> quicFor(address).map(real -> real.dialAnonymously(address, connected, failure)))
                 .orElseGet(() -> dial(address, connected, failure, to -> 0));
     }
 

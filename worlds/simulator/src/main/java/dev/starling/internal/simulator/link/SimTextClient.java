@@ -94,7 +94,7 @@ final class SimTextClient implements TextLink {
         closed = true;
         dialing.cancel();
         if (connection != null) {
-            connection.dismiss("closed by the client");
+            connection.disconnect("closed by the client");
         }
     }
 }

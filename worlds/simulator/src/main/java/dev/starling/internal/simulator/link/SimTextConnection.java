@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * One end of a modelled WebSocket for text, on a simulated link. A frame is a length and that many bytes. Both ends send
  * keep-alives and close a silent connection, as the real ones do.
  */
-final class SimTextConnection implements LinkHandler, TextServer.Visitor {
+final class SimTextConnection implements LinkHandler, TextServer.ClientConnection {
     private static final long KEEP_ALIVE_NS = Duration.ofSeconds(30).toNanos();
     private static final int KEEP_ALIVE = -1;
     private static final int MESSAGE_BYTES_MAX = 4 << 20;
@@ -40,9 +40,9 @@ final class SimTextConnection implements LinkHandler, TextServer.Visitor {
 
     static LinkHandler serve(Link link, Function<IpAddress, TextServer> server) {
         SimTextConnection connection = new SimTextConnection(link);
-        TextServer.Visit visit =
-                server.apply(link.remoteAddress().endpoint().orElseThrow().ip()).enter(connection);
-        connection.deliverTo(visit::received, reason -> visit.left());
+        TextServer.ClientSession visit =
+                server.apply(link.remoteAddress().endpoint().orElseThrow().ip()).accept(connection);
+        connection.deliverTo(visit::received, reason -> visit.disconnected());
         return connection;
     }
 
@@ -77,7 +77,7 @@ final class SimTextConnection implements LinkHandler, TextServer.Visitor {
     }
 
     @Override
-    public void dismiss(String reason) {
+    public void disconnect(String reason) {
         link.loop().execute(link::finish);
     }
 

@@ -49,12 +49,12 @@ public final class SimTextServers {
         private final LinkLoop loop;
         private final URI address;
         private final Handler handler;
-        private TextServer.Visit visit = new TextServer.Visit() {
+        private TextServer.ClientSession visit = new TextServer.ClientSession() {
             @Override
             public void received(String text) {}
 
             @Override
-            public void left() {}
+            public void disconnected() {}
         };
         private boolean over;
 
@@ -75,7 +75,7 @@ public final class SimTextServers {
                 return;
             }
             handler.opened();
-            visit = server.enter(new ServerSide(this));
+            visit = server.accept(new ServerSide(this));
         }
 
         private void end(String reason) {
@@ -101,14 +101,14 @@ public final class SimTextServers {
             later(() -> {
                 if (!over) {
                     over = true;
-                    visit.left();
+                    visit.disconnected();
                 }
             });
         }
     }
 
     /** The server's handle to a connection. */
-    private record ServerSide(ClientSide client) implements TextServer.Visitor {
+    private record ServerSide(ClientSide client) implements TextServer.ClientConnection {
         @Override
         public void send(String text) {
             client.later(() -> {
@@ -119,9 +119,9 @@ public final class SimTextServers {
         }
 
         @Override
-        public void dismiss(String reason) {
+        public void disconnect(String reason) {
             client.later(() -> {
-                client.visit.left();
+                client.visit.disconnected();
                 client.end(reason);
             });
         }

@@ -246,7 +246,7 @@ public final class SocketLinkDriver implements LinkDriver, DriverLoop.Owner, Cha
     }
 
     @Override
-    public Dialing dialFromOwnPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+    public Dialing dialFromListenPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         return dial(address, connected, failure, TcpDialAttempt::beginFromOwnPort);
     }
 

@@ -72,7 +72,7 @@ public record LocalNetworks(Filter permitted, boolean ipv4, boolean ipv6, long s
 
     private void add(List<LocalNetwork> all, NetworkInterface one, List<Subnet> subnets, boolean v4) {
         List<Subnet> ofFamily =
-                subnets.stream().filter(subnet -> subnet.own().v4() == v4).toList();
+                subnets.stream().filter(subnet -> subnet.address().v4() == v4).toList();
         if ((v4 ? ipv4 : ipv6) && !ofFamily.isEmpty()) {
             all.add(new LocalNetwork(one.getName(), v4, ofFamily));
         }

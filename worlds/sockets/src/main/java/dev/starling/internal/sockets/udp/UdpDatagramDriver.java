@@ -82,7 +82,7 @@ public final class UdpDatagramDriver implements DatagramDriver {
     }
 
     @Override
-    public Optional<IpAddress> router() {
+    public Optional<IpAddress> defaultGateway() {
         return DefaultRoute.now();
     }
 
@@ -135,7 +135,7 @@ public final class UdpDatagramDriver implements DatagramDriver {
 
         @Override
         public void begin() {
-            loop.start(job.machine(), job.events(), () -> {}, job.broken());
+            loop.start(job.machine(), job.events(), () -> {}, job.onFailure());
         }
 
         @Override

@@ -9,4 +9,4 @@ import dev.starling.core.Endpoint;
  * @param from the endpoint of the neighbour that delivered the response, which need not be the responder
  * @param payload the content of the response
  */
-public record Answer(Endpoint from, Bytes payload) {}
+public record GroupResponse(Endpoint from, Bytes payload) {}

@@ -6,7 +6,7 @@ import dev.starling.core.Bytes;
  * The session of a connected browser. The web server calls these methods for each event of the connection, in order.
  * They may block on the document's lock.
  */
-public interface Visit {
+public interface BrowserSession {
     /** Handles a binary message from the browser. */
     void onMessage(Bytes message);
 

@@ -8,4 +8,4 @@ import dev.starling.core.Bytes;
  * @param queryId the id by which responses are routed back
  * @param json the query, a JSON object in ASCII
  */
-public record Question(Bytes queryId, Bytes json) {}
+public record GroupQuery(Bytes queryId, Bytes json) {}
