@@ -2,6 +2,7 @@ package dev.starling.dht;
 
 import static dev.starling.internal.core.util.Nanos.SECOND;
 
+import dev.starling.config.KadConfig;
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
@@ -11,6 +12,8 @@ import dev.starling.encoding.PeerId;
 import dev.starling.internal.core.crypto.Hashes;
 import dev.starling.internal.host.link.LoopEnv;
 import dev.starling.internal.host.observe.PeerObservers;
+import dev.starling.internal.host.problems.Limit;
+import dev.starling.internal.host.problems.ProblemLog;
 import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.host.spi.InternalProtocolStore;
 import dev.starling.internal.libp2p.kad.KadInput;
@@ -75,7 +78,9 @@ final class DhtService implements HostProtocol, UnreachableNodes.Listener {
     private final KadMachine machine;
     private final TrafficCounter traffic = new TrafficCounter();
     private final UnreachableNodes unreachable;
-    private final DhtLimits limits;
+    /** The limits of a DHT server, by the name of the state machine's counter. */
+    private final Map<String, Limit> limits;
+
     private final DhtClient client;
     private final DhtServer server;
     private final LoopEnv<KadOutput> env;
@@ -111,7 +116,7 @@ final class DhtService implements HostProtocol, UnreachableNodes.Listener {
                 options.validators(),
                 addressPolicy::mayBeDialed,
                 addressPolicy::isSubnetLimited);
-        limits = new DhtLimits(host, options.config());
+        limits = limitsByCounter(options.config());
         unreachable = new UnreachableNodes(host, this);
         client = new DhtClient(host, addressPolicy, options.protocols(), this::onOutcome, traffic);
         server = new DhtServer(host, options.protocols(), this::feed, traffic);
@@ -124,6 +129,24 @@ final class DhtService implements HostProtocol, UnreachableNodes.Listener {
                 home, this::feed, () -> machine.members() > 0, options.config().bucketSize());
         store = InternalHost.of(host)
                 .protocolStore(storeName(options.protocols().getFirst()));
+    }
+
+    private static Map<String, Limit> limitsByCounter(KadConfig config) {
+        KadConfig.Store store = config.store();
+        String total = store.providersMax() + " provider records and " + store.valueBytesMax() + " bytes of values";
+        String ofPeer = store.providersPerSender() + " and " + store.valuesPerSender() + " values of one peer";
+        String remedy = "raise it if no other node holds the records (KadConfig.Store)";
+        return Map.of(
+                "kad-refused-no-room",
+                new Limit("dht-store", "refused a DHT record", total + ", or " + ofPeer, remedy),
+                "kad-evicted",
+                new Limit("dht-evicted", "evicted the DHT record that is farthest from this node", total, remedy),
+                "kad-refused-too-often",
+                new Limit(
+                        "dht-request-rate",
+                        "refused a DHT request",
+                        "50 requests a second from one peer",
+                        "let that peer run fewer queries at once"));
     }
 
     private static String storeName(String protocol) {
@@ -202,10 +225,16 @@ final class DhtService implements HostProtocol, UnreachableNodes.Listener {
             case KadOutput.NoAnswer(long token, boolean refused) -> server.completeWithoutResponse(token, refused);
             case KadOutput.Tell(long query, DhtEvent event) -> queries.onEvent(query, event);
             case KadOutput.Keep(Left left) -> StoredRecordCodec.write(left).forEach(store::add);
-            case KadOutput.Count(String name) -> {
-                host.incrementCounter(name);
-                limits.onCounted(name);
-            }
+            case KadOutput.Count(String name) -> count(name);
+        }
+    }
+
+    /** Increments a counter, and reports the limit that it stands for, if there is one. */
+    private void count(String counter) {
+        host.incrementCounter(counter);
+        Limit limit = limits.get(counter);
+        if (limit != null) {
+            ProblemLog.of(host).limits().reached(limit, host.eventLoop().nowNs());
         }
     }
 

@@ -2,6 +2,7 @@ package dev.starling.resumable;
 
 import static dev.starling.internal.core.util.Nanos.SECOND;
 
+import dev.starling.internal.core.retry.Timeouts;
 import dev.starling.internal.host.WaitPoint;
 import dev.starling.internal.host.flow.ByteBudget;
 import dev.starling.internal.host.flow.HeapBudgets;
@@ -18,9 +19,13 @@ import dev.starling.internal.libp2p.resume.ResumeFrame;
 import dev.starling.internal.libp2p.resume.ResumeInput;
 import dev.starling.internal.libp2p.resume.ResumeMachine;
 import dev.starling.peer.PeerException;
+import dev.starling.peer.PeerException.Code;
 import dev.starling.peer.protocol.HostConnection;
+import dev.starling.resumable.ResumableStream.State;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -48,13 +53,13 @@ final class ResumingStream implements ResumableStream, ApplicationStream, Stream
     final StreamDriver driver;
     private final ResumeService service;
     private final String protocol;
-    private final StreamStates states;
     private final WaitPoint readable;
     private final WaitPoint writable;
     private final OutgoingMessage outgoing = new OutgoingMessage();
     private volatile Duration timeout = FOREVER;
     private volatile BooleanSupplier allowed = () -> true;
     private volatile @Nullable ResumptionHold hold;
+    private volatile State state = State.CONNECTED;
 
     private final ReceiveBuffer in = new ReceiveBuffer();
     private final ReplayBuffer out;
@@ -77,12 +82,15 @@ final class ResumingStream implements ResumableStream, ApplicationStream, Stream
 
     private @Nullable PeerException failure;
 
+    // The host's event loop owns the following fields, and calls the listeners in order.
+    private final List<Consumer<? super State>> listeners = new ArrayList<>(0);
+    private State reportedState = State.CONNECTED;
+
     /** Creates a stream. The caller then passes its first carrier to {@link StreamDriver#attach} or {@link #adopt}. */
     ResumingStream(ResumeService service, StreamKey key, String protocol, long timeoutNs, Carrier first) {
         this.service = service;
         this.key = key;
         this.protocol = protocol;
-        states = new StreamStates(service);
         readable = service.carrierHost().waitPoint();
         writable = service.carrierHost().waitPoint();
         HeapBudgets budgets = service.budgets();
@@ -109,7 +117,7 @@ final class ResumingStream implements ResumableStream, ApplicationStream, Stream
         if (allowed.getAsBoolean()) {
             driver.adopt(carrier, first);
         } else {
-            abort(ResumeFailures.of(CloseReason.DENIED, protocol, 0, carrier.connection), CloseReason.DENIED);
+            abort(exceptionFor(CloseReason.DENIED, 0, carrier.connection), CloseReason.DENIED);
             carrier.refuse(CloseReason.DENIED);
         }
     }
@@ -138,7 +146,7 @@ final class ResumingStream implements ResumableStream, ApplicationStream, Stream
     @Override
     public void waiting(boolean waiting) {
         if (failure == null) {
-            states.set(waiting ? State.WAITING : State.CONNECTED);
+            setState(waiting ? State.WAITING : State.CONNECTED);
         }
     }
 
@@ -183,11 +191,56 @@ final class ResumingStream implements ResumableStream, ApplicationStream, Stream
             service.carrierHost().undelivered(out.size());
         }
         // Data that arrived before the FIN can still be read, as in an ordinary stream.
-        fail(ResumeFailures.of(reason, protocol, driver.timeoutNs(), driver.connection()), reset && !finished);
+        fail(exceptionFor(reason, driver.timeoutNs(), driver.connection()), reset && !finished);
         out.release(out.end());
         window.close();
         updateBacklog();
         service.ended(this, reason);
+    }
+
+    /** Returns the exception for an end that the local application has not caused. */
+    private PeerException exceptionFor(CloseReason reason, long timeoutNs, HostConnection connection) {
+        String stream = "the stream for " + protocol;
+        return switch (reason) {
+            case FINISHED -> StreamExceptions.ended(protocol);
+            // A peer whose write exceeds the relay's limit resets the stream.
+            case RESET ->
+                new PeerException(
+                        Code.RESET,
+                        stream + " was reset by the other side"
+                                + (connection.relayLimit().orElse(null) instanceof CircuitQuota quota
+                                        ? "; " + quota.text() + ", which may be the reason"
+                                        : ""));
+            case STOPPING ->
+                new PeerException(
+                        Code.RESET, stream + " was reset by the other side, because Starling is stopping there");
+            case CLOSED ->
+                new PeerException(
+                        Code.CLOSED, stream + " was closed by the other side, which has exited or stopped reading");
+            case UNKNOWN ->
+                new PeerException(
+                        Code.RESET,
+                        stream
+                                + " cannot be resumed, because the other side does not know it: that side has restarted,"
+                                + " has ended the stream, or never received its beginning");
+            case DENIED ->
+                new PeerException(
+                        Code.RESET,
+                        stream + " cannot be resumed, because the peer that opened it no longer has access");
+            case VIOLATION ->
+                new PeerException(
+                        Code.PROTOCOL,
+                        stream + " has failed, because a peer violated the protocol for resumable streams");
+            case BUSY ->
+                new PeerException(
+                        Code.RESET,
+                        stream + " was reset by the other side, which has reached a limit on streams or memory");
+            case EXPIRED ->
+                new PeerException(
+                        Code.CLOSED,
+                        stream + " has lost its connection, and could not be resumed within "
+                                + Timeouts.text(Duration.ofNanos(timeoutNs)));
+        };
     }
 
     @Override
@@ -201,7 +254,7 @@ final class ResumingStream implements ResumableStream, ApplicationStream, Stream
             failure = cause;
             wakeReader = true;
             wakeWriter = true;
-            states.set(State.ENDED);
+            setState(State.ENDED);
         }
     }
 
@@ -520,12 +573,37 @@ final class ResumingStream implements ResumableStream, ApplicationStream, Stream
 
     @Override
     public State state() {
-        return states.current();
+        return state;
     }
 
     @Override
     public void onStateChange(Consumer<? super State> listener) {
-        states.add(Objects.requireNonNull(listener, "listener"));
+        Objects.requireNonNull(listener, "listener");
+        service.loop().execute(() -> {
+            listeners.add(listener);
+            if (reportedState != State.CONNECTED) {
+                report(listener);
+            }
+        });
+    }
+
+    /** Changes the state. The caller holds the stream's lock. */
+    private void setState(State next) {
+        if (next != state) {
+            state = next;
+            service.loop().execute(() -> {
+                reportedState = next;
+                listeners.forEach(this::report);
+            });
+        }
+    }
+
+    private void report(Consumer<? super State> listener) {
+        try {
+            listener.accept(reportedState);
+        } catch (RuntimeException e) {
+            service.listenerFailed(e);
+        }
     }
 
     @Override

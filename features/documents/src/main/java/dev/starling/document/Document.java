@@ -448,7 +448,7 @@ public final class Document {
         uncleaned.add(completed);
         if (finished.isEmpty()) {
             for (Transaction each : uncleaned) {
-                TransactionCleanup.after(each, collecting);
+                each.cleanUp(collecting);
             }
             uncleaned.clear();
         }

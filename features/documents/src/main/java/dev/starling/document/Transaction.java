@@ -66,7 +66,9 @@ final class Transaction {
     private final Document document;
     private @Nullable Object origin;
     private boolean local;
+    /** False if all deleted items arrived without content, as when a document is loaded. */
     private boolean deletedContent;
+
     private final DeleteSet deleted = new DeleteSet();
     private final List<ClockAdvance> grown = new ArrayList<>(1);
     private final List<Item> split = new ArrayList<>(0);
@@ -289,11 +291,6 @@ final class Transaction {
         }
     }
 
-    /** Returns false if all deleted items arrived without content, as when a document is loaded. */
-    boolean hasDeletedContent() {
-        return deletedContent;
-    }
-
     DeleteSet deleted() {
         return deleted;
     }
@@ -396,5 +393,71 @@ final class Transaction {
     /** Returns whether the item existed and was not deleted when this transaction ended. */
     boolean existsAfter(Item item) {
         return !comesLater(item) && (!item.isDeleted() || document.deletesLater(item));
+    }
+
+    /** Cleans up after this transaction: garbage-collects deleted content and merges adjacent structs. */
+    void cleanUp(boolean collecting) {
+        StructStore store = document.store();
+        List<ClientStructs> clients = deleted.clients();
+        if (collecting && deletedContent) {
+            for (ClientStructs client : clients) {
+                collect(client, deleted.of(client));
+            }
+        }
+        for (ClientStructs client : clients) {
+            mergeDeleted(client, deleted.of(client), client.before(this), store);
+        }
+        for (ClockAdvance growth : grown) {
+            ClientStructs client = growth.client;
+            int first = Math.max(1, client.find(growth.before));
+            for (int i = client.size() - 1; i >= first; i--) {
+                i -= client.mergeToLeft(i, store);
+            }
+        }
+        for (Item rest : split.reversed()) {
+            ClientStructs client = rest.client;
+            int index = client.find(rest.clock);
+            if (index + 1 < client.size() && client.mergeToLeft(index + 1, store) > 1) {
+                continue;
+            }
+            if (index > 0) {
+                client.mergeToLeft(index, store);
+            }
+        }
+    }
+
+    private static void collect(ClientStructs client, DeleteSet.ClockRanges spans) {
+        for (int i = spans.size() - 1; i >= 0; i--) {
+            long until = spans.until(i);
+            for (int at = client.find(spans.from(i)); at < client.size(); at++) {
+                Struct struct = client.at(at);
+                if (struct.clock >= until) {
+                    break;
+                }
+                if (struct instanceof Item item && item.isDeleted() && !item.keep) {
+                    item.collect(false);
+                }
+            }
+        }
+    }
+
+    /**
+     * Merges deleted structs from right to left, because merging removes structs from the store.
+     *
+     * @param newFrom the first clock of this transaction; later structs are merged elsewhere, whether they are deleted
+     *     or not
+     */
+    private static void mergeDeleted(
+            ClientStructs client, DeleteSet.ClockRanges spans, long newFrom, StructStore store) {
+        int old = 0;
+        while (old < spans.size() && spans.from(old) < newFrom) {
+            old++;
+        }
+        for (int i = old - 1; i >= 0; i--) {
+            int at = Math.min(client.size() - 1, 1 + client.find(spans.until(i) - 1));
+            while (at > 0 && client.at(at).clock >= spans.from(i)) {
+                at -= 1 + client.mergeToLeft(at, store);
+            }
+        }
     }
 }

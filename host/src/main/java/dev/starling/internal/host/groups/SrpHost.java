@@ -40,11 +40,15 @@ import dev.starling.peer.protocol.DatagramJob;
 import dev.starling.peer.protocol.DatagramRun;
 import dev.starling.peer.protocol.LocalNetwork;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -503,7 +507,37 @@ public final class SrpHost {
 
     /** Returns a snapshot of the counters, links and cache. */
     public PeerStatus status() {
-        return inspect(srp -> SrpStatus.of(srp, driver, reachability)).orElseThrow(this::timeoutException);
+        return inspect(this::statusOf).orElseThrow(this::timeoutException);
+    }
+
+    private PeerStatus statusOf(SrpMachine srp) {
+        Reachability own = reachability;
+        SortedMap<String, Long> counters = new TreeMap<>();
+        srp.counters().forEach((name, value) -> counters.put("srp." + name, value));
+        driver.counters().forEach((name, value) -> counters.put("net." + name, value));
+        List<PeerStatus.Link> found = new ArrayList<>();
+        for (SrpMachine.Link link : srp.links()) {
+            found.add(linkOf(link));
+        }
+        return new PeerStatus(
+                own == null ? natName(NatType.UNKNOWN) : own.natType(),
+                List.copyOf(found),
+                counters,
+                srp.cachePackets(),
+                srp.cacheBytes());
+    }
+
+    private static PeerStatus.Link linkOf(SrpMachine.Link link) {
+        return new PeerStatus.Link(
+                link.peerId(),
+                link.endpoint(),
+                natName(NatType.of(link.natBits())),
+                link.path().name().toLowerCase(Locale.ROOT),
+                link.indexed());
+    }
+
+    private static String natName(@Nullable NatType type) {
+        return type == null ? "unknown" : type.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     private PeerException timeoutException() {
@@ -517,7 +551,7 @@ public final class SrpHost {
     public Optional<PeerStatus.Link> link(Bytes peerId) {
         return inspect(srp -> srp.link(peerId))
                 .orElseThrow(this::timeoutException)
-                .map(SrpStatus::linkOf);
+                .map(SrpHost::linkOf);
     }
 
     /** Blocks until there are at least {@code count} links. Returns false if the timeout elapses first. */
@@ -532,8 +566,8 @@ public final class SrpHost {
         deliveryLog.onEvent(event, id -> srp().knows(id));
         switch (event) {
             case SrpEvent.Ready(NatType type, Endpoint endpoint) -> {
-                reachability = new Reachability(SrpStatus.natName(type), endpoint);
-                ready.complete(new Reachability(SrpStatus.natName(type), endpoint));
+                reachability = new Reachability(natName(type), endpoint);
+                ready.complete(new Reachability(natName(type), endpoint));
             }
             case SrpEvent.Connected connected -> countLinks();
             case SrpEvent.Disconnected disconnected -> countLinks();

@@ -5,6 +5,7 @@ import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.PublicKey;
 import dev.starling.internal.core.util.CloseCode;
+import dev.starling.internal.host.DefaultPending;
 import dev.starling.internal.host.flow.DatagramFrames;
 import dev.starling.internal.host.libp2p.PendingStreamOpens.OpenRequest;
 import dev.starling.internal.host.libp2p.identify.IdentifyPushState;
@@ -20,6 +21,7 @@ import dev.starling.internal.host.serving.StarlingPeers;
 import dev.starling.internal.host.spi.InternalConnection;
 import dev.starling.internal.libp2p.resources.ConnectionScope;
 import dev.starling.internal.libp2p.resources.Refusal;
+import dev.starling.internal.libp2p.resources.StreamScope;
 import dev.starling.internal.libp2p.security.Secured;
 import dev.starling.internal.libp2p.swarm.ConnectionInput;
 import dev.starling.internal.libp2p.swarm.ConnectionMachine;
@@ -44,6 +46,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -436,8 +440,7 @@ final class HostedConnection implements InternalConnection, LinkHandler {
     }
 
     /** Returns why an application can open no stream, or null if it can. */
-    @Nullable
-    PeerException closedException() {
+    private @Nullable PeerException closedException() {
         if (closeCode == null && !gracefulClose.begun()) {
             return null;
         }
@@ -551,12 +554,107 @@ final class HostedConnection implements InternalConnection, LinkHandler {
 
     @Override
     public Stream open(Duration timeout, String... protocols) {
-        return StreamOpener.open(this, List.of(protocols), timeout);
+        return openBlocking(List.of(protocols), timeout);
+    }
+
+    /**
+     * Blocks the application's thread until a stream is open. The request is repeated if its negotiation times out before
+     * the caller does.
+     */
+    private Stream openBlocking(List<String> protocols, Duration timeout) {
+        if (protocols.isEmpty()) {
+            throw new PeerException(PeerException.Code.PROTOCOL, "name at least one protocol, such as /echo/1.0.0");
+        }
+        long startNs = loop().nowNs();
+        Duration remaining = timeout;
+        while (true) {
+            HostedConnection connection = host.forNewStreams(this);
+            try {
+                HostedStream stream = awaitOpen(connection.submit(protocols), protocols, remaining, timeout);
+                return host.inFlight().claim(stream);
+            } catch (PeerException e) {
+                remaining = timeout.minusNanos(loop().nowNs() - startNs);
+                boolean replaced = e.code() == PeerException.Code.CLOSED
+                        && !connection.successor().equals(connection)
+                        && !host.forNewStreams(this).equals(connection);
+                if (!(replaced || e.code() == PeerException.Code.TIMEOUT) || !remaining.isPositive()) {
+                    throw e;
+                }
+            }
+        }
     }
 
     @Override
     public Stream sendRequest(String protocol, byte[] request) {
-        return StreamOpener.sendRequest(host.forNewStreams(this), protocol, request);
+        HostedConnection connection = host.forNewStreams(this);
+        connection.beforeWrite(request.length);
+        HostedStream stream = new HostedStream(connection, protocol, true);
+        stream.writeRequest(request);
+        host.inFlight().opened(stream);
+        submitRequest(stream, request.length, Thread.currentThread());
+        return host.inFlight().claim(stream);
+    }
+
+    /** Opens the stream of a request. If its connection is replaced first, nothing has been sent, so the request moves. */
+    private static void submitRequest(HostedStream stream, int bytes, Thread opener) {
+        HostedConnection connection = stream.connection();
+        Consumer<PeerException> failed = cause -> {
+            HostedConnection next = connection.successor();
+            try {
+                if (cause.code() == PeerException.Code.CLOSED && !next.equals(connection) && stream.moveTo(next)) {
+                    next.beforeWrite(bytes);
+                    submitRequest(stream, bytes, opener);
+                } else {
+                    stream.failToOpen(cause);
+                }
+            } catch (PeerException overLimit) {
+                stream.failToOpen(overLimit);
+            }
+        };
+        connection.submit(
+                List.of(stream.protocol()), scope -> new OpenRequest.ForRequest(stream, opener, scope, failed), failed);
+    }
+
+    private Pending<HostedStream> submit(List<String> protocols) {
+        Pending<HostedStream> pending = new DefaultPending<>(host.waitPoint());
+        Thread opener = Thread.currentThread();
+        submit(protocols, scope -> new OpenRequest.ForApplication(pending, opener, scope), pending::fail);
+        return pending;
+    }
+
+    private void submit(
+            List<String> protocols, Function<StreamScope, OpenRequest> request, Consumer<PeerException> failed) {
+        loop().execute(() -> {
+            PeerException closed = closedException();
+            if (closed != null) {
+                failed.accept(closed);
+                return;
+            }
+            Refusal refusal = streams.requestOpen(protocols, request);
+            if (refusal != null) {
+                failed.accept(new PeerException(PeerException.Code.BUSY, refusal.reason()));
+            }
+        });
+    }
+
+    /** Waits for one request. A stream that opens after the timeout is reset. */
+    private static HostedStream awaitOpen(
+            Pending<HostedStream> pending, List<String> protocols, Duration remaining, Duration timeout) {
+        try {
+            Optional<HostedStream> stream = pending.await(remaining);
+            if (stream.isPresent()) {
+                return stream.get();
+            }
+            PeerException timedOut = StreamExceptions.notOpened(protocols, timeout);
+            pending.fail(timedOut);
+            // The stream may have opened at this very moment.
+            return pending.await(Duration.ZERO).orElseThrow(() -> timedOut);
+        } catch (PeerException e) {
+            if (e.code() == PeerException.Code.INTERRUPTED && !pending.fail(e)) {
+                pending.onValue(HostedStream::reset);
+            }
+            throw e;
+        }
     }
 
     @Override

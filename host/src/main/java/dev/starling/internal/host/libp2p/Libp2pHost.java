@@ -37,6 +37,7 @@ import dev.starling.peer.Connection;
 import dev.starling.peer.ConnectionEvent;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerStore;
+import dev.starling.peer.Pending;
 import dev.starling.peer.StreamHandler;
 import dev.starling.peer.Subscription;
 import dev.starling.peer.protocol.HostProtocol;
@@ -50,6 +51,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -61,6 +63,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Libp2pHost implements AutoCloseable {
     private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(30);
+    private static final long REACHABILITY_POLL_NS = 50_000_000L;
 
     private static final List<String> SECURITY = List.of("noise", "tls");
 
@@ -70,7 +73,7 @@ public final class Libp2pHost implements AutoCloseable {
     private final TransportRegistry links;
     private final ProtocolRegistry protocols;
     private final DefaultProtocolHost protocolHost;
-    private final ConnectionListeners listeners;
+    private final List<Consumer<? super ConnectionEvent>> listeners = new CopyOnWriteArrayList<>();
     private final Map<String, Long> counts = new ConcurrentHashMap<>();
     private final Map<String, InternalProtocolStore> protocolStores = new ConcurrentHashMap<>();
 
@@ -109,8 +112,7 @@ public final class Libp2pHost implements AutoCloseable {
         budgets = world.budgets();
         links = new TransportRegistry(
                 delay == null ? world : new DelayedLinkDriver(world, delay), this::protocolFailed);
-        listeners = new ConnectionListeners(links.hostLoop(), this::listenerFailed);
-        options.peerOptions().connectionListeners().forEach(listeners::add);
+        listeners.addAll(options.peerOptions().connectionListeners());
         hostAddresses =
                 new HostAddresses(links.hostLoop(), options.peerOptions().announced(), this::addressesChanged);
         credentials = new HandshakeCredentials(options.identity(), verified);
@@ -158,11 +160,6 @@ public final class Libp2pHost implements AutoCloseable {
 
     HeapBudgets budgets() {
         return budgets;
-    }
-
-    private void listenerFailed(RuntimeException cause) {
-        count("listener-failed");
-        failures.report("a listener for connections", cause);
     }
 
     void protocolFailed(String what, RuntimeException cause) {
@@ -222,8 +219,29 @@ public final class Libp2pHost implements AutoCloseable {
 
     /** Implements {@link dev.starling.peer.Peer#awaitReachable}. */
     public boolean awaitReachable(Duration timeout) {
-        return new ReachabilityWait(links.hostLoop(), protocolHost.pending(), () -> closed, protocols::makeReachable)
-                .await(timeout);
+        Pending<Boolean> result = protocolHost.pending();
+        links.hostLoop().execute(() -> pollReachability(result));
+        try {
+            return result.await(timeout).orElse(false);
+        } finally {
+            // This ends the polling.
+            result.complete(false);
+        }
+    }
+
+    /** Runs on the host's event loop. */
+    private void pollReachability(Pending<Boolean> result) {
+        LinkLoop loop = links.hostLoop();
+        if (closed) {
+            result.fail(new PeerException(
+                    PeerException.Code.CLOSED,
+                    "the local peer is closed, so it can no longer be used; open a new one"));
+        } else if (protocols.makeReachable()) {
+            // The protocol may have just queued its new addresses on this loop.
+            loop.execute(() -> result.complete(true));
+        } else if (!result.isDone()) {
+            loop.timer(() -> pollReachability(result)).at(loop.nowNs() + REACHABILITY_POLL_NS);
+        }
     }
 
     /** Propagates a change of this host's addresses. Runs on the host's event loop. */
@@ -554,9 +572,31 @@ public final class Libp2pHost implements AutoCloseable {
         return swarm.connections().forNewStreams(requested);
     }
 
-    /** Delivers an event to the listeners. May be called on any event loop. */
+    /**
+     * Delivers an event to the listeners. May be called on any event loop. Delivery goes through the host's event loop,
+     * so a connection's events stay behind its {@code Opened} event.
+     */
     void publishEvent(ConnectionEvent event) {
-        listeners.publish(event);
+        if (listeners.isEmpty()) {
+            return;
+        }
+        if (links.hostLoop().inLoop()) {
+            deliver(event);
+        } else {
+            links.hostLoop().execute(() -> deliver(event));
+        }
+    }
+
+    /** A listener's exception does not affect the connection, other listeners or the event loop. */
+    private void deliver(ConnectionEvent event) {
+        for (Consumer<? super ConnectionEvent> listener : listeners) {
+            try {
+                listener.accept(event);
+            } catch (RuntimeException e) {
+                count("listener-failed");
+                failures.report("a listener for connections", e);
+            }
+        }
     }
 
     /** Reports a refusal or an eviction. May be called on any event loop. */

@@ -7,8 +7,6 @@ import dev.starling.internal.core.util.BoundedMap;
 import dev.starling.internal.host.spi.InternalConnection;
 import dev.starling.libp2p.IdentifyMessage;
 import dev.starling.peer.protocol.HostConnection;
-import dev.starling.peer.protocol.LocalNetwork;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -55,14 +53,6 @@ final class AddressChanges {
                 ? Optional.of(older.and(one ->
                         one.localAddress().equals(before.local) && observed(one).equals(Optional.of(before.observed))))
                 : Optional.empty();
-    }
-
-    /** Returns whether the local address of a direct connection is on one of these networks. */
-    static boolean isOn(List<LocalNetwork> networks, HostConnection connection) {
-        Optional<IpAddress> local = Liveness.ip(connection.localAddress()).filter(ip -> !connection.relayed());
-        return networks.stream()
-                .flatMap(network -> network.subnets().stream())
-                .anyMatch(subnet -> local.equals(Optional.of(subnet.address())));
     }
 
     private static long createdNs(HostConnection connection) {

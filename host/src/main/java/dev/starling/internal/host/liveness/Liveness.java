@@ -130,6 +130,14 @@ public final class Liveness implements PathChoice {
         return address.endpoint().map(Endpoint::ip);
     }
 
+    /** Returns whether the local address of a direct connection is on one of these networks. */
+    private static boolean isOn(List<LocalNetwork> networks, HostConnection connection) {
+        Optional<IpAddress> local = ip(connection.localAddress()).filter(ip -> !connection.relayed());
+        return networks.stream()
+                .flatMap(network -> network.subnets().stream())
+                .anyMatch(subnet -> local.equals(Optional.of(subnet.address())));
+    }
+
     /** Returns the latest identify message of a connection without waiting for one. */
     static Optional<IdentifyMessage> identifyOf(HostConnection connection) {
         AtomicReference<@Nullable IdentifyMessage> message = new AtomicReference<>();
@@ -278,8 +286,8 @@ public final class Liveness implements PathChoice {
 
     private void onNetworksChanged(List<LocalNetwork> before, List<LocalNetwork> now) {
         for (HostConnection connection : host().connections()) {
-            boolean present = AddressChanges.isOn(now, connection);
-            if (present != AddressChanges.isOn(before, connection)) {
+            boolean present = isOn(now, connection);
+            if (present != isOn(before, connection)) {
                 monitor(connection).ifPresent(one -> one.setAddressGone(!present));
             }
         }

@@ -65,7 +65,6 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
     private final NatTraversal traversal;
     private final JoinHandler joinHandler;
     private final GroupAnnouncer announcer;
-    private final InboundFilter inbound;
     private final PublishHandler publishHandler;
     private final SyncPushQueue pushQueue;
     private final Publisher publisher;
@@ -110,7 +109,6 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         cacheSync = new CacheSynchronizer(context, pingHandler, publisher, pushQueue, new ComparisonEvents());
         inquiry = new RotationInquiry(context, pingHandler, cacheSync, publishHandler, publisher, replication);
         replication.setCacheSync(cacheSync);
-        inbound = new InboundFilter(context, traversal, pingHandler, feeds, cacheSync);
         queries = new QueryHandler(context, multicast, this::fetched);
         gaps = new GapRepair(context, pingHandler, publishHandler, cacheSync, queries);
         streams = new StreamPacketHandler(context);
@@ -329,7 +327,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
     }
 
     private void receive(int socket, Endpoint from, byte[] data) {
-        SrpPacket packet = inbound.admit(socket, from, data);
+        SrpPacket packet = admit(socket, from, data);
         if (packet == null) {
             return;
         }
@@ -345,6 +343,47 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         dispatch(socket, from, sender, packet);
     }
 
+    /**
+     * Returns the packet in a datagram, or null after counting a rejection. It rejects datagrams that are malformed, of another
+     * version, above their sender's rate or on a surplus path (§1, §6, §11).
+     */
+    private @Nullable SrpPacket admit(int socket, Endpoint from, byte[] data) {
+        context.counters.received(data.length);
+        context.budget.received(from, data.length, context.now());
+        return switch (SrpCodec.decode(data)) {
+            case SrpCodec.Decoded.Ok(SrpPacket packet, int consumed) ->
+                isAcceptable(socket, from, packet) ? packet : null;
+            case SrpCodec.Decoded.Refused(SrpRejection reason, String detail) -> {
+                context.reject(reason, detail);
+                if (reason == SrpRejection.PORT_OPENER) {
+                    traversal.onPortOpener(socket, from);
+                }
+                yield null;
+            }
+        };
+    }
+
+    private boolean isAcceptable(int socket, Endpoint from, SrpPacket packet) {
+        if (packet.version() != SrpPacket.VERSION) {
+            context.reject(SrpRejection.BAD_VERSION, "version " + packet.version());
+            return false;
+        }
+        KnownPeer sender = context.peers.at(from);
+        boolean connected = sender != null && sender.direct();
+        boolean spreads = packet.type() == SrpType.PUBLISH || packet.type() == SrpType.JOIN;
+        if (!context.rates.take(from, connected, spreads, context.now())) {
+            context.reject(SrpRejection.RATE, from.toString());
+            context.reached(SrpLimit.RECEIVE_RATE, context.rates.perSecond(connected, spreads));
+            return false;
+        }
+        context.counters.received(packet.type());
+        if ((packet.type() == SrpType.PING || packet.type() == SrpType.PONG) && !traversal.isOnPath(socket, from)) {
+            context.reject(SrpRejection.DUPLICATE, "path");
+            return false;
+        }
+        return true;
+    }
+
     private void dispatch(int socket, Endpoint from, @Nullable KnownPeer sender, SrpPacket packet) {
         if (!context.ready() && packet.type() != SrpType.PING && packet.type() != SrpType.PONG) {
             context.reject(SrpRejection.NOT_READY);
@@ -353,7 +392,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         switch (packet.type()) {
             case PUBLISH -> onPublish(from, sender, packet);
             case STREAM -> streams.onStream(from, packet);
-            case SYNC -> inbound.onSync(from, sender, packet);
+            case SYNC -> onSync(from, sender, packet);
             case QUERY -> queries.onQuery(socket, from, packet);
             case PING, PONG, INTRO, JOIN -> {
                 switch (SrpCodec.body(packet)) {
@@ -374,6 +413,45 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         }
         publishHandler.onPublish(
                 marked ? packet.with().usr4(SrpPacket.UNSET).build() : packet, new PacketOrigin(from, live));
+    }
+
+    /** Passes on a SYNC packet, which is a summary or a note that begins with the token issued to its sender (§18). */
+    private void onSync(Endpoint from, @Nullable KnownPeer sender, SrpPacket packet) {
+        if (sender == null || !sender.direct()) {
+            context.reject(SrpRejection.UNKNOWN_PEER, "sync");
+        } else if (!packet.usr3().equals(SyncNote.MARK)) {
+            cacheSync.onSummary(sender, packet);
+        } else if (SyncNote.tokenOf(packet.message()) != pingHandler.extensions.tokenFor(from)) {
+            context.reject(SrpRejection.UNSOLICITED, "note without its token");
+        } else {
+            onNote(sender, SyncNote.decode(packet.message()));
+        }
+    }
+
+    private void onNote(KnownPeer sender, @Nullable SyncNote note) {
+        switch (note) {
+            case null -> context.reject(SrpRejection.BAD_BODY, "note");
+            case SyncNote.FeedRequest(boolean on) -> {
+                if (feeds.feed(sender, on)) {
+                    context.send(sender, new SyncNote.FeedConfirmation(), SendClass.CONTROL);
+                }
+            }
+            case SyncNote.FeedConfirmation() -> feeds.agreed(sender);
+            case SyncNote.Probe probe -> cacheSync.onProbe(sender, probe);
+            case SyncNote.Symbols symbols -> cacheSync.sketches.onSymbols(sender, symbols);
+            case SyncNote.MoreSymbols more -> cacheSync.sketches.onMore(sender, more);
+            case SyncNote.Want want -> cacheSync.sketches.onWant(sender, want);
+            case SyncNote.GroupsRequest request -> {
+                if (!pingHandler.memberships.lists.onRequest(sender, request)) {
+                    context.reject(SrpRejection.UNKNOWN_PEER, "groups");
+                }
+            }
+            case SyncNote.Groups page -> {
+                if (!pingHandler.memberships.lists.onPage(sender, page)) {
+                    context.reject(SrpRejection.UNSOLICITED, "groups");
+                }
+            }
+        }
     }
 
     private void body(int socket, Endpoint from, SrpPacket packet, SrpBody body) {

@@ -27,8 +27,7 @@
  *                                       │                DeliveryQueue         decrypts and delivers
  *                                       │                FragmentChains        verifies fragments in order
  *                                       │                Multicast             selects the next hops
- *                                       ├─ SYNC ───────► InboundFilter         dispatches summaries and notes
- *                                       │                CacheSynchronizer     anti-entropy by summaries
+ *                                       ├─ SYNC ───────► CacheSynchronizer     anti-entropy by summaries
  *                                       │                SketchReconciler      anti-entropy by sketches
  *                                       │                SyncPushQueue         sends the missing packets
  *                                       │                GroupListExchange     the lists of peers with many groups

@@ -10,9 +10,11 @@ import dev.starling.internal.core.overlay.OverlayInput;
 import dev.starling.internal.core.overlay.OverlayOutput;
 import dev.starling.internal.host.MessageQueue;
 import dev.starling.internal.programs.jobs.JobSnapshot;
+import dev.starling.internal.programs.jobs.JobSnapshot.Incident;
 import dev.starling.internal.programs.jobs.JobSnapshot.IncidentKind;
 import dev.starling.internal.programs.work.Answer;
 import dev.starling.internal.programs.work.JobMachine;
+import dev.starling.internal.programs.work.JobMachine.Stage;
 import dev.starling.internal.programs.work.WorkCommand;
 import dev.starling.internal.programs.work.WorkEvent;
 import dev.starling.internal.programs.work.WorkMessage;
@@ -45,9 +47,57 @@ public final class Job implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final Duration FLUSH_DELAY = Duration.ofMillis(300);
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(5);
+    private static final int SNAPSHOT_LEASES_MAX = 2_000;
+    /** The order of precedence among the stages of units that share a cell. */
+    private static final List<Stage> STAGE_PRECEDENCE =
+            List.of(Stage.DISPUTED, Stage.LENT, Stage.ANSWERED, Stage.WAITING, Stage.GIVEN_UP, Stage.DONE);
 
     /** The key of a received result that the machine has not processed yet. */
     private record Arriving(int worker, int unit) {}
+
+    /**
+     * The persisted state of an unsettled unit: a worker holds it or has returned a result.
+     *
+     * @param place the worker's public network, or null
+     * @param answer the result, or null while the worker computes
+     */
+    private record UnitNote(
+            String worker, @Nullable Long place, @Nullable Answer answer) {
+        private static final String NONE = "-";
+
+        /** Encodes the note as a token without spaces. */
+        String text(Limits limits) {
+            return String.join(
+                    ",",
+                    word(limits),
+                    worker,
+                    place == null ? NONE : place.toString(),
+                    answer == null ? NONE : answer.digest().hex() + ":" + answer.fuel());
+        }
+
+        /**
+         * Parses a note. Returns null if it is damaged or was written under other limits, with which honest workers may
+         * produce other results.
+         */
+        static @Nullable UnitNote of(String text, Limits limits) {
+            String[] parts = text.split(",", -1);
+            if (parts.length != 4 || !parts[0].equals(word(limits))) {
+                return null;
+            }
+            try {
+                return new UnitNote(
+                        parts[1],
+                        parts[2].equals(NONE) ? null : Long.valueOf(parts[2]),
+                        parts[3].equals(NONE) ? null : SettledUnit.parseResultToken(parts[3]));
+            } catch (IllegalArgumentException damaged) {
+                return null;
+            }
+        }
+
+        private static String word(Limits limits) {
+            return limits.fuel() + ":" + limits.memoryBytes() + ":" + limits.outputBytes();
+        }
+    }
 
     /** A callback to {@link JobUnits}. They run in order. */
     private interface Step {
@@ -60,7 +110,6 @@ public final class Job implements AutoCloseable {
     private final JobUnits units;
     private final JobOptions options;
     private final JobMachine machine;
-    private final JobView view;
     private final LoopRunner<OverlayInput<WorkMessage, WorkCommand>, OverlayOutput<WorkMessage, WorkEvent>> run;
     private final UnitExecutor executor;
     private final MessageQueue<Step> steps;
@@ -71,6 +120,7 @@ public final class Job implements AutoCloseable {
     private final Map<Integer, String> problems = new ConcurrentHashMap<>();
     private final JobTally tally = new JobTally();
     private final WorkerDirectory directory = new WorkerDirectory();
+    private final RecentIncidents incidents = new RecentIncidents();
     private final Set<Integer> welcomed = ConcurrentHashMap.newKeySet();
 
     /** The size of the results that have not been stored yet. */
@@ -98,7 +148,6 @@ public final class Job implements AutoCloseable {
         finished = host.pending();
         steps = new MessageQueue<>(host);
         machine = new JobMachine(options.rules(), units.count(), directory);
-        view = new JobView(machine, units.count(), directory::nameOf);
         run = new LoopRunner<>(host.eventLoop(), machine, new OverlayInput.Tick<>(), this::perform);
         executor = new UnitExecutor(host, programs);
     }
@@ -301,7 +350,7 @@ public final class Job implements AutoCloseable {
             Outcome outcome = arriving.remove(new Arriving(worker, thanks.unit()));
             // An unrequested result is acknowledged but not counted.
             boolean counted = machine.computations() > tally.computations();
-            if (outcome != null && counted && machine.stage(thanks.unit()) == JobMachine.Stage.ANSWERED) {
+            if (outcome != null && counted && machine.stage(thanks.unit()) == Stage.ANSWERED) {
                 note(worker, thanks.unit(), UnitExecutor.answer(outcome));
             }
             helper(worker, thanks.credit());
@@ -365,21 +414,21 @@ public final class Job implements AutoCloseable {
             case WorkEvent.Settled e -> settled(e);
             case WorkEvent.Reopened e -> {
                 tally.count(-1, 0, 0);
-                view.happened(IncidentKind.REOPENED, e.unit(), "");
+                incidents.add(new Incident(IncidentKind.REOPENED, e.unit(), ""));
                 steps.put(() -> units.reopened(e.unit()));
             }
             case WorkEvent.GivenUp e -> {
                 tally.count(0, 1, 0);
-                view.happened(IncidentKind.GIVEN_UP, e.unit(), "");
+                incidents.add(new Incident(IncidentKind.GIVEN_UP, e.unit(), ""));
                 steps.put(() -> units.abandoned(e.unit(), problems.getOrDefault(e.unit(), commonProblem)));
             }
             case WorkEvent.Disputed e -> {
                 tally.count(0, 0, 1);
-                view.happened(IncidentKind.DISPUTED, e.unit(), "");
+                incidents.add(new Incident(IncidentKind.DISPUTED, e.unit(), ""));
             }
             case WorkEvent.Caught e -> {
                 String name = directory.nameOf(e.worker());
-                view.happened(IncidentKind.CAUGHT, -1, name);
+                incidents.add(new Incident(IncidentKind.CAUGHT, -1, name));
                 tally.update(
                         e.worker(),
                         name,
@@ -497,7 +546,29 @@ public final class Job implements AutoCloseable {
      * @param cells the number of cells; several units share a cell if there are more units
      */
     Optional<JobSnapshot> snapshot(int cells) {
-        return onLoop(() -> view.snapshot(status(), cells, host.eventLoop().nowNs()));
+        return onLoop(() -> buildSnapshot(cells));
+    }
+
+    private JobSnapshot buildSnapshot(int cells) {
+        JobStatus status = status();
+        long nowNs = host.eventLoop().nowNs();
+        int count = begin.units();
+        int each = Math.max(1, Math.ceilDiv(count, cells));
+        List<Stage> stages = new ArrayList<>(Math.ceilDiv(count, each));
+        for (int first = 0; first < count; first += each) {
+            int seen = STAGE_PRECEDENCE.size() - 1;
+            for (int unit = first; unit < Math.min(count, first + each); unit++) {
+                seen = Math.min(seen, STAGE_PRECEDENCE.indexOf(machine.stage(unit)));
+            }
+            stages.add(STAGE_PRECEDENCE.get(seen));
+        }
+        List<JobSnapshot.Lease> held = machine.loans(SNAPSHOT_LEASES_MAX).stream()
+                .map(loan -> new JobSnapshot.Lease(
+                        loan.unit(),
+                        directory.nameOf(loan.worker()),
+                        Duration.ofNanos(nowNs - loan.sinceNs()).toSeconds()))
+                .toList();
+        return new JobSnapshot(status, each, stages, held, incidents.toList());
     }
 
     /**
@@ -507,7 +578,21 @@ public final class Job implements AutoCloseable {
      */
     Optional<JobSnapshot.UnitDetails> unitDetails(int unit) {
         Objects.checkIndex(unit, units.count());
-        return onLoop(() -> view.unitDetails(unit, problems.getOrDefault(unit, "")));
+        return onLoop(() -> buildDetails(unit));
+    }
+
+    private JobSnapshot.UnitDetails buildDetails(int unit) {
+        String problem = problems.getOrDefault(unit, "");
+        Stage stage = machine.stage(unit);
+        List<String> holders = machine.loans(Integer.MAX_VALUE).stream()
+                .filter(loan -> loan.unit() == unit)
+                .map(loan -> directory.nameOf(loan.worker()))
+                .toList();
+        List<JobSnapshot.WorkerResult> answers = new ArrayList<>();
+        machine.answers(unit)
+                .forEach((worker, same) -> answers.add(new JobSnapshot.WorkerResult(
+                        directory.nameOf(worker), stage == Stage.DONE ? Optional.of(same) : Optional.empty())));
+        return new JobSnapshot.UnitDetails(unit, stage, holders, answers, stage == Stage.DONE ? "" : problem);
     }
 
     private <T> Optional<T> onLoop(Supplier<T> look) {

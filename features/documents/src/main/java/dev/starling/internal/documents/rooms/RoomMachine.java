@@ -1,6 +1,5 @@
 package dev.starling.internal.documents.rooms;
 
-import static dev.starling.internal.documents.rooms.BrowserSender.send;
 import static dev.starling.internal.documents.sync.DocumentAccess.CRDT;
 
 import dev.starling.config.RoomConfig;
@@ -17,6 +16,7 @@ import dev.starling.internal.documents.rooms.PresenceSource.Visitor;
 import dev.starling.internal.documents.wire.ByteReader;
 import dev.starling.internal.documents.wire.ByteWriter;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -26,6 +26,7 @@ import java.util.SequencedSet;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,15 +38,15 @@ import org.jspecify.annotations.Nullable;
  * inputs first, so that a busy room sends fewer and longer messages.
  */
 public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
-    static final int SYNC = 0;
+    private static final int SYNC = 0;
     static final int AWARENESS = 1;
-    static final int QUERY = 3;
+    private static final int QUERY = 3;
     /** An extension of {@code y-websocket}: a short ephemeral update, such as a cursor position. */
-    static final int EPHEMERAL = 64;
+    private static final int EPHEMERAL = 64;
     /** An extension: the URLs of the peers that serve this room. */
     static final int URLS = 65;
     /** An extension: a fragment of a long message. */
-    static final int PIECE = 66;
+    private static final int PIECE = 66;
 
     /** The number of ephemeral messages that a receiver acknowledges at once. */
     public static final int TAKEN_AT_ONCE = EphemeralWindow.MESSAGES_PER_ACK;
@@ -57,6 +58,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
 
     private static final int MEMBERS_MAX = 2_000;
     private static final int URLS_SEEN_MAX = 1_000;
+    private static final int PIECE_BYTES = 16 << 10;
 
     private record Edit(byte[] update, @Nullable Object origin) {}
 
@@ -214,10 +216,10 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         flush(env);
         visitors.put(visitor.number, visitor);
         reports.onActivity(env.nowNs());
-        send(visitor, RoomMessages.message(SYNC, SyncMessages.syncStep1(document)), env);
+        send(visitor, syncMessage(SyncMessages.syncStep1(document)), env);
         List<Long> present = presences.present();
         if (!present.isEmpty()) {
-            send(visitor, RoomMessages.awareness(presences.states(present)), env);
+            send(visitor, awarenessMessage(presences.states(present)), env);
         }
     }
 
@@ -240,7 +242,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
             switch (type) {
                 case SYNC -> sync(from, message.slice(message.length() - in.left(), message.length()), env);
                 case AWARENESS -> onAwareness(from, new ByteReader(in.block()), env);
-                case QUERY -> send(from, RoomMessages.awareness(presences.states(presences.present())), env);
+                case QUERY -> send(from, awarenessMessage(presences.states(presences.present())), env);
                 case EPHEMERAL -> onEphemeral(from, message.slice(message.length() - in.left(), message.length()), env);
                 case URLS -> subscribeToUrls(from, env);
                 case PIECE -> from.acceptsFragments = true;
@@ -271,7 +273,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         releasing = document.hasPendingUpdates();
         try {
             SyncMessages.handle(message.toArray(), document, from)
-                    .ifPresent(answer -> send(from, RoomMessages.message(SYNC, answer), env));
+                    .ifPresent(answer -> send(from, syncMessage(answer), env));
         } finally {
             releasing = false;
         }
@@ -286,7 +288,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
                 in.varUint();
                 in.varUint();
                 byte[] difference = CRDT.integratedDifference(document, in.block());
-                send(to, RoomMessages.message(SYNC, SyncMessages.update(difference)), env);
+                send(to, syncMessage(SyncMessages.update(difference)), env);
             } catch (MalformedUpdate wrong) {
                 refuse(RoomRefusal.MALFORMED, env);
             }
@@ -308,7 +310,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
                 if (presences.sourceOf(state.client()) == from) {
                     from.clients.add(state.client());
                 }
-                answer(taken, state.client(), env, gone -> send(from, RoomMessages.awareness(List.of(gone)), env));
+                answer(taken, state.client(), env, gone -> send(from, awarenessMessage(List.of(gone)), env));
             }
         }
     }
@@ -358,7 +360,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
 
     private void subscribeToUrls(Visitor from, Env<? super RoomOutput> env) {
         from.wantsUrls = true;
-        send(from, RoomMessages.urls(allUrls()), env);
+        send(from, urlsMessage(allUrls()), env);
     }
 
     // ---- the local application
@@ -458,7 +460,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
             return;
         }
         if (presences.sourceOf(gone.client()) instanceof Visitor visitor) {
-            send(visitor, RoomMessages.awareness(List.of(gone)), env);
+            send(visitor, awarenessMessage(List.of(gone)), env);
         } else {
             presences.apply(
                     new ClientState(gone.client(), gone.clock() + 1, known.json()), Own.APPLICATION, env.nowNs());
@@ -504,7 +506,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
             }
             // This repeats ephemeral updates that were ignored because they overtook their client's first state.
             sendToNeighbours(ours, env);
-            BrowserSender.sendKeepAlive(visitors.values(), env);
+            sendKeepAlive(env);
             reports.onReport(now);
         }
     }
@@ -513,14 +515,14 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     private void flush(Env<? super RoomOutput> env) {
         for (Edit edit : edits) {
             // The author of an update already has it.
-            Bytes update = RoomMessages.message(SYNC, SyncMessages.update(edit.update));
+            Bytes update = syncMessage(SyncMessages.update(edit.update));
             send(visitors.values(), visitor -> visitor != edit.origin, update, env);
         }
         edits.clear();
         List<Long> changedClients = presences.drainChanged();
         if (!changedClients.isEmpty()) {
             // A client also receives its own state, because y-websocket closes a connection on which nothing arrives.
-            send(visitors.values(), any -> true, RoomMessages.awareness(presences.states(changedClients)), env);
+            send(visitors.values(), any -> true, awarenessMessage(presences.states(changedClients)), env);
             env.out(new RoomOutput.Changed());
         }
         if (presences.hasEphemeralChanges() && !batching) {
@@ -531,7 +533,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         publishChanges(changedClients.stream().filter(presences::isLocal).toList(), env);
         if (urlsChanged) {
             urlsChanged = false;
-            send(visitors.values(), visitor -> visitor.wantsUrls, RoomMessages.urls(allUrls()), env);
+            send(visitors.values(), visitor -> visitor.wantsUrls, urlsMessage(allUrls()), env);
         }
     }
 
@@ -557,7 +559,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     private void sendEphemeral(Visitor to, Env<? super RoomOutput> env) {
         Map<Long, Bytes> latest = to.window == null ? Map.of() : to.window.next(presences, to.clients);
         if (!latest.isEmpty()) {
-            send(to, RoomMessages.ephemeral(latest), env);
+            send(to, ephemeralMessage(latest), env);
         }
     }
 
@@ -602,5 +604,84 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
 
     private static void refuse(RoomRefusal why, Env<? super RoomOutput> env) {
         env.out(new RoomOutput.Refused(why));
+    }
+
+    // ---- messages to browsers
+
+    private static void send(Visitor to, Bytes message, Env<? super RoomOutput> env) {
+        if (message.length() <= PIECE_BYTES) {
+            env.out(new RoomOutput.Send(List.of(to.number), message));
+        } else {
+            send(List.of(to), any -> true, message, env);
+        }
+    }
+
+    /**
+     * Sends a message to browsers. A page sees only complete WebSocket messages and cannot distinguish a long one from a
+     * dead peer, so it may request fragments.
+     */
+    private static void send(
+            Collection<Visitor> all, Predicate<Visitor> which, Bytes message, Env<? super RoomOutput> env) {
+        Predicate<Visitor> inPieces = visitor -> visitor.acceptsFragments && message.length() > PIECE_BYTES;
+        List<Long> whole = numbers(all, which.and(inPieces.negate()));
+        if (!whole.isEmpty()) {
+            env.out(new RoomOutput.Send(whole, message));
+        }
+        List<Long> others = numbers(all, which.and(inPieces));
+        for (int at = 0; !others.isEmpty() && at < message.length(); at += PIECE_BYTES) {
+            int end = Math.min(message.length(), at + PIECE_BYTES);
+            env.out(new RoomOutput.Send(others, piece(message.slice(at, end), end == message.length())));
+        }
+    }
+
+    /**
+     * Sends an unsolicited keep-alive. A page cannot probe the peer itself, because its probe would wait behind any
+     * long upload.
+     */
+    private void sendKeepAlive(Env<? super RoomOutput> env) {
+        send(visitors.values(), visitor -> visitor.acceptsFragments, piece(Bytes.EMPTY, false), env);
+    }
+
+    private static List<Long> numbers(Collection<Visitor> all, Predicate<Visitor> which) {
+        return all.stream().filter(which).map(visitor -> visitor.number).toList();
+    }
+
+    private static Bytes piece(Bytes part, boolean last) {
+        ByteWriter out = new ByteWriter(part.length() + 2);
+        out.varUint(PIECE);
+        out.varUint(last ? 1 : 0);
+        out.raw(part.backingArray());
+        return Bytes.wrap(out.toBytes());
+    }
+
+    private static Bytes syncMessage(byte[] content) {
+        ByteWriter out = new ByteWriter(content.length + 2);
+        out.varUint(SYNC);
+        out.raw(content);
+        return Bytes.wrap(out.toBytes());
+    }
+
+    private static Bytes awarenessMessage(Collection<ClientState> states) {
+        ByteWriter content = new ByteWriter();
+        ClientState.write(content, List.copyOf(states));
+        ByteWriter out = new ByteWriter();
+        out.varUint(AWARENESS);
+        out.block(content);
+        return Bytes.wrap(out.toBytes());
+    }
+
+    private static Bytes ephemeralMessage(Map<Long, Bytes> updates) {
+        ByteWriter out = new ByteWriter();
+        out.varUint(EPHEMERAL);
+        PresenceMessage.writeEphemeral(out, updates);
+        return Bytes.wrap(out.toBytes());
+    }
+
+    private static Bytes urlsMessage(List<String> all) {
+        ByteWriter out = new ByteWriter();
+        out.varUint(URLS);
+        out.varUint(all.size());
+        all.forEach(out::string);
+        return Bytes.wrap(out.toBytes());
     }
 }
