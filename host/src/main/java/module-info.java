@@ -116,9 +116,6 @@ module dev.starling.host {
     exports dev.starling.internal.host.quic to
             dev.starling.simulator,
             dev.starling.sockets;
-    exports dev.starling.internal.host.rendezvous to
-            dev.starling.documents,
-            dev.starling.seed;
     exports dev.starling.internal.host.runner to
             dev.starling.torrent;
     exports dev.starling.internal.host.serving to

@@ -5,7 +5,9 @@ module dev.starling.simulator {
     requires transitive dev.starling.host;
 
     exports dev.starling.sim;
+    // ImmutableSettings in core reads the accessors of NatConfig.
     exports dev.starling.internal.simulator to
+            dev.starling.core,
             dev.starling.inspector,
             dev.starling.junit;
     exports dev.starling.internal.simulator.handler to

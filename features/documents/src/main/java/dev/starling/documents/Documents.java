@@ -2,7 +2,6 @@ package dev.starling.documents;
 
 import dev.starling.core.Bytes;
 import dev.starling.document.MalformedUpdate;
-import dev.starling.internal.host.rendezvous.RendezvousPoint;
 import dev.starling.internal.host.serving.InFlight;
 import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.peer.Peer;
@@ -13,6 +12,7 @@ import dev.starling.peer.Stream;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.topics.Gossip;
+import dev.starling.topics.RendezvousPoint;
 import dev.starling.topics.TopicOptions;
 import java.time.Duration;
 import java.util.List;

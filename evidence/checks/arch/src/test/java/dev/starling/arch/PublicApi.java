@@ -4,6 +4,7 @@ import static java.util.Comparator.comparing;
 import static java.util.stream.Collectors.joining;
 
 import com.tngtech.archunit.core.domain.JavaClass;
+import dev.starling.config.ImmutableSettings;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -47,7 +48,7 @@ final class PublicApi {
 
     static String listing() {
         StringBuilder text = new StringBuilder(
-                "# The public API. `dist/api/update` writes this file, and PublicApiTest checks it.\n");
+                "# The public API, with the values of the default settings. `dist/api/update` writes this file, and PublicApiTest checks it.\n");
         String currentPackage = "";
         for (Class<?> type : TYPES) {
             if (!type.getPackageName().equals(currentPackage)) {
@@ -56,6 +57,9 @@ final class PublicApi {
             }
             text.append('\n').append(simplified(header(type))).append('\n');
             members(type).map(PublicApi::simplified).sorted().forEach(member -> text.append("  " + member + "\n"));
+            constants(type)
+                    .filter(ImmutableSettings.class::isInstance)
+                    .forEach(settings -> text.append("  = " + settings + "\n"));
         }
         return text.toString();
     }
@@ -67,6 +71,20 @@ final class PublicApi {
                 .map(MatchResult::group)
                 .map(name -> name.replaceAll("\\.+$", ""))
                 .distinct();
+    }
+
+    /** Returns the values of a type's public constants of that same type, in the order of their names. */
+    static Stream<Object> constants(Class<?> type) {
+        return Arrays.stream(type.getFields())
+                .filter(field -> Modifier.isStatic(field.getModifiers()) && field.getType() == type)
+                .sorted(comparing(Field::getName))
+                .map(field -> {
+                    try {
+                        return field.get(null);
+                    } catch (IllegalAccessException e) {
+                        throw new LinkageError(field + " cannot be read", e);
+                    }
+                });
     }
 
     private static boolean isPublic(Class<?> type) {

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -101,6 +102,12 @@ public final class TorrentOptions {
      */
     public TorrentOptions privateAddresses(boolean allowed) {
         config = config.privateAddresses(allowed);
+        return this;
+    }
+
+    /** Changes the settings of the swarm, such as the largest number of peers. The other options decide the port and the use of the DHT. */
+    public TorrentOptions config(UnaryOperator<TorrentConfig> change) {
+        config = Objects.requireNonNull(change.apply(config), "the changed settings");
         return this;
     }
 
@@ -194,7 +201,7 @@ public final class TorrentOptions {
 
     private TorrentEngine listen(World world, int at) {
         Multiaddr listen = Multiaddr.of(new Endpoint(host, at), "tcp");
-        TorrentConfig chosen = dht ? config.dht(true) : config;
+        TorrentConfig chosen = config.dht(dht);
         return bypassesProxy
                 ? TorrentEngine.openBypassingProxy(world, listen, chosen)
                 : TorrentEngine.open(world, listen, chosen);

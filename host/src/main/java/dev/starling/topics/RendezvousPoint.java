@@ -1,4 +1,4 @@
-package dev.starling.internal.host.rendezvous;
+package dev.starling.topics;
 
 import static dev.starling.internal.core.util.Nanos.SECOND;
 
