@@ -110,4 +110,10 @@ public final class AllowList {
     public boolean allows(PeerId peer, Optional<IpAddress> address) {
         return isOpen() || peers.contains(peer) || address.filter(this::allows).isPresent();
     }
+
+    /** Returns the size of the list, without its entries. */
+    @Override
+    public String toString() {
+        return open ? "AllowList[open]" : "AllowList[" + peers.size() + " peers, " + networks.size() + " networks]";
+    }
 }

@@ -39,8 +39,12 @@ public final class Position {
      * @param type a text or a list that is part of a document
      * @param index the current index
      * @param left whether the position sticks to the unit on its left instead of the one on its right
+     * @throws IndexOutOfBoundsException if the index is negative
      */
     public static Position at(SharedType type, int index, boolean left) {
+        if (index < 0) {
+            throw new IndexOutOfBoundsException("the index of a position must be zero or positive, not " + index);
+        }
         TypeNode node = type.node;
         long side = left ? -1 : 0;
         if (left ? index > 0 && node.length > 0 : index < node.length) {

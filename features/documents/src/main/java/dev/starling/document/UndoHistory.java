@@ -97,7 +97,7 @@ public final class UndoHistory {
      * @param document the document to track
      * @param scope the types whose changes are tracked, including their nested types
      * @param options the tracked origins and the grouping
-     * @param nowMs a clock in milliseconds
+     * @param nowMs a monotonic clock in milliseconds
      */
     public UndoHistory(Document document, List<? extends SharedType> scope, Options options, LongSupplier nowMs) {
         this.document = document;

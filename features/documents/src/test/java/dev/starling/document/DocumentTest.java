@@ -206,6 +206,13 @@ class DocumentTest {
     }
 
     @Test
+    void a_position_at_a_negative_index_is_refused() {
+        SharedText text = new Document(1).text("notes");
+        text.insert(0, "soup");
+        assertThatThrownBy(() -> Position.at(text, -1, false)).isInstanceOf(IndexOutOfBoundsException.class);
+    }
+
+    @Test
     void a_cursor_stays_with_its_letter() {
         ann.text("t").insert(0, "hello");
         Position cursor = Position.of(Position.at(ann.text("t"), 2, false).toBytes());

@@ -148,6 +148,19 @@ class TorrentDownloadTest {
     }
 
     @Test
+    void several_clients_on_one_host_each_find_a_free_port() {
+        List<TorrentClient> clients = new ArrayList<>();
+        world.newHost("laptop").spawn("opens", () -> {
+            for (int i = 0; i < 3; i++) {
+                clients.add(TorrentClient.open(world, options -> options.dht(false)));
+            }
+        });
+        world.run(Duration.ofSeconds(1));
+        assertThat(clients).extracting(TorrentClient::listenAddress).hasSize(3).doesNotHaveDuplicates();
+        clients.forEach(TorrentClient::close);
+    }
+
+    @Test
     void a_client_refuses_to_seed_changed_data() throws IOException {
         Path changed = Files.write(torrentFile.resolveSibling("changed.bin"), new byte[content.length]);
         try (TorrentClient client = TorrentClient.open(world, options -> options.dht(false))) {

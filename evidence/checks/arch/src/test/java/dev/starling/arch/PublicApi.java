@@ -59,6 +59,8 @@ final class PublicApi {
             members(type).map(PublicApi::simplified).sorted().forEach(member -> text.append("  " + member + "\n"));
             constants(type)
                     .filter(ImmutableSettings.class::isInstance)
+                    // This default depends on the machine.
+                    .map(settings -> settings.toString().replaceFirst("cores=\\d+", "cores=all"))
                     .forEach(settings -> text.append("  = " + settings + "\n"));
         }
         return text.toString();

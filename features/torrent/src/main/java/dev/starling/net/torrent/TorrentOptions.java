@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class TorrentOptions {
     private static final int DEFAULT_PORT = 6881;
     private static final int PORT_MAX = 65_535;
+    private static final int BIND_ATTEMPTS_MAX = 16;
     /** The public DHT bootstrap nodes of libtorrent and Transmission. */
     private static final List<HostAndPort> PUBLIC_DHT_NODES =
             List.of(new HostAndPort("dht.libtorrent.org", 25401), new HostAndPort("dht.transmissionbt.com", 6881));
@@ -189,13 +190,18 @@ public final class TorrentOptions {
     }
 
     private TorrentEngine listen(World world) {
-        if (port != null) {
+        if (port != null && port != 0) {
             return listen(world, port);
         }
-        try {
-            return listen(world, DEFAULT_PORT);
-        } catch (PeerException taken) {
-            return listen(world, 0);
+        // The system chooses a free TCP port, but the UDP port with that number may be taken.
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return listen(world, port == null && attempt == 1 ? DEFAULT_PORT : 0);
+            } catch (PeerException e) {
+                if (e.code() != PeerException.Code.CANNOT_BIND || attempt == BIND_ATTEMPTS_MAX) {
+                    throw e;
+                }
+            }
         }
     }
 

@@ -81,7 +81,7 @@ final class Query {
                             ? new DhtEvent.Failed(
                                     DhtEvent.Reason.NO_PEERS,
                                     "the DHT routing table is empty: no other node is known; give the peer a bootstrap"
-                                            + " address of a DHT node")
+                                            + " address of a DHT node, which must be public unless the DHT uses private addresses")
                             : outcome);
         } else {
             begin(main);
