@@ -58,7 +58,7 @@ class PieceReceiverTest {
     void a_piece_is_there_with_its_last_slice() {
         take("1:4 1:6 0:1048576");
 
-        assertThat(asked).containsSequence("write", "write", "has", "write", "has", "finish");
+        assertThat(asked).containsSequence("write", "write", "markComplete", "write", "markComplete", "finish");
     }
 
     @ParameterizedTest

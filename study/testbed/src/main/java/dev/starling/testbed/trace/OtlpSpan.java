@@ -131,7 +131,7 @@ final class OtlpSpan implements SpanData {
     }
 
     @Override
-    @Deprecated
+    @SuppressWarnings("deprecation") // The interface still requires this method.
     public InstrumentationLibraryInfo getInstrumentationLibraryInfo() {
         return InstrumentationLibraryInfo.create(SCOPE, null);
     }
