@@ -125,8 +125,8 @@ class AccountsExtensionTest {
         "Samples#leavesStream, IDLE internal.host.serving.InFlight running[stream] is 1",
         "Samples#leavesStreamAndCloses, IDLE internal.host.serving.InFlight running[stream] is 1",
         "Samples#declaresAnotherAccount, IDLE internal.host.serving.InFlight running[stream] is 1",
-        "Samples#losesLease, BUSY peer.flow.ByteBudget usedBytes is 100 above",
-        "Samples#losesLease, CLOSED peer.flow.ByteBudget usedBytes is 100",
+        "Samples#losesLease, BUSY internal.host.flow.ByteBudget usedBytes is 100 above",
+        "Samples#losesLease, CLOSED internal.host.flow.ByteBudget usedBytes is 100",
         "Campaigns#forgetsBaseline(dev.starling.junit.Simulation), checks no accounts"
     })
     void a_test_fails_at_the_stage_that_finds_its_leak(String sample, String message) {
