@@ -52,8 +52,9 @@ record RunSpec(long seed, @Nullable List<Fault> faults, String trace) {
     /** Parses a stored code. A seed alone is refused, because its faults change with the application and with Starling. */
     static RunSpec parseRegression(String code) {
         if (code.strip().matches("\\d+(\\s*,\\s*" + TRACE + ".*)?")) {
-            throw new IllegalArgumentException("the regression \"" + code + "\" is only a seed, whose faults can change;"
-                    + " use the replay code with its faults from the failure's report, or add \",search\" after the seed");
+            throw new IllegalArgumentException(
+                    "the regression \"" + code + "\" is only a seed, whose faults can change;"
+                            + " use the replay code with its faults from the failure's report, or add \",search\" after the seed");
         }
         return parse(code);
     }

@@ -25,12 +25,15 @@ class ConnectSimulationTest {
 
     @SimulationTest(
             seeds = 2,
-            regressions = {"55,clock-skew:client@0=200,clock-skew:client@0=-1800,packet-loss:client@429+7075=21,"
-                    + "pause:client@823+7147,slow-dns:client@14326+5674=9000,packet-loss:client@15671+1839=8,"
-                    + "connection-reset:client@18664,address-change:client@18950", "263,address-change:client@219,address-change:client@968,packet-delay:client@4621+13290=200,"
-                    + "connection-reset:client@7442,connection-reset:client@8058,"
-                    + "packet-delay:client@10982+6792=100,address-change:client@15108,address-change:client@19149,"
-                    + "address-change:client@19325"})
+            regressions = {
+                "55,clock-skew:client@0=200,clock-skew:client@0=-1800,packet-loss:client@429+7075=21,"
+                        + "pause:client@823+7147,slow-dns:client@14326+5674=9000,packet-loss:client@15671+1839=8,"
+                        + "connection-reset:client@18664,address-change:client@18950",
+                "263,address-change:client@219,address-change:client@968,packet-delay:client@4621+13290=200,"
+                        + "connection-reset:client@7442,connection-reset:client@8058,"
+                        + "packet-delay:client@10982+6792=100,address-change:client@15108,address-change:client@19149,"
+                        + "address-change:client@19325"
+            })
     void one_connect_by_peer_id_outlasts_all_faults_of_the_caller(Simulation simulation) {
         Node server = simulation.node("server", Node::openPeer).excludeFaults(FaultKind.values());
         simulation.seedNode().excludeFaults(FaultKind.values());

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 /** The end of a packet's time (docs/protocol/srp.md §4, §8, §19): it goes once more into the world, and then away. */
 class CacheExpiryTest {
     private static final long SECOND = 1000 * Lan.MS;
-    private static final SrpConfig SPREAD_ONLY = SrpConfig.DEFAULT.repair(SrpConfig.DEFAULT.repair().none());
+    private static final SrpConfig SPREAD_ONLY =
+            SrpConfig.DEFAULT.repair(SrpConfig.DEFAULT.repair().none());
 
     private static Lan.Node seed(Lan lan, SrpConfig config) {
         Lan.Node node = lan.new Node(lan.nodes.size() + 1, true, config);

@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Test;
 /** JOIN (docs/protocol/srp.md §7): how a peer announces itself in its groups, and what others do with that. */
 class JoiningTest {
     private static final long SECOND = 1000 * Lan.MS;
-    private static final SrpConfig ALONE = SrpConfig.DEFAULT.limits(SrpConfig.DEFAULT.limits().degree(0, 24));
+    private static final SrpConfig ALONE =
+            SrpConfig.DEFAULT.limits(SrpConfig.DEFAULT.limits().degree(0, 24));
 
     private static List<SrpPacket> distinct(List<Puppet.Sent> sent) {
         List<SrpPacket> packets = new ArrayList<>();

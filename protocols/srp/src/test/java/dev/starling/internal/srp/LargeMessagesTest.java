@@ -98,7 +98,8 @@ class LargeMessagesTest {
 
     @Test
     void an_own_message_stays_until_others_have_it_however_much_history_comes() {
-        PacketCache<SrpPacket> cache = SrpContext.cache(SrpConfig.DEFAULT.limits().cacheBytes(100_000));
+        PacketCache<SrpPacket> cache =
+                SrpContext.cache(SrpConfig.DEFAULT.limits().cacheBytes(100_000));
         SplittableRandom random = new SplittableRandom(1);
         Bytes mine = PacketCacheTest.id("mine");
         cache.insert(SrpPacket.of(SrpType.PUBLISH).packetId(mine).build(), 0, true, null, random);

@@ -40,7 +40,8 @@ class LimitsReachedTest {
     @Test
     void own_messages_that_are_evicted_without_a_holder_fail() {
         Lan lan = new Lan(2);
-        Lan.Node alone = lan.node(SrpConfig.DEFAULT.limits(SrpConfig.DEFAULT.limits().cacheBytes(20_000)));
+        Lan.Node alone =
+                lan.node(SrpConfig.DEFAULT.limits(SrpConfig.DEFAULT.limits().cacheBytes(20_000)));
         IntStream.range(0, 50).forEach(token -> publish(alone, token, 500, 0));
         int lost = 50 - alone.machine.cachePackets();
         assertThat(lost).isPositive();
@@ -83,7 +84,8 @@ class LimitsReachedTest {
 
     @Test
     void a_configured_peer_gets_a_slot_in_a_full_table() {
-        Lan lan = Lan.of(5, 1, SrpConfig.DEFAULT.limits(SrpConfig.DEFAULT.limits().peers(12)));
+        Lan lan =
+                Lan.of(5, 1, SrpConfig.DEFAULT.limits(SrpConfig.DEFAULT.limits().peers(12)));
         lan.run(10 * SECOND);
         Lan.Node node = lan.nodes.get(2);
         Puppet.around(lan, node, 1, 10);

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 /** How PUBLISH spreads (docs/protocol/srp.md §9): the gate, sixteen hops, and the few that each peer sends to. */
 class MulticastTest {
     private static final long SECOND = 1000 * Lan.MS;
-    private static final SrpConfig SPREAD_ONLY = SrpConfig.DEFAULT.repair(SrpConfig.DEFAULT.repair().none());
+    private static final SrpConfig SPREAD_ONLY =
+            SrpConfig.DEFAULT.repair(SrpConfig.DEFAULT.repair().none());
 
     private static Lan.Node seed(Lan lan, SrpConfig config) {
         Lan.Node node = lan.new Node(lan.nodes.size() + 1, true, config);

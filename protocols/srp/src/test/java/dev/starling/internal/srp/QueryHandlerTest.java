@@ -16,8 +16,9 @@ import org.junit.jupiter.api.Test;
 class QueryHandlerTest {
     private static final long SECOND = 1000 * Lan.MS;
     private static final long EPOCH_MS = 1_767_225_600_000L;
-    private static final SrpConfig SEEKS_NOBODY =
-            SrpConfig.DEFAULT.limits(SrpConfig.DEFAULT.limits().degree(0, 24)).repair(SrpConfig.DEFAULT.repair().none());
+    private static final SrpConfig SEEKS_NOBODY = SrpConfig.DEFAULT
+            .limits(SrpConfig.DEFAULT.limits().degree(0, 24))
+            .repair(SrpConfig.DEFAULT.repair().none());
     private static final Bytes QUESTION = Bytes.utf8("{\"who\":\"knows\"}");
 
     private Lan lan;

@@ -17,8 +17,10 @@ import org.junit.jupiter.api.Test;
  */
 class RendezvousTest {
     private static final long SECOND = 1000 * Lan.MS;
-    private static final SrpConfig SEEKS_ONE = SrpConfig.DEFAULT.limits(SrpConfig.DEFAULT.limits().degree(1, 24));
-    private static final SrpConfig SEEKS_NOBODY = SrpConfig.DEFAULT.limits(SrpConfig.DEFAULT.limits().degree(0, 24));
+    private static final SrpConfig SEEKS_ONE =
+            SrpConfig.DEFAULT.limits(SrpConfig.DEFAULT.limits().degree(1, 24));
+    private static final SrpConfig SEEKS_NOBODY =
+            SrpConfig.DEFAULT.limits(SrpConfig.DEFAULT.limits().degree(0, 24));
 
     private static SrpBody.Join body(Puppet.Sent sent) {
         return (SrpBody.Join) Puppet.body(sent.packet());

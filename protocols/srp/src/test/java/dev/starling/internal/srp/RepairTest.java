@@ -19,7 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Anti-entropy (docs/protocol/srp.md §8, §19): who missed packets gets them by comparing caches with neighbours. */
 class RepairTest {
     private static final long SECOND = 1000 * Lan.MS;
-    private static final SrpConfig NO_REPAIR = SrpConfig.DEFAULT.repair(SrpConfig.DEFAULT.repair().none());
+    private static final SrpConfig NO_REPAIR =
+            SrpConfig.DEFAULT.repair(SrpConfig.DEFAULT.repair().none());
     private static final Bytes NOTHING =
             SrpContext.cache(SrpConfig.DEFAULT.limits()).summary("").encode();
 
