@@ -527,7 +527,7 @@ public final class Liveness implements PathChoice {
         };
         Duration timeout = Duration.ofNanos(Timing.DIAL_NS);
         // The dial must use the listening port, whose mapping is in question.
-        host().connectDirectly(relay.remote(), List.of(relay.remoteAddress()), /* meeting= */ true, timeout, answer);
+        host().connectDirectly(relay.remote(), List.of(relay.remoteAddress()), /* holePunch= */ true, timeout, answer);
     }
 
     /** A lasting preference is logged, because it shows a fault of the network that a user may be able to remove. */
