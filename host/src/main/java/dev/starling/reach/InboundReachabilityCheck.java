@@ -138,7 +138,7 @@ final class InboundReachabilityCheck implements HostProtocol {
             List<Multiaddr> all = book.addresses(peer, host().eventLoop().nowNs());
             if (!all.isEmpty() && all.stream().allMatch(this::isUncontacted)) {
                 asked.add(peer);
-                host().connectDirectly(peer, all, /* meeting= */ false, DIAL_TIMEOUT, new ServerDial());
+                host().connectDirectly(peer, all, /* holePunch= */ false, DIAL_TIMEOUT, new ServerDial());
                 return;
             }
         }

@@ -86,7 +86,7 @@ final class RelayAssistedPunch implements HostProtocol {
         present.connectDirectly(
                 wanted,
                 to,
-                /* meeting= */ true,
+                /* holePunch= */ true,
                 timeout,
                 new ProtocolHost.ConnectCallback() {
                     @Override

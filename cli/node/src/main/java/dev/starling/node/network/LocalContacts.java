@@ -173,7 +173,11 @@ public final class LocalContacts {
                         && !one.relayed()
                         && one.remoteAddress().endpoint().map(Endpoint::ip).equals(Optional.of(listener.ip())))) {
             host.connectDirectly(
-                    contact, List.of(address), /* meeting= */ false, BackgroundDial.TIMEOUT, new BackgroundDial(host));
+                    contact,
+                    List.of(address),
+                    /* holePunch= */ false,
+                    BackgroundDial.TIMEOUT,
+                    new BackgroundDial(host));
         }
     }
 }

@@ -382,7 +382,7 @@ final class PeerMonitor {
             host.connectDirectly(
                     peer,
                     liveness.replacementAddresses(silent.connection),
-                    /* meeting= */ false,
+                    /* holePunch= */ false,
                     REPLACEMENT_TIMEOUT,
                     answer);
         } else {
