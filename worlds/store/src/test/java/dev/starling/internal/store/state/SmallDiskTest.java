@@ -1,8 +1,10 @@
 package dev.starling.internal.store.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.internal.srp.SrpPacket;
+import dev.starling.peer.PeerException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -96,10 +98,10 @@ class SmallDiskTest {
             assertThat(durable(store)).isTrue();
         }
         remount("ro");
-        List<String> told = new ArrayList<>();
-        try (FolderState state = FolderState.open(mount.resolve("another"), told::add)) {
-            assertThat(state.identity()).isNotNull();
-            assertThat(told).singleElement().asString().contains("Read-only file system");
+        try (FolderState state = FolderState.open(mount.resolve("another"), warning -> {})) {
+            assertThatThrownBy(state::identity)
+                    .isInstanceOf(PeerException.class)
+                    .hasMessageContaining("Read-only file system");
         }
         remount("rw");
         try (FolderState state = FolderState.open(path, warnings::add)) {
