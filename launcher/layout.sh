@@ -60,7 +60,8 @@ select_jars() { # select_jars host|standard|cluster|metrics
   local jar first='' host='' others='' cluster='' metrics='' LC_ALL=C
   for jar in "${prelinked:-$lib}"/*.jar; do
     case ${jar##*/} in
-      starling-apps-*) first=$jar ;; # It has the main class and the version.
+      # Every command loads classes from these two, and the JVM opens all jars that precede them.
+      starling-apps-* | starling-commands-*) first+=:$jar ;;
       starling-* | picocli-* | netty-* | bcprov-* | jackson-core-* | qrcodegen-* | tomlj-*) host+=:$jar ;;
       hazelcast-*) cluster=:$jar ;;
       prometheus-*) metrics+=:$jar ;;
