@@ -227,7 +227,10 @@ class PrivateChatSimulationTest {
                 node::log);
     }
 
-    @SimulationTest(seeds = 2)
+    @SimulationTest(
+            seeds = 2,
+            regressions = "20270108091,packet-delay:ben@14406+7000=1100,packet-delay:ben@18095+100=300,"
+                    + "one-way-partition:ben+ann/seed@17695+12000")
     void the_service_of_the_writer_delivers_after_the_writer_has_quit(Simulation simulation) {
         Node ann = simulation.node("ann", node -> {
             startService(simulation, node, contacts.open(node));

@@ -14,6 +14,9 @@ final class RttEstimator {
     /** A remote peer that withholds acknowledgments cannot stretch the timers that derive from the RTT beyond this sample. */
     private static final long SAMPLE_NS_MAX = MINUTE;
 
+    /** Samples this many times as long as a later one have measured an outage instead of the path. */
+    private static final int OUTAGE_FACTOR = 8;
+
     long latestNs;
     long smoothedNs = INITIAL_NS;
     long firstSampleNs = Env.NEVER;
@@ -23,7 +26,7 @@ final class RttEstimator {
 
     void add(long sampleNs, long ackDelayNs, long nowNs) {
         latestNs = Math.clamp(sampleNs, 1, SAMPLE_NS_MAX);
-        if (firstSampleNs == Env.NEVER) {
+        if (firstSampleNs == Env.NEVER || hasMeasuredOnlyOutages()) {
             firstSampleNs = nowNs;
             minNs = latestNs;
             smoothedNs = latestNs;
@@ -34,6 +37,14 @@ final class RttEstimator {
         long adjustedNs = latestNs - ackDelayNs >= minNs ? latestNs - ackDelayNs : latestNs;
         variationNs = (3 * variationNs + Math.abs(smoothedNs - adjustedNs)) / 4;
         smoothedNs = (7 * smoothedNs + adjustedNs) / 8;
+    }
+
+    /**
+     * If acknowledgments are lost during the handshake, the first samples include that time, because no ack delay is subtracted from them.
+     * An idle connection would then keep a probe timeout of a minute, and an idle timeout of three.
+     */
+    private boolean hasMeasuredOnlyOutages() {
+        return minNs > 3 * INITIAL_NS && minNs > OUTAGE_FACTOR * latestNs;
     }
 
     /** Returns the probe timeout without max_ack_delay and without backoff. */
