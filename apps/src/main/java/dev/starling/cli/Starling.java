@@ -52,10 +52,6 @@ public final class Starling {
         RealEnvironment worlds =
                 Boolean.getBoolean("starling.connects") ? RealEnvironment.withPreloading() : new RealEnvironment();
         Map<String, String> environment = Variables.ofProcess();
-        if (args.length == 1 && args[0].equals("--train")) {
-            Training.run(worlds);
-            System.exit(ExitCode.DONE);
-        }
         Optional<String> undecodable = undecodableInput(args, environment);
         if (undecodable.isPresent()) {
             System.err.println("starling: " + undecodable.get() + " has characters that this locale ("
@@ -67,6 +63,11 @@ public final class Starling {
         if (shell.errIsTerminal()) {
             // Loggers and stack traces use System.err.
             System.setErr(new PrintStream(shell.statusLine().wrapTerminal(System.err), true, System.err.charset()));
+        }
+        // The training follows the setup of the standard streams, so that their classes are cached too.
+        if (args.length == 1 && args[0].equals("--train")) {
+            Training.run(worlds);
+            System.exit(ExitCode.DONE);
         }
         if (args.length == 2 && args[0].equals("--man-pages")) {
             ManPages.write(Path.of(args[1]), shell);
