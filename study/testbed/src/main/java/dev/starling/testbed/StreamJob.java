@@ -5,11 +5,13 @@ import dev.starling.core.SpanRecord;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.host.peer.Traced;
+import dev.starling.internal.simulator.SimulatorAccess;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.World;
+import dev.starling.sim.SimulatedWorld;
 import dev.starling.testbed.observe.Watch;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -168,6 +170,9 @@ public final class StreamJob extends AbstractJob<StreamJob.Member> {
 
     StreamJob(World world, Settings settings, Progress progress, JobTraces traces, Watch watch) {
         super(world, settings, progress, traces, watch, CHANNELS_MAX);
+        if (settings.transport() != Transport.QUIC && world instanceof SimulatedWorld simulated) {
+            SimulatorAccess.simulator(simulated).disableQuic();
+        }
         dialer = new LinkDialer(world, clock, progress, this::link);
     }
 

@@ -51,7 +51,9 @@ final class OpenPeers {
         Connectivity.install(set);
         Peer[] opened = new Peer[1];
         SimulatedPeerDriver driver = new SimulatedPeerDriver(simulator, place, handlers, () -> peers.remove(opened[0]));
-        driver.enableQuic(identity, set);
+        if (simulator.hasQuic()) {
+            driver.enableQuic(identity, set);
+        }
         PeerHost host = new PeerHost(identity, set, driver);
         opened[0] = host.peer();
         driver.attach(host);

@@ -47,7 +47,6 @@ final class SimulatedPeerDriver implements WorldDriver {
         datagrams = new SimDatagramDriver(simulator, simHost);
     }
 
-    /** Gives the peer QUIC, and with {@code byDefault} also the real world's default listeners. */
     void enableQuic(Identity identity, PeerSettings options) {
         setup = links -> links.enableQuic(identity, options.yamux().streams().inboundMax());
     }

@@ -88,7 +88,10 @@ public final class NatPairExperiment {
         try (SimulatedWorld world = SimulatedWorld.seeded(seed).latency(latency, latency)) {
             NatPairExperiment pair = new NatPairExperiment(world, caller, called);
             return switch (transport) {
-                case TCP -> pair.streams(List.of("/ip4/0.0.0.0/tcp/"));
+                case TCP -> {
+                    SimulatorAccess.simulator(world).disableQuic();
+                    yield pair.streams(List.of("/ip4/0.0.0.0/tcp/"));
+                }
                 case QUIC -> pair.streams(TCP_AND_QUIC);
                 case SRP -> pair.packets();
             };

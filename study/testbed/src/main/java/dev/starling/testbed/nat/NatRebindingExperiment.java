@@ -64,6 +64,9 @@ public final class NatRebindingExperiment {
                         "unknown NAT type \"" + nat + "\"; use one of " + NatRouter.words()));
         try (SimulatedWorld world = SimulatedWorld.seeded(seed).latency(latency, latency)) {
             NatRebindingExperiment change = new NatRebindingExperiment(world);
+            if (transport == Transport.TCP) {
+                SimulatorAccess.simulator(world).disableQuic();
+            }
             Peer changed = transport == Transport.SRP
                     ? change.group(kind, asks)
                     : change.streams(transport == Transport.QUIC, kind, asks);

@@ -38,6 +38,12 @@ class NatMatrixTest {
         }
     }
 
+    @Test
+    void the_tcp_matrix_does_not_count_a_hole_that_quic_has_punched() {
+        NatPairExperiment.Outcome outcome = NatPairExperiment.run(Transport.TCP, NatKind.PRC, NatKind.SYM, ONE_WAY, 3);
+        assertThat(outcome.way()).isEqualTo("relayed");
+    }
+
     private static boolean isStrict(NatKind kind) {
         return kind != NatKind.OPEN && kind != NatKind.FULL && kind != NatKind.ARC;
     }

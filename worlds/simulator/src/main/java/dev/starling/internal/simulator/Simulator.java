@@ -64,6 +64,7 @@ public final class Simulator {
     private final OutputStack outbox = new OutputStack();
     private final ArrayDeque<SimEvent> afterwards = new ArrayDeque<>();
     private boolean happening;
+    private boolean quic = true;
 
     private final ExecutionContext context = new ExecutionContext();
     private long nowNs;
@@ -223,6 +224,15 @@ public final class Simulator {
     /** Returns the general model for paths. */
     public LinkModel links() {
         return network.model();
+    }
+
+    /** Turns QUIC off for the peers that open from now on, as {@code -Dstarling.quic=false} does. They then traverse NATs only with TCP. */
+    public void disableQuic() {
+        quic = false;
+    }
+
+    public boolean hasQuic() {
+        return quic;
     }
 
     /** Sets the TCP parameters for all hosts from now on. */
