@@ -1,6 +1,7 @@
 import dev.starling.identity.Identity;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.quic.QuicTransport;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.quic.QuicConfig;
 import dev.starling.internal.sockets.quic.SocketEnvironment;
 import dev.starling.internal.sockets.tcp.IoLoops;
@@ -29,7 +30,8 @@ final class ConfiguredQuic implements HostProtocol {
 
     @Override
     public List<Transport> transports(ProtocolHost host) {
-        return List.of(transport);
+        InternalHost.of(host).addTransport(transport);
+        return List.of();
     }
 
     long counter(String name) {

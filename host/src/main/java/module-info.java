@@ -146,4 +146,8 @@ module dev.starling.host {
             dev.starling.simulator,
             dev.starling.store,
             dev.starling.transfer;
+    exports dev.starling.internal.host.transport to
+            dev.starling.simulator,
+            dev.starling.sockets,
+            dev.starling.webrtc;
 }

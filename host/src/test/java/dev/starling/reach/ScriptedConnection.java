@@ -1,5 +1,6 @@
 package dev.starling.reach;
 
+import dev.starling.config.YamuxConfig;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.internal.host.DefaultPending;
@@ -7,7 +8,8 @@ import dev.starling.internal.host.WaitPoint;
 import dev.starling.internal.host.libp2p.stream.ConnectionProgress;
 import dev.starling.internal.host.protocol.Traffic;
 import dev.starling.internal.host.spi.InternalConnection;
-import dev.starling.internal.libp2p.swarm.ConnectionStack;
+import dev.starling.internal.libp2p.swarm.ConnectionSetup;
+import dev.starling.internal.libp2p.swarm.MultiplexedStreams;
 import dev.starling.libp2p.IdentifyMessage;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Pending;
@@ -20,11 +22,15 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /** An identified connection of a {@link ScriptedHost}. The test plays the remote end of its streams. */
 final class ScriptedConnection {
+    private static final ConnectionSetup UNUSED_SETUP = new ConnectionSetup(
+            true, List.of(new ConnectionSetup.Security("/none", () -> (input, env) -> {})), id -> false, YamuxConfig.DEFAULT, 1);
+
     /** The streams that the host has opened, and that the test has not answered. */
     final Deque<StreamUse<?>> streams = new ArrayDeque<>();
 
@@ -40,7 +46,7 @@ final class ScriptedConnection {
         Pending<Connection.Identified> identified = new DefaultPending<>(new NoWaiting());
         identified.complete(new Connection.Identified(identify, /* recordVerified= */ false));
         ConnectionProgress progress = new ConnectionProgress(
-                loop, (ConnectionStack) ScriptedHost.inert(ConnectionStack.class), false, () -> 0);
+                loop, new MultiplexedStreams(UNUSED_SETUP), false, () -> 0);
         api = (HostConnection) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {InternalConnection.class},

@@ -12,16 +12,6 @@ public interface LinkHandler {
     void received(ByteBuffer data);
 
     /**
-     * Called instead of {@link #received} by a link with its own multiplexer, such as QUIC, that has events for its connection although nothing has arrived,
-     * for example after a local write. Unlike received data, it does not show that the path works.
-     *
-     * @param signal the bytes that make the connection's state machine poll the link
-     */
-    default void poll(ByteBuffer signal) {
-        received(signal);
-    }
-
-    /**
      * Called when no more bytes are available for now, which is a good time to flush. It follows one or more calls of
      * {@link #received}, unless the link closes in between.
      */

@@ -6,7 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.core.util.CloseCode;
-import dev.starling.internal.host.link.LinkDriver;
+import dev.starling.internal.host.link.DialMode;
+import dev.starling.internal.host.transport.ConnectionAcceptor;
+import dev.starling.internal.host.transport.ConnectionTransport;
+import dev.starling.internal.host.transport.TransportConnection;
+import dev.starling.internal.libp2p.swarm.ConnectionInput;
+import dev.starling.internal.libp2p.swarm.ConnectionOutput;
 import dev.starling.peer.Connection;
 import dev.starling.peer.ConnectionEvent;
 import dev.starling.peer.Peer;
@@ -14,12 +19,8 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.protocol.Dialing;
 import dev.starling.peer.protocol.HostConnection;
-import dev.starling.peer.protocol.Link;
-import dev.starling.peer.protocol.LinkAcceptor;
-import dev.starling.peer.protocol.LinkHandler;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.testing.accounts.StillUses;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +45,7 @@ final class QuicDialTest {
     private final Peer client = world.peer(options -> options.srp(false).listen(LISTEN));
     private final Multiaddr address =
             server.addresses().getFirst().withoutPeerId().orElseThrow();
-    private final LinkDriver links = world.node(client).links();
+    private final ConnectionTransport links = world.node(client).links().connectionTransports().getFirst();
     private final Recorder dial = new Recorder();
 
     @AfterEach
@@ -72,7 +73,7 @@ final class QuicDialTest {
     @Test
     @StillUses(accounts = "internal.quic.stream.", reason = "no connection reads the dialed link")
     void the_last_flight_of_an_unused_link_is_held_for_one_second() {
-        links.dial(address, dial, dial);
+        links.dial(address, DialMode.Kind.USUAL, dial, dial);
         run(1000);
         assertThat(dial.link).isNotNull();
         assertThat(accepted).isEmpty();
@@ -82,7 +83,7 @@ final class QuicDialTest {
 
     @Test
     void the_server_never_accepts_a_link_that_is_aborted_while_it_is_held() {
-        links.dial(address, dial, dial);
+        links.dial(address, DialMode.Kind.USUAL, dial, dial);
         run(500);
         dial.abort();
         world.run(TIMEOUT);
@@ -101,7 +102,7 @@ final class QuicDialTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 10, 30})
     void a_cancelled_dial_reports_nothing_and_frees_its_port(int afterMs) {
-        Dialing dialing = links.dialFromPort(5000, address, dial, dial);
+        Dialing dialing = links.dial(address, new DialMode.FromPort(5000), dial, dial);
         if (afterMs > 0) {
             run(afterMs);
         }
@@ -122,8 +123,8 @@ final class QuicDialTest {
 
     @Test
     void a_dial_from_a_chosen_port_occupies_it_until_the_connection_ends() {
-        links.dialFromPort(5000, address, dial, dial);
-        links.dialFromPort(5000, address, dial, dial);
+        links.dial(address, new DialMode.FromPort(5000), dial, dial);
+        links.dial(address, new DialMode.FromPort(5000), dial, dial);
         run(1500);
         assertThat(dial.codes).containsExactly(CloseCode.NO_PORT.code);
         assertThat(accepted.getFirst().remoteAddress().toString()).contains("/udp/5000/");
@@ -136,7 +137,7 @@ final class QuicDialTest {
     @Test
     void an_unanswered_dial_times_out_and_frees_its_port() {
         world.loss(1);
-        links.dialFromPort(5000, address, dial, dial);
+        links.dial(address, new DialMode.FromPort(5000), dial, dial);
         run(10_100);
         assertThat(dial.codes).containsExactly("timeout");
         assertThat(counter(client, "dials-failed-timeout")).isOne();
@@ -146,7 +147,7 @@ final class QuicDialTest {
     @Test
     @StillUses(accounts = "internal.quic.stream.", reason = "no connection reads the dialed link")
     void an_anonymous_dial_reveals_neither_the_peer_id_nor_the_listening_port() {
-        links.dialAnonymously(address, dial, dial);
+        links.dial(address, DialMode.Kind.ANONYMOUS, dial, dial);
         run(1500);
         assertThat(accepted.getFirst().remote()).isNotEqualTo(client.peerId());
         assertThat(accepted.getFirst().remoteAddress().toString()).doesNotContain("/udp/4001/");
@@ -155,9 +156,9 @@ final class QuicDialTest {
     @Test
     @StillUses(accounts = "internal.quic.stream.", reason = "no connection reads the dialed link")
     void neither_an_anonymous_dial_nor_one_from_a_chosen_port_shares_its_socket() {
-        links.dialFromPort(5000, address, dial, dial);
-        links.dialFromAnyPort(address, dial, dial);
-        links.dialAnonymously(address, dial, dial);
+        links.dial(address, new DialMode.FromPort(5000), dial, dial);
+        links.dial(address, DialMode.Kind.FROM_ANY_PORT, dial, dial);
+        links.dial(address, DialMode.Kind.ANONYMOUS, dial, dial);
         run(1500);
         assertThat(accepted).map(Connection::remoteAddress).hasSize(3).doesNotHaveDuplicates();
     }
@@ -193,7 +194,7 @@ final class QuicDialTest {
 
     @Test
     void a_hole_punch_sends_little_elicits_nothing_and_times_out_after_ten_seconds() {
-        links.acceptHolePunch(address, dial, dial);
+        links.dial(address, DialMode.Kind.ACCEPT_HOLE_PUNCH, dial, dial);
         run(9900);
         assertThat(dial.codes).isEmpty();
         run(1200);
@@ -204,7 +205,7 @@ final class QuicDialTest {
 
     @Test
     void a_cancelled_hole_punch_stops_sending() {
-        Dialing punch = links.acceptHolePunch(address, dial, dial);
+        Dialing punch = links.dial(address, DialMode.Kind.ACCEPT_HOLE_PUNCH, dial, dial);
         run(500);
         punch.cancel();
         long sent = counter(client, "link-bytes-out");
@@ -215,7 +216,7 @@ final class QuicDialTest {
 
     @Test
     void both_sides_count_the_link_and_its_bytes() {
-        links.dial(address, dial, dial);
+        links.dial(address, DialMode.Kind.USUAL, dial, dial);
         run(2000);
         assertThat(client.status().counters())
                 .containsEntry("links.links-dialed", 1L)
@@ -229,16 +230,16 @@ final class QuicDialTest {
     }
 
     /** Takes a link without using it, and records the codes of failures and closures. */
-    private static final class Recorder implements LinkAcceptor, LinkHandler, Dialing.Failure {
+    private static final class Recorder implements ConnectionAcceptor, TransportConnection.Owner, Dialing.Failure {
         final List<String> codes = new ArrayList<>();
-        Link link;
+        TransportConnection link;
 
         void abort() {
             link.loop().execute(link::abort);
         }
 
         @Override
-        public LinkHandler accepted(Link established) {
+        public TransportConnection.Owner accepted(TransportConnection established) {
             link = established;
             return this;
         }
@@ -254,15 +255,15 @@ final class QuicDialTest {
         }
 
         @Override
-        public void received(ByteBuffer data) {}
+        public void out(ConnectionOutput output) {}
 
         @Override
-        public void pause() {}
+        public void batchEnded() {}
 
         @Override
-        public void sent(int bytes) {}
+        public void feed(ConnectionInput input) {}
 
         @Override
-        public void ended() {}
+        public void feedInBatch(ConnectionInput input, boolean heard) {}
     }
 }

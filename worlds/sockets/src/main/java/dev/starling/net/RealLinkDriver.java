@@ -6,6 +6,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.flow.ListenIp;
+import dev.starling.internal.host.link.DialMode;
 import dev.starling.internal.host.link.LinkDriver;
 import dev.starling.internal.host.link.LocalDiscovery;
 import dev.starling.internal.host.link.Resolving;
@@ -15,6 +16,8 @@ import dev.starling.internal.host.link.WebQuestion;
 import dev.starling.internal.host.platform.Variables;
 import dev.starling.internal.host.quic.QuicAddress;
 import dev.starling.internal.host.quic.QuicTransport;
+import dev.starling.internal.host.transport.ConnectionAcceptor;
+import dev.starling.internal.host.transport.ConnectionTransport;
 import dev.starling.internal.http.ProxySettings;
 import dev.starling.internal.libp2p.discovery.DnsaddrOutput;
 import dev.starling.internal.libp2p.discovery.MdnsEvent;
@@ -26,7 +29,6 @@ import dev.starling.peer.protocol.Dialing;
 import dev.starling.peer.protocol.LinkAcceptor;
 import dev.starling.peer.protocol.LinkLoop;
 import dev.starling.peer.protocol.Listening;
-import dev.starling.peer.protocol.Transport;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -82,10 +84,6 @@ final class RealLinkDriver implements LinkDriver {
         return quic;
     }
 
-    private Transport transportFor(Multiaddr address) {
-        return QuicAddress.of(address).isPresent() ? quic() : sockets;
-    }
-
     private synchronized Runnable markClosed() {
         closed = true;
         return closeQuic;
@@ -111,29 +109,18 @@ final class RealLinkDriver implements LinkDriver {
     }
 
     @Override
-    public boolean dials(Multiaddr address) {
-        Optional<QuicAddress> overQuic = QuicAddress.of(address);
-        if (overQuic.isEmpty()) {
-            return sockets.dials(address);
-        }
-        if (!QuicSwitch.isOn() && !quicReported.getAndSet(true)) {
-            inform("QUIC addresses are left out: " + QuicSwitch.reason());
-        }
-        return QuicSwitch.isOn() && overQuic.get().canBeDialed();
+    public List<ConnectionTransport> connectionTransports() {
+        return List.of(new LazyQuic());
     }
 
     @Override
-    public void prepare(Multiaddr address) {
-        transportFor(address).prepare(address);
+    public boolean dials(Multiaddr address) {
+        return sockets.dials(address);
     }
 
     @Override
     public Listening listen(Multiaddr address, LinkAcceptor acceptor) {
-        if (QuicAddress.of(address).isPresent()) {
-            // The caller reports it if QUIC is turned off.
-            quicReported.set(true);
-        }
-        return transportFor(address).listen(address, acceptor);
+        return sockets.listen(address, acceptor);
     }
 
     @Override
@@ -146,57 +133,9 @@ final class RealLinkDriver implements LinkDriver {
         sockets.inform(message);
     }
 
-    /** One of a transport's dial methods. */
-    private interface DialMethod {
-        Dialing begin(Transport through, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure);
-    }
-
-    private Dialing begin(DialMethod method, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        try {
-            return method.begin(transportFor(address), address, connected, failure);
-        } catch (PeerException missing) {
-            hostLoop()
-                    .execute(() -> failure.failed(
-                            "unsupported", "cannot connect to " + address + ": " + missing.getMessage()));
-            return () -> {};
-        }
-    }
-
     @Override
-    public Dialing dial(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return begin(Transport::dial, address, connected, failure);
-    }
-
-    @Override
-    public Dialing dialFromListenPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return begin(Transport::dialFromListenPort, address, connected, failure);
-    }
-
-    @Override
-    public Dialing dialFromPort(int port, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return begin(
-                (through, to, links, why) -> through.dialFromPort(port, to, links, why), address, connected, failure);
-    }
-
-    @Override
-    public Dialing dialFromAddress(IpAddress own, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return begin(
-                (through, to, links, why) -> through.dialFromAddress(own, to, links, why), address, connected, failure);
-    }
-
-    @Override
-    public Dialing acceptHolePunch(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return begin(Transport::acceptHolePunch, address, connected, failure);
-    }
-
-    @Override
-    public Dialing dialFromAnyPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return begin(Transport::dialFromAnyPort, address, connected, failure);
-    }
-
-    @Override
-    public Dialing dialAnonymously(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return begin(Transport::dialAnonymously, address, connected, failure);
+    public Dialing dial(Multiaddr address, DialMode mode, LinkAcceptor connected, Dialing.Failure failure) {
+        return sockets.dial(address, mode, connected, failure);
     }
 
     @Override
@@ -256,5 +195,43 @@ final class RealLinkDriver implements LinkDriver {
     public void close() {
         markClosed().run();
         sockets.close();
+    }
+
+    /** Opens the QUIC transport on first use, so that a peer without QUIC addresses does not load it. */
+    private final class LazyQuic implements ConnectionTransport {
+        @Override
+        public boolean handles(Multiaddr address) {
+            return QuicAddress.of(address).isPresent();
+        }
+
+        @Override
+        public boolean canDial(Multiaddr address) {
+            if (!QuicSwitch.isOn() && !quicReported.getAndSet(true)) {
+                inform("QUIC addresses are left out: " + QuicSwitch.reason());
+            }
+            return QuicSwitch.isOn() && QuicAddress.of(address).orElseThrow().canBeDialed();
+        }
+
+        @Override
+        public void prepare(Multiaddr address) {
+            quic().prepare(address);
+        }
+
+        @Override
+        public Listening listen(Multiaddr address, ConnectionAcceptor acceptor) {
+            // The caller reports it if QUIC is turned off.
+            quicReported.set(true);
+            return quic().listen(address, acceptor);
+        }
+
+        @Override
+        public Dialing dial(Multiaddr address, DialMode mode, ConnectionAcceptor connected, Dialing.Failure failure) {
+            try {
+                return quic().dial(address, mode, connected, failure);
+            } catch (PeerException missing) {
+                hostLoop().execute(() -> failure.failed("unsupported", "cannot connect to " + address + ": " + missing.getMessage()));
+                return () -> {};
+            }
+        }
     }
 }

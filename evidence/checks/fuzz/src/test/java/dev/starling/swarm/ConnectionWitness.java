@@ -68,14 +68,14 @@ final class ConnectionWitness extends ScriptEnv<ConnectionOutput> {
             room += bytes;
         }
         machine.handle(input, this);
-        assertThat(machine.streams())
+        assertThat(machine.multiplexed().count())
                 .isBetween(
                         0,
                         setup.yamux().streams().inboundMax()
                                 + setup.yamux().streams().outboundMax());
-        assertThat(lives).hasSizeLessThanOrEqualTo(machine.streams() + deadOnes());
+        assertThat(lives).hasSizeLessThanOrEqualTo(machine.multiplexed().count() + deadOnes());
         if (++inputs % 16 == 0) {
-            assertThat(Held.bytes(machine)).isLessThanOrEqualTo(HELD_MAX + (4L << 10) * machine.streams());
+            assertThat(Held.bytes(machine)).isLessThanOrEqualTo(HELD_MAX + (4L << 10) * machine.multiplexed().count());
         }
     }
 
@@ -172,7 +172,7 @@ final class ConnectionWitness extends ScriptEnv<ConnectionOutput> {
         in(new ConnectionInput.EndBelow());
         assertThat(closed).isNotNull();
         assertThat(machine.deadlineNs()).isEqualTo(NEVER);
-        assertThat(machine.streams()).isZero();
+        assertThat(machine.multiplexed().count()).isZero();
     }
 
     /** Whatever was done to the bytes on their way: what was read here was written there, from its beginning. */

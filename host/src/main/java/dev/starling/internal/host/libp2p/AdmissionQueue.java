@@ -20,12 +20,12 @@ final class AdmissionQueue {
         admitted = true;
     }
 
-    /** Queues an output if it is an early stream or follows one, and returns whether it did. Bytes for the link always pass. */
+    /** Queues an output if it is an early stream or follows one, and returns whether it did. */
     public boolean holds(ConnectionOutput output) {
         if (held == null && output instanceof ConnectionOutput.Accepted && !admitted) {
             held = new ArrayList<>();
         }
-        if (held == null || output instanceof ConnectionOutput.Down) {
+        if (held == null) {
             return false;
         }
         held.add(

@@ -5,7 +5,6 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.core.util.CloseCode;
-import dev.starling.internal.host.link.LinkDriver;
 import dev.starling.internal.host.problems.Subcode;
 import dev.starling.internal.libp2p.swarm.SwarmInput;
 import dev.starling.internal.libp2p.swarm.SwarmOutput;
@@ -128,7 +127,7 @@ final class ConnectRequests {
      * @param rejected counts an address that a remote peer was not allowed to supply
      */
     ConnectRequests(
-            LinkDriver links,
+            TransportRegistry links,
             PeerBook book,
             LongSupplier tokens,
             Consumer<SwarmInput> swarm,

@@ -13,6 +13,7 @@ import dev.starling.internal.host.WorldDriver;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.flow.ListenIp;
 import dev.starling.internal.host.libp2p.stream.ApplicationStream;
+import dev.starling.internal.host.link.DialMode;
 import dev.starling.internal.host.link.Resolving;
 import dev.starling.internal.host.link.TextLink;
 import dev.starling.internal.host.link.TxtRecords;
@@ -26,6 +27,9 @@ import dev.starling.internal.host.serving.InFlight;
 import dev.starling.internal.host.serving.Linger;
 import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.host.spi.InternalProtocolStore;
+import dev.starling.internal.host.transport.ConnectionAcceptor;
+import dev.starling.internal.host.transport.ConnectionTransport;
+import dev.starling.internal.host.transport.UpgradedLink;
 import dev.starling.libp2p.PeerBook;
 import dev.starling.peer.ConnectionEvent;
 import dev.starling.peer.PeerException;
@@ -62,7 +66,7 @@ record DefaultProtocolHost(
         implements InternalHost {
     @Override
     public ListenIp listenIp() {
-        return links.listenIp();
+        return links.world().listenIp();
     }
 
     @Override
@@ -326,7 +330,7 @@ record DefaultProtocolHost(
     public void connectDirectly(
             PeerId peer, List<Multiaddr> to, boolean meeting, Duration timeout, ConnectCallback answer) {
         connectFrom(
-                meeting ? TransportRegistry.SourcePort.LISTENING : TransportRegistry.SourcePort.ANY,
+                meeting ? DialMode.Kind.FROM_LISTEN_PORT : DialMode.Kind.FROM_ANY_PORT,
                 peer,
                 to,
                 timeout,
@@ -335,26 +339,26 @@ record DefaultProtocolHost(
 
     @Override
     public void connectFromPort(int port, PeerId peer, Multiaddr to, Duration timeout, ConnectCallback answer) {
-        connectFrom(new TransportRegistry.SourcePort.Port(port), peer, List.of(to), timeout, answer);
+        connectFrom(new DialMode.FromPort(port), peer, List.of(to), timeout, answer);
     }
 
     private void connectFrom(
-            TransportRegistry.SourcePort from,
+            DialMode from,
             PeerId peer,
             List<Multiaddr> to,
             Duration timeout,
             ConnectCallback answer) {
-        links.dialFrom(from, to);
+        links.chooseMode(from, to);
         submit(Optional.of(peer), to, true, timeout, new ConnectCallback() {
             @Override
             public void connected(HostConnection connection) {
-                links.forgetPorts(to);
+                links.forgetModes(to);
                 answer.connected(connection);
             }
 
             @Override
             public void failed(PeerException why) {
-                links.forgetPorts(to);
+                links.forgetModes(to);
                 answer.failed(why);
             }
         });
@@ -402,12 +406,12 @@ record DefaultProtocolHost(
 
     @Override
     public Dialing acceptHolePunch(Multiaddr address, Dialing.Failure failure) {
-        return links.acceptHolePunch(address, swarm::incoming, failure);
+        return links.dial(address, DialMode.Kind.ACCEPT_HOLE_PUNCH, swarm, failure);
     }
 
     @Override
     public Listening listen(Multiaddr address) {
-        return links.listen(address, swarm::incoming);
+        return links.listen(address, swarm);
     }
 
     @Override
@@ -425,41 +429,51 @@ record DefaultProtocolHost(
     public Dialing dialRaw(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         return NameResolver.hasDnsName(address)
                 ? ResolvingDial.begin(links, eventLoop, address, connected, failure)
-                : links.dialFromAnyPort(address, connected, failure);
+                : links.dialLink(address, DialMode.Kind.FROM_ANY_PORT, connected, failure);
     }
 
     @Override
     public Listening listenRaw(Multiaddr address, LinkAcceptor acceptor) {
-        return links.listen(address, acceptor);
+        return links.listenForLinks(address, acceptor);
     }
 
     @Override
     public Optional<Dialing> dialThroughProxy(
             String host, int port, Predicate<IpAddress> allowed, LinkAcceptor connected, Dialing.Failure failure) {
-        return links.dialThroughProxy(host, port, allowed, connected, failure);
+        return links.world().dialThroughProxy(host, port, allowed, connected, failure);
     }
 
     @Override
     public TextLink openWebSocket(URI server, TextLink.Handler handler) {
         return TextStreams.isUrl(server)
                 ? TextStreams.connect(this, server, handler)
-                : links.openWebSocket(server, handler);
+                : links.world().openWebSocket(server, handler);
     }
 
     @Override
     public Resolving resolveTxt(String name, Consumer<TxtRecords> response) {
-        return links.resolveTxt(name, response);
+        return links.world().resolveTxt(name, response);
     }
 
     @Override
     public RepeatedLookup lookUp(Multiaddr name, Consumer<List<Endpoint>> results) {
         return RepeatedLookup.start(
-                links, name, results, cause -> driver.warn("cannot resolve the server " + name, cause));
+                links.world(), name, results, cause -> driver.warn("cannot resolve the server " + name, cause));
     }
 
     @Override
     public LinkAcceptor acceptor() {
-        return swarm::incoming;
+        return UpgradedLink.upgrading(swarm);
+    }
+
+    @Override
+    public ConnectionAcceptor connectionAcceptor() {
+        return swarm;
+    }
+
+    @Override
+    public Runnable addTransport(ConnectionTransport transport) {
+        return links.add(transport);
     }
 
     @Override

@@ -4,11 +4,11 @@ import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.host.libp2p.resources.ConnectionResources;
+import dev.starling.internal.host.link.DialMode;
+import dev.starling.internal.host.transport.TransportConnection;
 import dev.starling.internal.libp2p.resources.ConnectionScope;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.Dialing;
-import dev.starling.peer.protocol.Link;
-import dev.starling.peer.protocol.LinkHandler;
 import dev.starling.peer.protocol.LinkLoop;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.time.Duration;
@@ -56,7 +56,7 @@ final class DialBackConnection implements ConnectionLifecycleListener {
             return;
         }
         end.at(home.nowNs() + timeout.toNanos());
-        dialing = links.dialAnonymously(address, this::arrived, (code, reason) -> {
+        dialing = links.dial(address, DialMode.Kind.ANONYMOUS, this::arrived, (code, reason) -> {
             connectionResources.release(number);
             fail(reason);
         });
@@ -83,9 +83,9 @@ final class DialBackConnection implements ConnectionLifecycleListener {
         }
     }
 
-    /** Runs on the link's event loop. */
-    private LinkHandler arrived(Link link) {
-        HostedConnection made = new HostedConnection(host, number, link, host.anonymousSetup(link.loop(), peer), this);
+    /** Runs on the connection's event loop. */
+    private HostedConnection arrived(TransportConnection transport) {
+        HostedConnection made = new HostedConnection(host, number, transport, host.anonymousSetup(transport.loop(), peer), this);
         home.execute(() -> {
             connection = made;
             ConnectionScope scope = connectionResources.of(number);

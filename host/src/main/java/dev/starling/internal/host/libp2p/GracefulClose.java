@@ -5,7 +5,7 @@ import dev.starling.internal.host.protocol.Traffic;
 import dev.starling.internal.libp2p.ping.PingResponder;
 import dev.starling.internal.libp2p.swarm.ConnectionInput;
 import dev.starling.internal.libp2p.swarm.ConnectionSetup;
-import dev.starling.internal.libp2p.swarm.ConnectionStack;
+import dev.starling.internal.libp2p.swarm.MultiplexedStreams;
 import dev.starling.peer.Pending;
 import dev.starling.peer.protocol.LinkLoop;
 import java.util.Map;
@@ -40,7 +40,7 @@ final class GracefulClose {
     private static final long CHECK_INTERVAL_NS = 50_000_000L;
 
     private final HostedConnection connection;
-    private final ConnectionStack machine;
+    private final MultiplexedStreams machine;
     private final StreamTable listeners;
     private LinkLoop.@Nullable Timer graceTimer;
     private volatile boolean begun;
@@ -54,7 +54,7 @@ final class GracefulClose {
     private boolean closeSent;
     private boolean checkScheduled;
 
-    GracefulClose(HostedConnection connection, ConnectionStack machine, StreamTable listeners) {
+    GracefulClose(HostedConnection connection, MultiplexedStreams machine, StreamTable listeners) {
         this.connection = connection;
         this.machine = machine;
         this.listeners = listeners;

@@ -12,36 +12,30 @@ import dev.starling.internal.host.libp2p.identify.IdentifyPushState;
 import dev.starling.internal.host.libp2p.identify.RemoteIdentifyState;
 import dev.starling.internal.host.libp2p.resources.ConnectionResources;
 import dev.starling.internal.host.libp2p.stream.ConnectionProgress;
-import dev.starling.internal.host.link.LoopEnv;
-import dev.starling.internal.host.link.SecuredLink;
-import dev.starling.internal.host.protocol.CircuitLink;
 import dev.starling.internal.host.protocol.CircuitQuota;
 import dev.starling.internal.host.protocol.Traffic;
 import dev.starling.internal.host.serving.StarlingPeers;
 import dev.starling.internal.host.spi.InternalConnection;
+import dev.starling.internal.host.transport.TransportConnection;
 import dev.starling.internal.libp2p.resources.ConnectionScope;
 import dev.starling.internal.libp2p.resources.Refusal;
 import dev.starling.internal.libp2p.resources.StreamScope;
 import dev.starling.internal.libp2p.security.Secured;
 import dev.starling.internal.libp2p.swarm.ConnectionInput;
-import dev.starling.internal.libp2p.swarm.ConnectionMachine;
 import dev.starling.internal.libp2p.swarm.ConnectionOutput;
 import dev.starling.internal.libp2p.swarm.ConnectionSetup;
-import dev.starling.internal.libp2p.swarm.ConnectionStack;
+import dev.starling.internal.libp2p.swarm.MultiplexedStreams;
 import dev.starling.libp2p.IdentifyMessage;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.RelayLimit;
 import dev.starling.peer.Stream;
-import dev.starling.peer.protocol.Link;
-import dev.starling.peer.protocol.LinkHandler;
 import dev.starling.peer.protocol.LinkLoop;
 import dev.starling.peer.protocol.OpenedStream;
 import dev.starling.peer.protocol.StreamUse;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -51,23 +45,22 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A libp2p connection, which drives a connection state machine on a link. It runs on the link's event loop, but the
- * methods of {@link Connection} may be called from any thread. It reports its lifecycle to the host through
- * {@link ConnectionLifecycleListener}, on the link's event loop.
+ * A libp2p connection, which joins the streams of a {@link TransportConnection} to their users. It runs on the transport's event loop, but
+ * the methods of {@link Connection} may be called from any thread. It reports its lifecycle to the host through {@link
+ * ConnectionLifecycleListener}, on that loop.
  */
-final class HostedConnection implements InternalConnection, LinkHandler {
+final class HostedConnection implements InternalConnection, TransportConnection.Owner {
     private final Libp2pHost host;
     private final long number;
-    private final Link link;
+    private final TransportConnection transport;
     private final boolean outbound;
     /** Cached because it is frequently queried for all connections. */
     private final boolean relayed;
 
     private final ConnectionLifecycleListener lifecycle;
-    private final ConnectionStack machine;
-    private final LoopEnv<ConnectionOutput> env;
+    private final MultiplexedStreams multiplexed;
     private final DeadlineTimer deadlineTimer;
-    private final LinkWriter writer;
+    private final Traffic traffic;
     private final ConnectionProgress progress;
     private final GracefulClose gracefulClose;
     /** The inputs that wait until the machine has finished the current one. */
@@ -84,62 +77,55 @@ final class HostedConnection implements InternalConnection, LinkHandler {
 
     volatile boolean open = true;
     private volatile boolean over;
+    /** The total of the data written to streams. Only the event loop writes it. */
+    private volatile long writtenBytes;
+
     private boolean sentAll;
     private boolean handling;
     private boolean inBatch;
     private boolean flushAsked;
     private @Nullable String closeCode;
     private String closeState = "being closed";
-    /** Whether the link has closed. Inputs that arrive later from other loops are ignored. */
+    /** Whether the transport has closed. Inputs that arrive later from other loops are ignored. */
     private boolean linkClosed;
 
     HostedConnection(
-            Libp2pHost host, long number, Link link, ConnectionSetup setup, ConnectionLifecycleListener lifecycle) {
+            Libp2pHost host, long number, TransportConnection transport, ConnectionSetup setup, ConnectionLifecycleListener lifecycle) {
         this.host = host;
         this.number = number;
-        this.link = link;
+        this.transport = transport;
         this.lifecycle = lifecycle;
         outbound = setup.dialer();
-        relayed = link.remoteAddress().has(MultiaddrProtocol.P2P_CIRCUIT);
-        writer = new LinkWriter(link);
-        DatagramFrames frames = framesOf(link);
+        relayed = transport.remoteAddress().has(MultiaddrProtocol.P2P_CIRCUIT);
+        traffic = new Traffic(transport.loop());
+        DatagramFrames frames = transport.datagramFrames();
         if (frames != null) {
             frames.countDrops(host::count);
         }
-        ConnectionSetup own = host.protocols().restrict(setup, this::remote);
         streams = new ConnectionStreams(this, later::add, () -> lifecycle.usageChanged(this));
-        machine = link instanceof SecuredLink secure
-                ? secure.connection(own, streams.resources)
-                : new ConnectionMachine(own, streams.resources);
-        progress = writer.measure(machine);
-        gracefulClose = new GracefulClose(this, machine, streams.listeners);
-        env = new LoopEnv<>(link.loop(), this::out);
-        deadlineTimer = new DeadlineTimer(link.loop(), machine::deadlineNs, () -> feed(new ConnectionInput.Tick()));
+        multiplexed = transport.attach(host.protocols().restrict(setup, this::remote), streams.resources);
+        progress = new ConnectionProgress(transport.loop(), multiplexed, transport.acknowledges(), transport::backlogBytes);
+        gracefulClose = new GracefulClose(this, multiplexed, streams.listeners);
+        deadlineTimer = new DeadlineTimer(transport.loop(), transport::deadlineNs, () -> feed(new ConnectionInput.Tick()));
         remoteIdentify = new RemoteIdentifyState(host.waitPoint());
         pushState = new IdentifyPushState(host.selfVersion());
-        quota = link instanceof CircuitLink circuit ? circuit.quota() : null;
-        // Suspend reading until the upgrade begins.
-        link.reading(false);
+        quota = transport.quota();
     }
 
     @Override
     public LinkLoop loop() {
-        return link.loop();
+        return transport.loop();
     }
 
     @Override
     public SortedMap<String, Long> counters() {
-        return link instanceof SecuredLink secured ? secured.counters() : Collections.emptySortedMap();
+        return transport.counters();
     }
 
     @Override
     public @Nullable DatagramFrames datagramFrames() {
-        DatagramFrames frames = framesOf(link);
+        DatagramFrames frames = transport.datagramFrames();
         return frames != null && frames.isNegotiated() ? frames : null;
-    }
-
-    private static @Nullable DatagramFrames framesOf(Link link) {
-        return link instanceof SecuredLink secured ? secured.datagramFrames() : null;
     }
 
     @Override
@@ -149,21 +135,19 @@ final class HostedConnection implements InternalConnection, LinkHandler {
 
     @Override
     public long streamBytes() {
-        return writer.writtenBytes + progress.receivedBytes();
+        return writtenBytes + progress.receivedBytes();
     }
 
     Libp2pHost host() {
         return host;
     }
 
-    // ---- the link's loop ----
+    // ---- the connection's loop ----
 
-    /** Starts the security and multiplexer upgrade. */
+    /** Starts the handshake, or takes the result of the transport's own. */
     void begin(ConnectionScope scope) {
         streams.resources.begin(scope);
-        feed(new ConnectionInput.Begin());
-        feed(new ConnectionInput.Room(LinkWriter.UNSENT_BYTES_MAX));
-        link.reading(true);
+        transport.start();
     }
 
     /** Lets the remote peer's streams reach their handlers, after a task on this loop. May be called from any thread. */
@@ -185,8 +169,9 @@ final class HostedConnection implements InternalConnection, LinkHandler {
         });
     }
 
-    /** Passes an input to the machine, or queues it if the machine is busy. */
-    void feed(ConnectionInput input) {
+    /** Passes an input to the transport, or queues it behind the one that is being handled. */
+    @Override
+    public void feed(ConnectionInput input) {
         if (linkClosed) {
             return;
         }
@@ -197,15 +182,12 @@ final class HostedConnection implements InternalConnection, LinkHandler {
             later.add(input);
             return;
         }
-        if (!(input instanceof ConnectionInput.Write write && streams.listeners.isBackground(write.stream()))) {
-            writer.beforeInput(input);
-        }
-        machine.cork();
+        recordActivity(input);
         handling = true;
         try {
             for (ConnectionInput next = input; next != null; next = later.poll()) {
                 host.observers().connectionInput(this, next);
-                machine.handle(next, env.refreshTime());
+                transport.handle(next);
             }
         } finally {
             handling = false;
@@ -213,6 +195,18 @@ final class HostedConnection implements InternalConnection, LinkHandler {
         gracefulClose.advance();
         deadlineTimer.update();
         flushSoon();
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only the event loop writes the count.
+    private void recordActivity(ConnectionInput input) {
+        if (input instanceof ConnectionInput.Write write && !streams.listeners.isBackground(write.stream())) {
+            int bytes = write.data().remaining();
+            traffic.recordWrite(bytes);
+            writtenBytes += bytes;
+            progress.onWritten(bytes);
+        } else if (input instanceof ConnectionInput.Open) {
+            traffic.recordWrite(0);
+        }
     }
 
     /** Returns whether the connection has ended without discarding written data. */
@@ -234,35 +228,29 @@ final class HostedConnection implements InternalConnection, LinkHandler {
 
     private void flush() {
         flushAsked = false;
-        if (!over) {
-            machine.uncork(env);
-        }
-        writer.flush();
-        // A link with its own multiplexing learns only during the flush that some data has to wait.
+        transport.flush();
+        // A transport with its own streams learns only during the flush that some data has to wait.
         deadlineTimer.update();
     }
 
     @Override
-    public void received(ByteBuffer data) {
-        activityMonitor().recordReceive();
-        poll(data);
-    }
-
-    @Override
-    public void poll(ByteBuffer signal) {
+    public void feedInBatch(ConnectionInput input, boolean heard) {
+        if (heard) {
+            traffic.recordReceive();
+        }
         inBatch = true;
-        feed(new ConnectionInput.FromBelow(signal));
+        feed(input);
     }
 
     @Override
-    public void pause() {
+    public void batchEnded() {
         inBatch = false;
-        streams.reportRefusals(machine.refusedStreams());
+        streams.reportRefusals(transport.refusedStreams());
         streams.wakeReaders();
         flush();
     }
 
-    /** Wakes a stream's readers after the link has delivered its current batch of data. */
+    /** Wakes a stream's readers after the transport has delivered its current batch of data. */
     void wakeAfterBatch(HostedStream stream) {
         streams.wakeLater(stream);
         if (!inBatch) {
@@ -271,27 +259,12 @@ final class HostedConnection implements InternalConnection, LinkHandler {
     }
 
     @Override
-    public void sent(int bytes) {
-        writer.sent(bytes);
-        int room = writer.moreRoom(machine.roomBytes());
-        if (room > 0) {
-            feed(new ConnectionInput.Room(room));
-        }
-        writer.finishIfSent();
-    }
-
-    @Override
-    public void ended() {
-        feed(new ConnectionInput.EndBelow());
-    }
-
-    @Override
     public void closed(String code, String reason) {
         if (!over && admission.defersClose(() -> closed(code, reason))) {
             linkClosed = true;
             return;
         }
-        writer.closed();
+        traffic.end();
         terminate(code, reason);
         linkClosed = true;
         deadlineTimer.stop();
@@ -299,13 +272,14 @@ final class HostedConnection implements InternalConnection, LinkHandler {
         lifecycle.linkClosed(this);
     }
 
-    void out(ConnectionOutput output) {
+    @Override
+    public void out(ConnectionOutput output) {
         if (admission.holds(output) || streams.isReplacedByFault(output)) {
             return;
         }
         host.observers().connectionOutput(this, output);
         switch (output) {
-            case ConnectionOutput.Down(ByteBuffer data) -> writer.write(data);
+            case ConnectionOutput.Down unused -> throw new IllegalStateException("the transport has not taken its bytes");
             case ConnectionOutput.Ready(Secured channel, String id) -> {
                 secured = channel;
                 muxer = id;
@@ -345,7 +319,7 @@ final class HostedConnection implements InternalConnection, LinkHandler {
             case ConnectionOutput.Closed(String code, String reason) -> {
                 lifecycle.draining(this);
                 terminate(code, reason);
-                writer.finish();
+                transport.finish();
                 flushSoon();
             }
         }
@@ -374,7 +348,7 @@ final class HostedConnection implements InternalConnection, LinkHandler {
             return;
         }
         String reason = quota != null && quota.isLimited() ? why + "; " + quota.text() : why;
-        long lost = machine.undeliveredBytes() + streams.listeners.waitingBytes();
+        long lost = multiplexed.undeliveredBytes() + streams.listeners.waitingBytes();
         sentAll = lost == 0;
         closeCode = code;
         String closeReason =
@@ -391,7 +365,7 @@ final class HostedConnection implements InternalConnection, LinkHandler {
         lifecycle.ended(this, code, closeReason);
     }
 
-    /** Starts the graceful close and refuses new streams. Runs on the link's event loop. */
+    /** Starts the graceful close and refuses new streams. Runs on the connection's event loop. */
     private void beginGracefulClose() {
         if (!gracefulClose.begun() && closeCode == null) {
             open = false;
@@ -415,13 +389,13 @@ final class HostedConnection implements InternalConnection, LinkHandler {
 
     @Override
     public Traffic activityMonitor() {
-        return writer.traffic;
+        return traffic;
     }
 
     @Override
     public void abort(String code, String reason) {
         terminate(code, reason);
-        link.abort();
+        transport.abort();
         admission.runDeferredClose();
     }
 
@@ -451,7 +425,7 @@ final class HostedConnection implements InternalConnection, LinkHandler {
     void onIdentify(IdentifyMessage message, boolean recordVerified, boolean pushed) {
         host.identified(this, remoteIdentify.update(message, recordVerified, pushed), pushed);
         if (StarlingPeers.isStarling(this)) {
-            machine.allowEarlyFin();
+            multiplexed.allowEarlyFin();
         }
     }
 
@@ -509,12 +483,12 @@ final class HostedConnection implements InternalConnection, LinkHandler {
 
     @Override
     public Multiaddr remoteAddress() {
-        return link.remoteAddress();
+        return transport.remoteAddress();
     }
 
     @Override
     public Multiaddr localAddress() {
-        return link.localAddress();
+        return transport.localAddress();
     }
 
     @Override
@@ -703,7 +677,7 @@ final class HostedConnection implements InternalConnection, LinkHandler {
     @Override
     public String toString() {
         Secured channel = secured;
-        return "Connection[" + number + (outbound ? " to " : " from ") + link.remoteAddress()
+        return "Connection[" + number + (outbound ? " to " : " from ") + transport.remoteAddress()
                 + (channel == null ? "" : "/p2p/" + channel.remoteId()) + "]";
     }
 }

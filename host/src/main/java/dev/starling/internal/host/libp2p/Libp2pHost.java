@@ -8,11 +8,9 @@ import dev.starling.identity.Identity;
 import dev.starling.internal.core.crypto.simulation.HandshakeSecrets;
 import dev.starling.internal.host.DefaultPending;
 import dev.starling.internal.host.ObservedDriver;
-import dev.starling.internal.host.PathDelay;
 import dev.starling.internal.host.WaitPoint;
 import dev.starling.internal.host.WorldDriver;
 import dev.starling.internal.host.flow.HeapBudgets;
-import dev.starling.internal.host.libp2p.delay.DelayedLinkDriver;
 import dev.starling.internal.host.libp2p.identify.LocalIdentifyInfo;
 import dev.starling.internal.host.libp2p.identify.PeerRecordCache;
 import dev.starling.internal.host.libp2p.resources.StreamShares;
@@ -23,7 +21,6 @@ import dev.starling.internal.host.listen.OptionalListeners;
 import dev.starling.internal.host.observe.PeerObservers;
 import dev.starling.internal.host.problems.Limit;
 import dev.starling.internal.host.problems.MemoryLimits;
-import dev.starling.internal.host.problems.ReportingAcceptor;
 import dev.starling.internal.host.protocol.MappableSocket;
 import dev.starling.internal.host.serving.Alarms;
 import dev.starling.internal.host.serving.InFlight;
@@ -107,11 +104,10 @@ public final class Libp2pHost implements AutoCloseable {
         streamShares = new StreamShares(
                 options.peerOptions().resources().system().streams().in());
         this.driver = ObservedDriver.of(driver);
-        PathDelay delay = options.peerOptions().pathDelay();
         LinkDriver world = driver.links();
         budgets = world.budgets();
         links = new TransportRegistry(
-                delay == null ? world : new DelayedLinkDriver(world, delay), this::protocolFailed);
+                world, options.peerOptions().pathDelay(), this::protocolFailed);
         listeners.addAll(options.peerOptions().connectionListeners());
         hostAddresses =
                 new HostAddresses(links.hostLoop(), options.peerOptions().announced(), this::addressesChanged);
@@ -179,7 +175,7 @@ public final class Libp2pHost implements AutoCloseable {
      */
     public void listen() {
         options.peerOptions().libp2pListenAddresses().forEach(this::bind);
-        OptionalListeners.of(options.peerOptions(), links).forEach(this::listenIfPossible);
+        OptionalListeners.of(options.peerOptions(), links.world()).forEach(this::listenIfPossible);
         hostAddresses.bind();
         List<Multiaddr> bound = hostAddresses.bound();
         links.hostLoop().execute(() -> {
@@ -190,13 +186,13 @@ public final class Libp2pHost implements AutoCloseable {
     }
 
     void bind(Multiaddr address) {
-        hostAddresses.add(address, links.listen(address, new ReportingAcceptor(swarm::incoming, this::reached)));
+        hostAddresses.add(address, links.listen(address, swarm));
     }
 
     void setMdns(boolean enabled) {
         LocalDiscovery active = discovery;
         if (enabled && active == null) {
-            active = links.discover(options.identity().peerId(), swarm::onMdnsEvent);
+            active = links.world().discover(options.identity().peerId(), swarm::onMdnsEvent);
             discovery = active;
             active.addresses(hostAddresses.bound());
         } else if (!enabled && active != null) {
@@ -206,7 +202,7 @@ public final class Libp2pHost implements AutoCloseable {
     }
 
     private void listenIfPossible(OptionalListeners optional) {
-        int failed = optional.open(links, this::bind);
+        int failed = optional.open(links.world(), this::bind);
         for (int i = 0; i < failed; i++) {
             count("default-listener-failed");
         }
@@ -384,7 +380,7 @@ public final class Libp2pHost implements AutoCloseable {
         if (undelivered.get() > 0) {
             all.put("host.undelivered-bytes", undelivered.get());
         }
-        links.counters().forEach((name, value) -> all.put("links." + name, value));
+        links.world().counters().forEach((name, value) -> all.put("links." + name, value));
         swarm.resources().forEach((name, value) -> all.put("resources." + name, value));
         all.putAll(swarm.counters());
         LocalDiscovery activeDiscovery = discovery;
@@ -419,7 +415,7 @@ public final class Libp2pHost implements AutoCloseable {
         if (options.peerOptions().store() != null) {
             swarm.persistBook();
         }
-        links.close();
+        links.world().close();
         // The budget outlives this host, and must not retain it through streams that were never closed.
         budgets.get(HeapBudgets.Use.BACKLOGS)
                 .forget(holder -> holder instanceof HostedStream stream

@@ -2,7 +2,6 @@ package dev.starling.internal.host.libp2p;
 
 import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
-import dev.starling.internal.host.link.LinkDriver;
 import dev.starling.internal.host.link.Resolving;
 import dev.starling.internal.libp2p.discovery.DnsaddrMachine;
 import dev.starling.internal.libp2p.discovery.DnsaddrOutput;
@@ -22,11 +21,11 @@ final class NameResolver {
     /** The maximum number of concurrent lookups over all requests. */
     private static final int RUNNING_MAX = 64;
 
-    private final LinkDriver links;
+    private final TransportRegistry links;
     private final LinkLoop home;
     private int running;
 
-    NameResolver(LinkDriver links) {
+    NameResolver(TransportRegistry links) {
         this.links = links;
         home = links.hostLoop();
     }

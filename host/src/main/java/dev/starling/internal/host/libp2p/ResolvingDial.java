@@ -1,7 +1,7 @@
 package dev.starling.internal.host.libp2p;
 
 import dev.starling.encoding.Multiaddr;
-import dev.starling.internal.host.link.LinkDriver;
+import dev.starling.internal.host.link.DialMode;
 import dev.starling.internal.host.link.Resolving;
 import dev.starling.peer.protocol.Dialing;
 import dev.starling.peer.protocol.LinkAcceptor;
@@ -10,21 +10,21 @@ import java.util.List;
 
 /** A dial that first resolves a DNS name. Its fields are confined to the host's event loop. */
 final class ResolvingDial implements Dialing {
-    private final LinkDriver links;
+    private final TransportRegistry links;
     private final LinkLoop home;
     private final LinkAcceptor connected;
     private final Failure failure;
     private boolean cancelled;
     private Runnable cancelStep = () -> {};
 
-    private ResolvingDial(LinkDriver links, LinkLoop home, LinkAcceptor connected, Failure failure) {
+    private ResolvingDial(TransportRegistry links, LinkLoop home, LinkAcceptor connected, Failure failure) {
         this.links = links;
         this.home = home;
         this.connected = connected;
         this.failure = failure;
     }
 
-    static Dialing begin(LinkDriver links, LinkLoop home, Multiaddr address, LinkAcceptor connected, Failure failure) {
+    static Dialing begin(TransportRegistry links, LinkLoop home, Multiaddr address, LinkAcceptor connected, Failure failure) {
         ResolvingDial dialing = new ResolvingDial(links, home, connected, failure);
         home.execute(() -> dialing.resolve(address));
         return dialing;
@@ -33,7 +33,7 @@ final class ResolvingDial implements Dialing {
     private void resolve(Multiaddr address) {
         if (!cancelled) {
             Resolving resolving =
-                    links.resolve(address, answer -> found(address, answer.addresses(), answer.problems()));
+                    links.resolve(address, early -> {}, answer -> found(address, answer.addresses(), answer.problems()));
             cancelStep = resolving::cancel;
         }
     }
@@ -46,7 +46,7 @@ final class ResolvingDial implements Dialing {
             failure.failed("name", "cannot resolve " + address + ": " + String.join("; ", problems));
             return;
         }
-        Dialing dialing = links.dialFromAnyPort(addresses.getFirst(), connected, failure);
+        Dialing dialing = links.dialLink(addresses.getFirst(), DialMode.Kind.FROM_ANY_PORT, connected, failure);
         cancelStep = dialing::cancel;
     }
 

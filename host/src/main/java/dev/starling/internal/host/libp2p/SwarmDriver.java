@@ -10,7 +10,11 @@ import dev.starling.internal.host.libp2p.identify.IdentifyRecorder;
 import dev.starling.internal.host.libp2p.resources.ConnectionPriorities;
 import dev.starling.internal.host.libp2p.resources.ConnectionResources;
 import dev.starling.internal.host.libp2p.resources.UsageReporter;
+import dev.starling.internal.host.link.DialMode;
 import dev.starling.internal.host.link.LoopEnv;
+import dev.starling.internal.host.problems.Limit;
+import dev.starling.internal.host.transport.ConnectionAcceptor;
+import dev.starling.internal.host.transport.TransportConnection;
 import dev.starling.internal.libp2p.discovery.MdnsEvent;
 import dev.starling.internal.libp2p.peerstore.DefaultPeerBook;
 import dev.starling.internal.libp2p.peerstore.PeerBookConfig;
@@ -27,8 +31,6 @@ import dev.starling.peer.ConnectionGate;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.protocol.Dialing;
-import dev.starling.peer.protocol.Link;
-import dev.starling.peer.protocol.LinkHandler;
 import dev.starling.peer.protocol.LinkLoop;
 import dev.starling.peer.protocol.PeerSearch;
 import dev.starling.peer.protocol.ProtocolHost;
@@ -47,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * Drives the swarm state machine and performs its outputs: it starts and cancels dials, and admits, establishes and
  * drops connections. Everything runs on the host's event loop unless a method states otherwise.
  */
-final class SwarmDriver implements ConnectionLifecycleListener {
+final class SwarmDriver implements ConnectionAcceptor, ConnectionLifecycleListener {
     private static final String GATED = SwarmInput.GATED;
 
     private final Libp2pHost host;
@@ -232,8 +234,8 @@ final class SwarmDriver implements ConnectionLifecycleListener {
         }
         Dialing dialing = links.dial(
                 attempt.expected().map(attempt.address()::withPeerId).orElse(attempt.address()),
-                requests.isTrusted(attempt.address()),
-                link -> arrived(attempt, link),
+                links.chosenMode(attempt.address()).orElse(requests.isTrusted(attempt.address()) ? DialMode.Kind.USUAL : DialMode.Kind.UNTRUSTED),
+                transport -> arrived(attempt, transport),
                 (code, reason) -> {
                     if (dials.remove(number) != null) {
                         connectionResources.release(number);
@@ -243,13 +245,13 @@ final class SwarmDriver implements ConnectionLifecycleListener {
         dials.put(number, dialing);
     }
 
-    /** Handles a successfully dialed link. Runs on the link's event loop. */
-    private LinkHandler arrived(SecurityProposal attempt, Link link) {
+    /** Handles a successfully dialed connection. Runs on its event loop. */
+    private HostedConnection arrived(SecurityProposal attempt, TransportConnection transport) {
         long number = attempt.number();
         long limitNs =
-                handshakeTimeouts.limitNs(link.remoteAddress(), link.loop().nowNs());
+                handshakeTimeouts.limitNs(transport.remoteAddress(), transport.loop().nowNs());
         HostedConnection connection = new HostedConnection(
-                host, number, link, host.setup(link.loop(), true, attempt.only(), attempt.expected(), limitNs), this);
+                host, number, transport, host.setup(transport.loop(), true, attempt.only(), attempt.expected(), limitNs), this);
         home.execute(() -> {
             if (dials.remove(number) == null) {
                 on(connection, () -> connection.abort("cancelled", "the dial was cancelled"));
@@ -271,21 +273,27 @@ final class SwarmDriver implements ConnectionLifecycleListener {
         return connection;
     }
 
-    /** Handles an inbound link. Runs on the link's event loop. */
-    LinkHandler incoming(Link link) {
+    /** Handles an inbound connection. Runs on its event loop. */
+    @Override
+    public HostedConnection accepted(TransportConnection transport) {
         long number = 2 * inbound.incrementAndGet();
-        boolean holePunch = host.transports().isHolePunching(link.remoteAddress());
+        boolean holePunch = host.transports().isHolePunching(transport.remoteAddress());
         ConnectionSetup setup =
-                host.setup(link.loop(), holePunch, Optional.empty(), Optional.empty(), ConnectionSetup.UPGRADE_NS);
-        HostedConnection connection = new HostedConnection(host, number, link, setup, this);
+                host.setup(transport.loop(), holePunch, Optional.empty(), Optional.empty(), ConnectionSetup.UPGRADE_NS);
+        HostedConnection connection = new HostedConnection(host, number, transport, setup, this);
         home.execute(() -> {
             if (connection.hasEnded()) {
                 return;
             }
             live.put(number, connection);
-            feed(new SwarmInput.Incoming(number, link.remoteAddress()));
+            feed(new SwarmInput.Incoming(number, transport.remoteAddress()));
         });
         return connection;
+    }
+
+    @Override
+    public void reached(Limit limit) {
+        host.reached(limit);
     }
 
     // ---- connection lifecycle ----

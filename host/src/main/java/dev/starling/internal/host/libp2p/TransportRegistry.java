@@ -4,102 +4,84 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
-import dev.starling.encoding.PeerId;
 import dev.starling.internal.host.LruCache;
-import dev.starling.internal.host.flow.HeapBudgets;
-import dev.starling.internal.host.flow.ListenIp;
+import dev.starling.internal.host.PathDelay;
+import dev.starling.internal.host.link.DelayedLink;
+import dev.starling.internal.host.link.DialMode;
 import dev.starling.internal.host.link.LinkDriver;
-import dev.starling.internal.host.link.LocalDiscovery;
 import dev.starling.internal.host.link.Resolving;
-import dev.starling.internal.host.link.TextLink;
-import dev.starling.internal.host.link.TxtRecords;
-import dev.starling.internal.host.link.WebQuestion;
+import dev.starling.internal.host.transport.ConnectionAcceptor;
+import dev.starling.internal.host.transport.ConnectionTransport;
+import dev.starling.internal.host.transport.UpgradedLink;
 import dev.starling.internal.libp2p.discovery.DnsaddrOutput;
-import dev.starling.internal.libp2p.discovery.MdnsEvent;
 import dev.starling.libp2p.PeerBook;
 import dev.starling.peer.protocol.Dialing;
 import dev.starling.peer.protocol.LinkAcceptor;
 import dev.starling.peer.protocol.LinkLoop;
 import dev.starling.peer.protocol.Listening;
 import dev.starling.peer.protocol.Transport;
-import java.net.URI;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Routes each address to its transport. The transports that protocols provide take precedence over those of the world.
+ * Routes each address to its transport, which is the first of these that handles it:
+ *
+ * <ol>
+ *   <li>a protocol's transport with its own streams, such as webrtc-direct;
+ *   <li>a protocol's transport of byte streams, such as circuit relay, or the user's proxy for a bootstrap peer;
+ *   <li>a transport of the world with its own streams, which is QUIC;
+ *   <li>the world's byte streams, which are TCP and WebSocket. Its error message lists the supported addresses.
+ * </ol>
+ *
+ * <p>The host gets each byte stream as an {@link UpgradedLink}. This class is thread-safe.
  */
-final class TransportRegistry implements LinkDriver {
-    /** The choice of the local port for a dial. */
-    sealed interface SourcePort {
-        SourcePort LISTENING = new ListenPort();
-        SourcePort ANY = new Any();
-
-        /** A listening port. */
-        record ListenPort() implements SourcePort {}
-
-        /** Any port that is not listening. */
-        record Any() implements SourcePort {}
-
-        /** One specific port. */
-        record Port(int number) implements SourcePort {}
-    }
-
+final class TransportRegistry {
     private static final int CONTACTED_MAX = 4096;
 
     private final LinkDriver world;
+    private final @Nullable PathDelay delay;
+    private final List<ConnectionTransport> added = new CopyOnWriteArrayList<>();
     private final List<Transport> others = new CopyOnWriteArrayList<>();
-
     private final BiConsumer<String, RuntimeException> failed;
-    private final Map<Multiaddr, SourcePort> ports = new ConcurrentHashMap<>();
-
+    /** The modes that requests have chosen for their addresses. */
+    private final Map<Multiaddr, DialMode> modes = new ConcurrentHashMap<>();
     /** The public IP addresses to which a listening port may have sent packets. */
     private final LruCache<IpAddress, Boolean> contacted = new LruCache<>(CONTACTED_MAX);
 
     private volatile Supplier<List<Multiaddr>> seeds = List::of;
     private final ProxiedSeeds proxied;
 
-    /** @param failed receives the exceptions that the protocols' transports throw */
-    TransportRegistry(LinkDriver world, BiConsumer<String, RuntimeException> failed) {
+    /**
+     * @param delay the artificial latency of the world's byte streams, or null for none
+     * @param failed receives the exceptions that the protocols' transports throw
+     */
+    TransportRegistry(LinkDriver world, @Nullable PathDelay delay, BiConsumer<String, RuntimeException> failed) {
         this.world = world;
+        this.delay = delay;
         this.failed = failed;
         proxied = new ProxiedSeeds(world, () -> seeds.get());
         others.add(proxied);
     }
 
+    LinkDriver world() {
+        return world;
+    }
+
+    LinkLoop hostLoop() {
+        return world.hostLoop();
+    }
+
     /** Sets the source of the bootstrap addresses, which are dialed through the user's proxy. */
     void setSeeds(Supplier<List<Multiaddr>> addresses) {
         seeds = addresses;
-    }
-
-    @Override
-    public ListenIp listenIp() {
-        return world.listenIp();
-    }
-
-    @Override
-    public HeapBudgets budgets() {
-        return world.budgets();
-    }
-
-    @Override
-    public boolean hasIpv6() {
-        return world.hasIpv6();
-    }
-
-    @Override
-    public void inform(String message) {
-        world.inform(message);
     }
 
     void add(List<Transport> transports) {
@@ -110,12 +92,25 @@ final class TransportRegistry implements LinkDriver {
         others.removeAll(transports);
     }
 
-    /**
-     * Returns the transport for an address. The fallback is the world, whose error message lists the supported
-     * addresses.
-     */
-    private Transport transportFor(Multiaddr address) {
-        return protocolTransport(address).orElse(world);
+    /** Adds a transport, and returns the task that removes it. */
+    Runnable add(ConnectionTransport transport) {
+        added.add(transport);
+        return () -> added.remove(transport);
+    }
+
+    /** Returns the address's transport if that has its own streams. */
+    private Optional<ConnectionTransport> withOwnStreams(Multiaddr address) {
+        return firstFor(address, added)
+                .or(() -> protocolTransport(address).isPresent() ? Optional.empty() : firstFor(address, world.connectionTransports()));
+    }
+
+    private static Optional<ConnectionTransport> firstFor(Multiaddr address, List<ConnectionTransport> transports) {
+        for (ConnectionTransport transport : transports) {
+            if (transport.handles(address)) {
+                return Optional.of(transport);
+            }
+        }
+        return Optional.empty();
     }
 
     private Optional<Transport> protocolTransport(Multiaddr address) {
@@ -134,66 +129,72 @@ final class TransportRegistry implements LinkDriver {
         return Optional.empty();
     }
 
-    @Override
-    public LinkLoop hostLoop() {
-        return world.hostLoop();
+    boolean dials(Multiaddr address) {
+        return withOwnStreams(address)
+                .map(transport -> transport.canDial(address))
+                .orElseGet(() -> protocolTransport(address).isPresent() || world.dials(address));
     }
 
-    @Override
-    public boolean dials(Multiaddr address) {
-        return transportFor(address).dials(address);
+    void prepare(Multiaddr address) {
+        withOwnStreams(address)
+                .ifPresentOrElse(transport -> transport.prepare(address), () -> protocolTransport(address).orElse(world).prepare(address));
     }
 
-    @Override
-    public void prepare(Multiaddr address) {
-        transportFor(address).prepare(address);
+    // ---- connections
+
+    Listening listen(Multiaddr address, ConnectionAcceptor acceptor) {
+        return withOwnStreams(address)
+                .map(transport -> transport.listen(address, acceptor))
+                .orElseGet(() -> listenForLinks(address, UpgradedLink.upgrading(acceptor)));
     }
 
-    @Override
-    public Listening listen(Multiaddr address, LinkAcceptor acceptor) {
-        return transportFor(address).listen(address, acceptor);
-    }
-
-    @Override
-    public Dialing dial(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return dial(address, true, connected, failure);
-    }
-
-    @Override
-    public Dialing dialUntrusted(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return dial(address, false, connected, failure);
-    }
-
-    Dialing dial(Multiaddr address, boolean trusted, LinkAcceptor connected, Dialing.Failure failure) {
-        Optional<Transport> other = protocolTransport(address);
-        if (other.isPresent()) {
-            // The failure callback must never run inside this call, whatever the transport does.
-            Dialing.Failure later = (code, reason) -> hostLoop().execute(() -> failure.failed(code, reason));
-            try {
-                return trusted
-                        ? other.get().dial(address, connected, later)
-                        : other.get().dialUntrusted(address, connected, later);
-            } catch (RuntimeException e) {
-                failed.accept("a transport's dial", e);
-                later.failed(
-                        "transport-failed", "the transport for " + address + " threw an exception: " + e.getMessage());
-                return () -> {};
-            }
+    /** Dials like {@link ConnectionTransport#dial}. */
+    Dialing dial(Multiaddr address, DialMode mode, ConnectionAcceptor connected, Dialing.Failure failure) {
+        Optional<ConnectionTransport> transport = withOwnStreams(address);
+        if (transport.isEmpty()) {
+            return dialLink(address, mode, UpgradedLink.upgrading(connected), failure);
         }
-        // The world's transports take an address without a peer id. Others, such as circuit relay, need the id.
-        Multiaddr location = address.withoutPeerId().orElse(address);
-        SourcePort from = ports.get(location);
-        if (from == null || from instanceof SourcePort.ListenPort) {
-            markContacted(location);
+        if (!added.contains(transport.get())) {
+            markContacted(address, mode);
         }
-        if (from == null) {
-            return world.dial(location, connected, failure);
+        return transport.get().dial(address, mode, connected, failure);
+    }
+
+    // ---- byte streams
+
+    Listening listenForLinks(Multiaddr address, LinkAcceptor acceptor) {
+        return protocolTransport(address)
+                .map(transport -> transport.listen(address, acceptor))
+                .orElseGet(() -> world.listen(address, delay == null ? acceptor : DelayedLink.accepting(acceptor, delay)));
+    }
+
+    Dialing dialLink(Multiaddr address, DialMode mode, LinkAcceptor connected, Dialing.Failure failure) {
+        // A dial-back tests the address itself, so it never passes through a relay.
+        boolean direct = mode == DialMode.Kind.ANONYMOUS && address.has(MultiaddrProtocol.P2P_CIRCUIT);
+        Optional<Transport> other = direct || mode == DialMode.Kind.ACCEPT_HOLE_PUNCH ? Optional.empty() : protocolTransport(address);
+        if (other.isEmpty()) {
+            markContacted(address, mode);
+            // The world's transports take an address without a peer id. Others, such as circuit relay, need the id.
+            return world.dial(
+                    address.withoutPeerId().orElse(address), mode, delay == null ? connected : DelayedLink.dialing(connected, delay), failure);
         }
-        return switch (from) {
-            case SourcePort.ListenPort() -> world.dialFromListenPort(location, connected, failure);
-            case SourcePort.Any() -> world.dialFromAnyPort(location, connected, failure);
-            case SourcePort.Port(int number) -> world.dialFromPort(number, location, connected, failure);
-        };
+        // The failure callback must never run inside this call, whatever the transport does.
+        Dialing.Failure later = (code, reason) -> hostLoop().execute(() -> failure.failed(code, reason));
+        try {
+            return other.get().dial(address, connected, later);
+        } catch (RuntimeException e) {
+            failed.accept("a transport's dial", e);
+            later.failed("transport-failed", "the transport for " + address + " threw an exception: " + e.getMessage());
+            return () -> {};
+        }
+    }
+
+    // ---- what the NAT has seen
+
+    private void markContacted(Multiaddr address, DialMode mode) {
+        if (mode instanceof DialMode.Kind && mode != DialMode.Kind.FROM_ANY_PORT && mode != DialMode.Kind.ANONYMOUS) {
+            markContacted(address);
+        }
     }
 
     private void markContacted(Multiaddr location) {
@@ -223,105 +224,35 @@ final class TransportRegistry implements LinkDriver {
                 .toList();
     }
 
-    /** Selects the local port for later dials to these addresses. */
-    void dialFrom(SourcePort port, List<Multiaddr> to) {
-        withoutPeerIds(to).forEach(location -> ports.put(location, port));
+    /** Selects the mode for later dials to these addresses. */
+    void chooseMode(DialMode mode, List<Multiaddr> to) {
+        withoutPeerIds(to).forEach(location -> modes.put(location, mode));
     }
 
-    /** Removes the port selection for these addresses. */
-    void forgetPorts(List<Multiaddr> to) {
-        withoutPeerIds(to).forEach(ports::remove);
+    void forgetModes(List<Multiaddr> to) {
+        withoutPeerIds(to).forEach(modes::remove);
     }
 
-    /**
-     * Returns whether a hole punch with this remote address is in progress. An inbound link from it then counts as this
-     * host's own dial.
-     */
+    /** Returns the mode that was chosen for an address without a peer id. */
+    Optional<DialMode> chosenMode(Multiaddr location) {
+        return Optional.ofNullable(modes.get(location));
+    }
+
+    /** Returns whether a hole punch with this remote address is in progress. An inbound connection from it then counts as this host's dial. */
     boolean isHolePunching(Multiaddr remote) {
-        return !ports.isEmpty()
-                && remote.endpoint()
-                        .map(Endpoint::ip)
-                        .filter(ip -> ports.entrySet().stream()
-                                .anyMatch(one -> one.getValue() instanceof SourcePort.ListenPort
-                                        && one.getKey()
-                                                .endpoint()
-                                                .map(Endpoint::ip)
-                                                .equals(Optional.of(ip))))
-                        .isPresent();
+        if (modes.isEmpty()) {
+            return false;
+        }
+        Optional<IpAddress> ip = remote.endpoint().map(Endpoint::ip);
+        return ip.isPresent()
+                && modes.entrySet().stream()
+                        .anyMatch(one -> one.getValue() == DialMode.Kind.FROM_LISTEN_PORT && one.getKey().endpoint().map(Endpoint::ip).equals(ip));
     }
 
-    @Override
-    public Dialing dialFromListenPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        markContacted(address);
-        return world.dialFromListenPort(address.withoutPeerId().orElse(address), connected, failure);
-    }
+    // ---- names
 
-    @Override
-    public Dialing dialFromPort(int port, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return world.dialFromPort(port, address.withoutPeerId().orElse(address), connected, failure);
-    }
-
-    @Override
-    public Dialing acceptHolePunch(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        markContacted(address);
-        return world.acceptHolePunch(address.withoutPeerId().orElse(address), connected, failure);
-    }
-
-    /** Only the world's transports have a choice of ports. */
-    @Override
-    public Dialing dialFromAnyPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return protocolTransport(address).isPresent()
-                ? dial(address, connected, failure)
-                : world.dialFromAnyPort(address, connected, failure);
-    }
-
-    @Override
-    public Dialing dialAnonymously(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        // A dial-back tests the address itself, so it never passes through a relay.
-        Transport transport = address.has(MultiaddrProtocol.P2P_CIRCUIT) ? world : transportFor(address);
-        return transport.dialAnonymously(address, connected, failure);
-    }
-
-    @Override
-    public boolean hasProxyFor(String host, int port) {
-        return world.hasProxyFor(host, port);
-    }
-
-    @Override
-    public Optional<Dialing> dialThroughProxy(
-            String host, int port, Predicate<IpAddress> allowed, LinkAcceptor connected, Dialing.Failure failure) {
-        return world.dialThroughProxy(host, port, allowed, connected, failure);
-    }
-
-    @Override
-    public Dialing dialFromAddress(
-            IpAddress localIp, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return world.dialFromAddress(localIp, address.withoutPeerId().orElse(address), connected, failure);
-    }
-
-    @Override
-    public byte[] fetch(WebQuestion request, Duration timeout) {
-        return world.fetch(request, timeout);
-    }
-
-    @Override
-    public TextLink openWebSocket(URI server, TextLink.Handler handler) {
-        return world.openWebSocket(server, handler);
-    }
-
-    @Override
-    public Resolving resolveTxt(String name, Consumer<TxtRecords> response) {
-        return world.resolveTxt(name, response);
-    }
-
-    @Override
-    public Resolving resolve(Multiaddr address, Consumer<? super DnsaddrOutput.Done> answer) {
-        return proxied.dials(address) ? leaveToProxy(address, answer) : world.resolve(address, answer);
-    }
-
-    @Override
-    public Resolving resolve(
-            Multiaddr address, Consumer<List<Multiaddr>> early, Consumer<? super DnsaddrOutput.Done> answer) {
+    /** Resolves like {@link LinkDriver#resolve}, except for the names that the proxy resolves. */
+    Resolving resolve(Multiaddr address, Consumer<List<Multiaddr>> early, Consumer<? super DnsaddrOutput.Done> answer) {
         return proxied.dials(address) ? leaveToProxy(address, answer) : world.resolve(address, early, answer);
     }
 
@@ -334,20 +265,5 @@ final class TransportRegistry implements LinkDriver {
             }
         });
         return () -> cancelled.set(true);
-    }
-
-    @Override
-    public LocalDiscovery discover(PeerId self, Consumer<? super MdnsEvent> events) {
-        return world.discover(self, events);
-    }
-
-    @Override
-    public SortedMap<String, Long> counters() {
-        return world.counters();
-    }
-
-    @Override
-    public void close() {
-        world.close();
     }
 }

@@ -5,6 +5,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.flow.ListenIp;
+import dev.starling.internal.host.transport.ConnectionTransport;
 import dev.starling.internal.libp2p.discovery.DnsaddrOutput;
 import dev.starling.internal.libp2p.discovery.MdnsEvent;
 import dev.starling.peer.protocol.Dialing;
@@ -28,6 +29,11 @@ import java.util.function.Predicate;
 public interface LinkDriver extends Transport, TimedFetcher, AutoCloseable {
     /** Returns the host's event loop, on which the peer manages its connections and runs its protocols. */
     LinkLoop hostLoop();
+
+    /** Returns the world's transports that have their own streams, such as QUIC. They close with this driver, which also counts for them. */
+    default List<ConnectionTransport> connectionTransports() {
+        return List.of();
+    }
 
     /**
      * Returns whether this world can dial the address, such as {@code /ip4|ip6/…/tcp/…} with or without {@code /ws}.
@@ -53,7 +59,12 @@ public interface LinkDriver extends Transport, TimedFetcher, AutoCloseable {
      * @param failure called on the host's event loop
      */
     @Override
-    Dialing dial(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure);
+    default Dialing dial(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        return dial(address, DialMode.Kind.USUAL, connected, failure);
+    }
+
+    /** Dials like {@link #dial(Multiaddr, LinkAcceptor, Dialing.Failure)}, with a choice of the local port or address. */
+    Dialing dial(Multiaddr address, DialMode mode, LinkAcceptor connected, Dialing.Failure failure);
 
     /**
      * Resolves an address that starts with {@code /dns}, {@code /dns4}, {@code /dns6} or {@code /dnsaddr}.

@@ -2,15 +2,15 @@ package dev.starling.internal.host.quic;
 
 import static dev.starling.internal.core.util.Nanos.SECOND;
 
+import dev.starling.internal.host.transport.ConnectionAcceptor;
 import dev.starling.internal.quic.Closure;
 import dev.starling.internal.quic.QuicConnection;
-import dev.starling.peer.protocol.LinkAcceptor;
 
 /**
  * An outbound connection until its handshake has ended. Its last flight then waits until the host uses the connection. The server therefore
  * never completes a dial that is cancelled or loses its race, and opens no streams that would be lost.
  */
-record Dial(QuicSocket socket, QuicConnection connection, Attempt attempt, LinkAcceptor connected)
+record Dial(QuicSocket socket, QuicConnection connection, Attempt attempt, ConnectionAcceptor connected)
         implements QuicSocket.Owner {
     private static final long HOLD_NS_MAX = SECOND;
 

@@ -12,7 +12,6 @@ import dev.starling.internal.libp2p.yamux.YamuxMachine;
 import dev.starling.internal.quic.Closure;
 import dev.starling.internal.quic.QuicConnection;
 import dev.starling.internal.quic.stream.QuicStream;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -21,7 +20,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
 
-/** Presents the streams of a QUIC connection to the host. {@link MuxInput.FromBelow} is the signal to poll them. */
+/** Presents the streams of a QUIC connection to the host. */
 final class QuicMultiplexer implements Multiplexer {
     private final QuicConnection connection;
     private final YamuxConfig config;
@@ -48,12 +47,8 @@ final class QuicMultiplexer implements Multiplexer {
     public void handle(MuxInput input, Env<? super MuxOutput> env) {
         switch (input) {
             case MuxInput.Begin() -> {}
-            case MuxInput.Room unused -> {}
-            case MuxInput.FromBelow(ByteBuffer signal) -> {
-                signal.position(signal.limit());
-                poll(env);
-            }
-            case MuxInput.EndBelow() -> close(MuxEnd.ENDED_BELOW, "the connection has ended", env);
+            case MuxInput.OfByteStream unused -> throw new IllegalArgumentException("QUIC has no byte stream for " + input);
+            case MuxInput.Poll() -> poll(env);
             case MuxInput.Open(long token) -> open(token, env);
             case MuxInput.Write write -> {
                 update(write.stream(), stream -> stream.write(write.data()), env);
@@ -89,7 +84,7 @@ final class QuicMultiplexer implements Multiplexer {
             advance(stream, env);
         }
         Closure closure = connection.closure();
-        if (closure != null && goneAway()) {
+        if (closure != null && closure.cause() == Closure.Cause.REMOTE_APPLICATION) {
             close(closure.code() == 0 ? MuxEnd.NORMAL : MuxEnd.REMOTE_ERROR, Closures.reason(closure), env);
         }
     }
@@ -203,12 +198,6 @@ final class QuicMultiplexer implements Multiplexer {
     }
 
     @Override
-    public boolean goneAway() {
-        Closure closure = connection.closure();
-        return closure != null && closure.cause() == Closure.Cause.REMOTE_APPLICATION;
-    }
-
-    @Override
     public long resetCode() {
         return resetCode;
     }
@@ -233,9 +222,4 @@ final class QuicMultiplexer implements Multiplexer {
         return connection.unsentBytes();
     }
 
-    /** Returns 0, because each stream has its own flow control. */
-    @Override
-    public long roomBytes() {
-        return 0;
-    }
 }

@@ -8,13 +8,13 @@ import dev.starling.internal.core.util.CloseCode;
 import dev.starling.internal.host.link.LoopEnv;
 import dev.starling.internal.host.problems.Limit;
 import dev.starling.internal.host.problems.MemoryLimits;
+import dev.starling.internal.host.transport.ConnectionAcceptor;
 import dev.starling.internal.libp2p.security.handshake.HandshakeSetup;
 import dev.starling.internal.quic.HandshakeLimits;
 import dev.starling.internal.quic.Qlog;
 import dev.starling.internal.quic.QuicConnection;
 import dev.starling.internal.quic.QuicCounter;
 import dev.starling.internal.quic.QuicEndpoint;
-import dev.starling.peer.protocol.LinkAcceptor;
 import dev.starling.peer.protocol.LinkLoop;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,7 +27,7 @@ final class QuicSocket implements QuicEndpoint.Driver, UdpPort.Receiver {
     /** The polls before the loop reads its sockets again. A send usually needs a second one, which tells the host. */
     private static final int CONSECUTIVE_POLLS_MAX = 3;
 
-    /** The dial or the link of a connection. */
+    /** The user of a connection: its dial, and later the host. */
     interface Owner {
         void changed();
 
@@ -42,7 +42,7 @@ final class QuicSocket implements QuicEndpoint.Driver, UdpPort.Receiver {
     private final LinkLoop.Timer timer;
     private final Map<QuicConnection, Owner> owners = new LinkedHashMap<>();
     private @Nullable QuicEndpoint endpoint;
-    private @Nullable LinkAcceptor acceptor;
+    private @Nullable ConnectionAcceptor acceptor;
 
     /** Whether a poll is running or certain to follow. */
     private boolean pollPending;
@@ -51,7 +51,7 @@ final class QuicSocket implements QuicEndpoint.Driver, UdpPort.Receiver {
     private boolean retiring;
     private volatile boolean closed;
 
-    QuicSocket(QuicTransport transport, QuicAddress local, @Nullable LinkAcceptor acceptor) {
+    QuicSocket(QuicTransport transport, QuicAddress local, @Nullable ConnectionAcceptor acceptor) {
         this.transport = transport;
         this.acceptor = acceptor;
         env = new LoopEnv<>(transport.loop, none -> {});
@@ -90,17 +90,17 @@ final class QuicSocket implements QuicEndpoint.Driver, UdpPort.Receiver {
         return closed;
     }
 
-    void dial(Endpoint to, HandshakeSetup setup, Attempt attempt, LinkAcceptor connected) {
+    void dial(Endpoint to, HandshakeSetup setup, Attempt attempt, ConnectionAcceptor connected) {
         QuicConnection connection = endpoint().connect(to, setup, env.refreshTime());
         owners.put(connection, new Dial(this, connection, attempt, connected));
         attempt.onCancel(() -> connection.close(0));
     }
 
-    void establish(QuicConnection connection, LinkAcceptor user, String counter) {
+    void establish(QuicConnection connection, ConnectionAcceptor user, String counter) {
         transport.counters.increment(counter);
-        QuicLink link = new QuicLink(this, connection);
-        owners.put(connection, link);
-        link.begin(user);
+        QuicTransportConnection established = new QuicTransportConnection(this, connection);
+        owners.put(connection, established);
+        established.begin(user);
     }
 
     void forget(QuicConnection connection) {
@@ -209,7 +209,7 @@ final class QuicSocket implements QuicEndpoint.Driver, UdpPort.Receiver {
             }
         } catch (Error error) {
             // The endpoint closes a connection after an exception, but an error would interrupt its turn.
-            throw new IllegalStateException("the handler of a link threw " + error, error);
+            throw new IllegalStateException("the owner of a connection threw " + error, error);
         } finally {
             if (!owners.containsKey(connection)) {
                 connection.discard();

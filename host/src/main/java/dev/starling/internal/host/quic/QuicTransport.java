@@ -6,8 +6,10 @@ import dev.starling.identity.Identity;
 import dev.starling.internal.host.flow.DefaultSwarmConfig;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.flow.ReceiveWindow;
+import dev.starling.internal.host.link.DialMode;
 import dev.starling.internal.host.problems.Limit;
-import dev.starling.internal.host.problems.ReportingAcceptor;
+import dev.starling.internal.host.transport.ConnectionAcceptor;
+import dev.starling.internal.host.transport.ConnectionTransport;
 import dev.starling.internal.libp2p.security.handshake.HandshakeSetup;
 import dev.starling.internal.quic.HandshakeLimits;
 import dev.starling.internal.quic.MemoryBudget;
@@ -15,23 +17,20 @@ import dev.starling.internal.quic.QuicConfig;
 import dev.starling.internal.quic.stream.StreamLimits;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.Dialing;
-import dev.starling.peer.protocol.LinkAcceptor;
 import dev.starling.peer.protocol.LinkLoop;
 import dev.starling.peer.protocol.Listening;
-import dev.starling.peer.protocol.Transport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The QUIC transport of one peer. It has a socket for each listen address, and dials from such a port if it can, so that remote peers
  * observe an address at which they can connect. All of its state belongs to one event loop.
  */
-public final class QuicTransport implements Transport {
+public final class QuicTransport implements ConnectionTransport {
     private static final long BUDGET_BYTES_MIN = 16 << 20;
 
     final QuicEnvironment environment;
@@ -39,7 +38,7 @@ public final class QuicTransport implements Transport {
     final QuicConfig config;
     final long budgetBytes;
     final MemoryBudget budget;
-    /** The host's log of limits, which its first listener supplies. */
+    /** The host's log of limits, which a listener supplies. */
     volatile Consumer<Limit> reached = limit -> {};
 
     final Credentials credentials;
@@ -81,7 +80,7 @@ public final class QuicTransport implements Transport {
     }
 
     @Override
-    public boolean dials(Multiaddr address) {
+    public boolean handles(Multiaddr address) {
         return QuicAddress.of(address).isPresent();
     }
 
@@ -92,15 +91,13 @@ public final class QuicTransport implements Transport {
     }
 
     @Override
-    public Listening listen(Multiaddr address, LinkAcceptor acceptor) {
+    public Listening listen(Multiaddr address, ConnectionAcceptor acceptor) {
         QuicAddress local = QuicAddress.of(address)
                 .orElseThrow(() -> new PeerException(
                         PeerException.Code.BAD_ADDRESS,
                         "cannot use QUIC at " + address
                                 + ": expected /ip4/ADDRESS/udp/PORT/quic-v1, or the same with /ip6"));
-        if (acceptor instanceof ReportingAcceptor reporting) {
-            reached = reporting.reached();
-        }
+        reached = acceptor::reached;
         Listener listener = new Listener(environment.call(() -> bind(local, acceptor)));
         if (listener.addresses().isEmpty()) {
             listener.close();
@@ -111,7 +108,7 @@ public final class QuicTransport implements Transport {
         return listener;
     }
 
-    private QuicSocket bind(QuicAddress local, @Nullable LinkAcceptor acceptor) {
+    private QuicSocket bind(QuicAddress local, @Nullable ConnectionAcceptor acceptor) {
         if (closed) {
             throw new PeerException(
                     PeerException.Code.CLOSED, "the local peer is closed; open another with World.peer");
@@ -126,50 +123,30 @@ public final class QuicTransport implements Transport {
     }
 
     @Override
-    public Dialing dial(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        Attempt attempt = new Attempt(this, address, failure);
-        return attempt.start(to -> find(to, true)
-                .orElseGet(() -> dialOnly(to))
-                .dial(to.endpoint(), credentials.client(), attempt, connected));
-    }
-
-    @Override
-    public Dialing dialFromAnyPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        Attempt attempt = new Attempt(this, address, failure);
-        return attempt.start(to -> dialOnly(to).dial(to.endpoint(), credentials.client(), attempt, connected));
-    }
-
-    /** Dials from a new socket, because the remote NAT may already admit the others. */
-    @Override
-    public Dialing dialAnonymously(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return dialFromNewSocket(0, credentials::anonymousClient, new Attempt(this, address, failure), connected);
-    }
-
-    @Override
-    public Dialing dialFromPort(int port, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return dialFromNewSocket(port, credentials::client, new Attempt(this, address, failure), connected);
-    }
-
-    /** The socket closes with the connection. */
-    private Dialing dialFromNewSocket(
-            int port, Supplier<HandshakeSetup> setup, Attempt attempt, LinkAcceptor connected) {
+    public Dialing dial(Multiaddr address, DialMode mode, ConnectionAcceptor connected, Dialing.Failure failure) {
+        Attempt attempt = new Attempt(this, address.withoutPeerId().orElse(address), failure);
         return attempt.start(to -> {
-            QuicSocket socket = bindFor(to, port);
-            socket.dial(to.endpoint(), setup.get(), attempt, connected);
-            socket.retire();
+            switch (mode) {
+                case DialMode.Kind.ACCEPT_HOLE_PUNCH -> new HolePunch(listenerFor(to), to.endpoint(), attempt).send();
+                case DialMode.Kind.FROM_ANY_PORT -> dialOnly(to).dial(to.endpoint(), credentials.client(), attempt, connected);
+                // It needs a new socket, because the remote NAT may already admit the others.
+                case DialMode.Kind.ANONYMOUS -> dialOnce(bindFor(to, 0), to, credentials.anonymousClient(), attempt, connected);
+                case DialMode.FromPort(int port) -> dialOnce(bindFor(to, port), to, credentials.client(), attempt, connected);
+                default -> find(to, true).orElseGet(() -> dialOnly(to)).dial(to.endpoint(), credentials.client(), attempt, connected);
+            }
         });
     }
 
-    @Override
-    public Dialing acceptHolePunch(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        Attempt attempt = new Attempt(this, address, failure);
-        return attempt.start(to -> {
-            QuicSocket listener = find(to, true)
-                    .orElseThrow(() -> new PeerException(
-                            PeerException.Code.UNREACHABLE,
-                            "this peer has no QUIC listener that can punch a hole for it"));
-            new HolePunch(listener, to.endpoint(), attempt).send();
-        });
+    /** Dials from a socket that closes with the connection. */
+    private static void dialOnce(QuicSocket socket, QuicAddress to, HandshakeSetup setup, Attempt attempt, ConnectionAcceptor connected) {
+        socket.dial(to.endpoint(), setup, attempt, connected);
+        socket.retire();
+    }
+
+    private QuicSocket listenerFor(QuicAddress to) {
+        return find(to, true)
+                .orElseThrow(() -> new PeerException(
+                        PeerException.Code.UNREACHABLE, "this peer has no QUIC listener that can punch a hole for it"));
     }
 
     private Optional<QuicSocket> find(QuicAddress to, boolean listening) {
@@ -206,7 +183,7 @@ public final class QuicTransport implements Transport {
         counters.addTo(totals);
     }
 
-    /** Closes all connections and sockets, and passes the code to the links' handlers. Call this on the loop. */
+    /** Closes all connections and sockets, and passes the code to their owners. Call this on the loop. */
     public void close(String code, String reason) {
         closed = true;
         List.copyOf(sockets).forEach(socket -> socket.close(code, reason));

@@ -3,6 +3,7 @@ package dev.starling.internal.host.runner;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
+import dev.starling.internal.host.link.DialMode;
 import dev.starling.internal.host.link.LinkDriver;
 import dev.starling.peer.protocol.Dialing;
 import dev.starling.peer.protocol.Link;
@@ -40,7 +41,7 @@ public final class TimedDial {
             return;
         }
         TimedDial dial = new TimedDial(connected, failure);
-        dial.limit(links, to, links.dialFromAddress(from, Multiaddr.of(to, "tcp"), dial::linked, dial::failed));
+        dial.limit(links, to, links.dial(Multiaddr.of(to, "tcp"), new DialMode.FromAddress(from), dial::linked, dial::failed));
     }
 
     private void limit(LinkDriver links, Endpoint to, Dialing dialing) {

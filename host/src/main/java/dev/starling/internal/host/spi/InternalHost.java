@@ -19,6 +19,8 @@ import dev.starling.internal.host.protocol.MappableSocket;
 import dev.starling.internal.host.serving.Alarms;
 import dev.starling.internal.host.serving.InFlight;
 import dev.starling.internal.host.serving.Linger;
+import dev.starling.internal.host.transport.ConnectionAcceptor;
+import dev.starling.internal.host.transport.ConnectionTransport;
 import dev.starling.peer.ConnectionEvent;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.StreamHandler;
@@ -162,6 +164,12 @@ public interface InternalHost extends ProtocolHost {
     // ---- sockets and names
 
     ListenIp listenIp();
+
+    /** Adds a transport that has its own streams, and returns the task that removes it. It takes precedence over those of the world. */
+    Runnable addTransport(ConnectionTransport transport);
+
+    /** Like {@link #acceptor}, for a connection that has its own streams. */
+    ConnectionAcceptor connectionAcceptor();
 
     /** Returns the peer's UDP sockets outside libp2p that can have a port mapping. */
     List<MappableSocket> mappableUdpSockets();

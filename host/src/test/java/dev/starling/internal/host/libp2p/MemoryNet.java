@@ -8,6 +8,7 @@ import dev.starling.identity.Identity;
 import dev.starling.internal.host.WaitPoint;
 import dev.starling.internal.host.WorldDriver;
 import dev.starling.internal.host.flow.HeapBudgets;
+import dev.starling.internal.host.link.DialMode;
 import dev.starling.internal.host.link.LinkDriver;
 import dev.starling.internal.host.link.LocalDiscovery;
 import dev.starling.internal.host.link.Resolving;
@@ -308,7 +309,7 @@ final class MemoryNet implements AutoCloseable {
         }
 
         @Override
-        public Dialing dial(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+        public Dialing dial(Multiaddr address, DialMode mode, LinkAcceptor connected, Dialing.Failure failure) {
             boolean[] cancelled = new boolean[1];
             loop.execute(() -> {
                 if (cancelled[0]) {

@@ -75,7 +75,6 @@ final class ChannelStreams implements Multiplexer {
 
     private boolean begun;
     private boolean goingAway;
-    private boolean remoteClosed;
     private boolean closed;
 
     ChannelStreams(SessionRunner runner, YamuxConfig config, YamuxMachine.Growth growth) {
@@ -191,7 +190,6 @@ final class ChannelStreams implements Multiplexer {
 
     /** Reports that the remote peer has closed the session on purpose. */
     void closedByRemote(String reason) {
-        remoteClosed = true;
         close(MuxEnd.NORMAL, reason);
     }
 
@@ -301,9 +299,8 @@ final class ChannelStreams implements Multiplexer {
     public void handle(MuxInput input, Env<? super MuxOutput> env) {
         switch (input) {
             case MuxInput.Begin() -> begun = true;
-            case MuxInput.Room room -> {}
-            case MuxInput.FromBelow(ByteBuffer signal) -> signal.position(signal.limit());
-            case MuxInput.EndBelow() -> close(MuxEnd.ENDED_BELOW, "the connection has ended");
+            case MuxInput.OfByteStream unused -> throw new IllegalArgumentException("WebRTC has no byte stream for " + input);
+            case MuxInput.Poll() -> {}
             case MuxInput.Open(long token) -> open(token);
             case MuxInput.Write write -> {
                 use(write.stream(), stream -> write(stream, write.data()));
@@ -507,11 +504,6 @@ final class ChannelStreams implements Multiplexer {
     // ---- delivery state
 
     @Override
-    public boolean goneAway() {
-        return remoteClosed;
-    }
-
-    @Override
     public long resetCode() {
         return resetCode;
     }
@@ -536,9 +528,4 @@ final class ChannelStreams implements Multiplexer {
         return waitingBytes;
     }
 
-    /** Returns 0, because the streams do not pass through the link. */
-    @Override
-    public long roomBytes() {
-        return 0;
-    }
 }

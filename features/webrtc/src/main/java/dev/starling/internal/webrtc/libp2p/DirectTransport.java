@@ -7,7 +7,10 @@ import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.internal.host.Uninterrupted;
+import dev.starling.internal.host.link.DialMode;
 import dev.starling.internal.host.spi.InternalHost;
+import dev.starling.internal.host.transport.ConnectionAcceptor;
+import dev.starling.internal.host.transport.ConnectionTransport;
 import dev.starling.internal.libp2p.security.NoiseLimits;
 import dev.starling.internal.libp2p.security.NoiseSetup;
 import dev.starling.internal.webrtc.datachannel.DirectCredentials;
@@ -26,10 +29,8 @@ import dev.starling.internal.webrtc.sdp.SessionDescription;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.protocol.Dialing;
-import dev.starling.peer.protocol.LinkAcceptor;
 import dev.starling.peer.protocol.Listening;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.peer.protocol.Transport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -39,7 +40,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** The transport {@code /webrtc-direct}, which needs no signalling because the address contains the certhash. */
-final class DirectTransport implements Transport {
+final class DirectTransport implements ConnectionTransport {
     /** The host's own dial timeout is shorter. */
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(60);
 
@@ -60,12 +61,12 @@ final class DirectTransport implements Transport {
     }
 
     @Override
-    public boolean dials(Multiaddr address) {
+    public boolean handles(Multiaddr address) {
         return WebRtcAddresses.isDirect(address);
     }
 
     @Override
-    public Listening listen(Multiaddr address, LinkAcceptor acceptor) {
+    public Listening listen(Multiaddr address, ConnectionAcceptor acceptor) {
         DtlsCertificate certificate = DtlsCertificate.derive(host.identity());
         Endpoint endpoint = address.endpoint().orElseThrow();
         if (address.has(MultiaddrProtocol.CERTHASH)
@@ -83,8 +84,8 @@ final class DirectTransport implements Transport {
         return server;
     }
 
-    private static SessionLink.Authentication noise(Identity identity, boolean listener, Optional<PeerId> expected) {
-        return new SessionLink.Authentication.ByNoise(
+    private static SessionConnection.Authentication noise(Identity identity, boolean listener, Optional<PeerId> expected) {
+        return new SessionConnection.Authentication.ByNoise(
                 new NoiseSetup(identity, listener, expected, List.of(), NoiseLimits.DEFAULT));
     }
 
@@ -93,11 +94,11 @@ final class DirectTransport implements Transport {
         final SocketLoop loop;
         private final DtlsCertificate certificate;
         private final Fingerprint fingerprint;
-        private final LinkAcceptor acceptor;
+        private final ConnectionAcceptor acceptor;
         private @Nullable DirectListener listener;
         private boolean closed;
 
-        Server(SocketLoop loop, DtlsCertificate certificate, LinkAcceptor acceptor) {
+        Server(SocketLoop loop, DtlsCertificate certificate, ConnectionAcceptor acceptor) {
             this.loop = loop;
             this.certificate = certificate;
             this.acceptor = acceptor;
@@ -119,12 +120,12 @@ final class DirectTransport implements Transport {
         public DirectListener.Receiver accept(DirectListener.Route route, DtlsCookies.Verdict.Verified hello) {
             AcceptedSession session = new AcceptedSession(loop, route, certificate, this::closeIfUnused);
             // A failed handshake has been counted, and the host has not seen it.
-            SessionLink link = new SessionLink(
+            SessionConnection connection = new SessionConnection(
                     session, noise(host.identity(), true, Optional.empty()), acceptor, (code, why) -> {});
             if (forwardOffers) {
-                link.forwardOffers(new OfferForwarder(host, session));
+                connection.forwardOffers(new OfferForwarder(host, session));
             }
-            return session.start(hello, link);
+            return session.start(hello, connection);
         }
 
         @Override
@@ -164,19 +165,10 @@ final class DirectTransport implements Transport {
     }
 
     @Override
-    public Dialing dial(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return dial(new Attempt(address, true, connected, failure), random -> host.identity());
-    }
-
-    @Override
-    public Dialing dialUntrusted(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return dial(new Attempt(address, false, connected, failure), random -> host.identity());
-    }
-
-    @Override
-    public Dialing dialAnonymously(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        // AutoNAT dials an IP address other than the client's only after the client has sent at least 30 kB.
-        return dial(new Attempt(address, true, connected, failure), Identity::generate);
+    public Dialing dial(Multiaddr address, DialMode mode, ConnectionAcceptor connected, Dialing.Failure failure) {
+        // An anonymous dial is trusted, because AutoNAT dials another IP address than the client's only after that has sent 30 kB.
+        Attempt attempt = new Attempt(address, mode != DialMode.Kind.UNTRUSTED, connected, failure);
+        return dial(attempt, mode == DialMode.Kind.ANONYMOUS ? Identity::generate : random -> host.identity());
     }
 
     private Dialing dial(Attempt attempt, Function<RandomGenerator, Identity> identity) {
@@ -203,14 +195,14 @@ final class DirectTransport implements Transport {
         final Multiaddr address;
         volatile @Nullable SocketLoop loop;
         private final boolean trusted;
-        private final LinkAcceptor acceptor;
+        private final ConnectionAcceptor acceptor;
         private final Dialing.Failure failure;
         /** The session until it has been handed to the acceptor. */
         private @Nullable IceSession connecting;
 
         private volatile boolean cancelled;
 
-        Attempt(Multiaddr address, boolean trusted, LinkAcceptor acceptor, Dialing.Failure failure) {
+        Attempt(Multiaddr address, boolean trusted, ConnectionAcceptor acceptor, Dialing.Failure failure) {
             this.address = address;
             this.trusted = trusted;
             this.acceptor = acceptor;
@@ -222,12 +214,12 @@ final class DirectTransport implements Transport {
             DirectCredentials credentials = DirectCredentials.generate(version, on.random());
             IceSession session = new IceSession(on, WITHOUT_SERVERS, credentials.client(), true, CONNECT_TIMEOUT);
             connecting = session;
-            LinkAcceptor handOver = link -> {
+            ConnectionAcceptor handOver = connection -> {
                 connecting = null;
-                return acceptor.accepted(link);
+                return acceptor.accepted(connection);
             };
             session.startDial(
-                    new SessionLink(session, noise(identity, false, address.peerId()), handOver, this), trusted);
+                    new SessionConnection(session, noise(identity, false, address.peerId()), handOver, this), trusted);
             // The address implies the answer that the server would have sent, and it counts as the signalling.
             session.setRemote(
                     new SessionDescription(

@@ -3,6 +3,8 @@ package dev.starling.internal.webrtc.libp2p;
 import dev.starling.core.Bytes;
 import dev.starling.identity.PublicKey;
 import dev.starling.internal.core.encoding.LengthPrefixed;
+import dev.starling.internal.host.spi.InternalHost;
+import dev.starling.internal.host.transport.ConnectionAcceptor;
 import dev.starling.internal.webrtc.ice.IceConfig;
 import dev.starling.internal.webrtc.ice.IceCredentials;
 import dev.starling.internal.webrtc.loop.IceSession;
@@ -10,7 +12,6 @@ import dev.starling.internal.webrtc.loop.SocketLoop;
 import dev.starling.internal.webrtc.loop.Sockets;
 import dev.starling.internal.webrtc.sdp.SessionDescription;
 import dev.starling.peer.protocol.HostConnection;
-import dev.starling.peer.protocol.LinkAcceptor;
 import dev.starling.peer.protocol.OpenedStream;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamUse;
@@ -143,15 +144,15 @@ final class Negotiation implements StreamUse.Result<Boolean> {
         IceSession started =
                 new IceSession(loop, config, IceCredentials.generate(loop.random()), offerer, CONNECT_TIMEOUT);
         session = started;
-        LinkAcceptor connected = link -> {
+        ConnectionAcceptor connected = direct -> {
             finish(OpenedStream::finish);
             loop.count(started.isRelayed() ? "signalled-by-turn" : "signalled-direct");
-            return host.acceptor().accepted(link);
+            return InternalHost.of(host).connectionAcceptor().accepted(direct);
         };
         started.start(
-                new SessionLink(
+                new SessionConnection(
                         started,
-                        new SessionLink.Authentication.BySignalling(remoteKey),
+                        new SessionConnection.Authentication.BySignalling(remoteKey),
                         connected,
                         (code, reason) -> finish(OpenedStream::reset)),
                 sockets,

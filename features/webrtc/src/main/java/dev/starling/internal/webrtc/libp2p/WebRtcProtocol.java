@@ -8,6 +8,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.internal.host.liveness.DirectConnections;
 import dev.starling.internal.host.problems.Limit;
 import dev.starling.internal.host.problems.LimitLog;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.webrtc.loop.IceServers;
 import dev.starling.internal.webrtc.loop.SocketLoop;
 import dev.starling.internal.webrtc.loop.Sockets;
@@ -60,7 +61,7 @@ public final class WebRtcProtocol implements HostProtocol {
 
     private volatile @Nullable Joined joined;
 
-    private record Joined(ProtocolHost host, Sockets sockets) {}
+    private record Joined(ProtocolHost host, Sockets sockets, Runnable removeDirect) {}
 
     /**
      * Creates the protocol for one host.
@@ -94,8 +95,9 @@ public final class WebRtcProtocol implements HostProtocol {
     @Override
     public List<Transport> transports(ProtocolHost host) {
         Sockets sockets = new Sockets(host);
-        joined = new Joined(host, sockets);
-        return List.of(new DirectTransport(host, sockets, directVersion, forwardOffers), new RelayedTransport());
+        Runnable removeDirect = InternalHost.of(host).addTransport(new DirectTransport(host, sockets, directVersion, forwardOffers));
+        joined = new Joined(host, sockets, removeDirect);
+        return List.of(new RelayedTransport());
     }
 
     private Optional<StreamUse<Boolean>> negotiate(HostConnection connection, boolean offerer) {
@@ -169,6 +171,7 @@ public final class WebRtcProtocol implements HostProtocol {
 
     @Override
     public void end() {
+        joined().removeDirect().run();
         ice.stop();
         joined().sockets().close();
     }

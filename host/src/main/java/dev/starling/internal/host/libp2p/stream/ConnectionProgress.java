@@ -4,7 +4,7 @@ import dev.starling.core.Env;
 import dev.starling.internal.core.util.CloseCode;
 import dev.starling.internal.libp2p.liveness.BacklogMeter;
 import dev.starling.internal.libp2p.liveness.Timing;
-import dev.starling.internal.libp2p.swarm.ConnectionStack;
+import dev.starling.internal.libp2p.swarm.MultiplexedStreams;
 import dev.starling.peer.protocol.LinkLoop;
 import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
@@ -23,7 +23,7 @@ public final class ConnectionProgress {
 
     private final LinkLoop loop;
     private final long createdNs;
-    private final ConnectionStack stack;
+    private final MultiplexedStreams stack;
     private final boolean acknowledges;
     private final IntSupplier unsentInLink;
     private final BacklogMeter meter = new BacklogMeter();
@@ -42,7 +42,7 @@ public final class ConnectionProgress {
      * @param acknowledges whether the multiplexer knows which bytes have arrived, as QUIC does
      * @param unsentInLink the bytes that wait for the network, and not for the peer's readers
      */
-    public ConnectionProgress(LinkLoop loop, ConnectionStack stack, boolean acknowledges, IntSupplier unsentInLink) {
+    public ConnectionProgress(LinkLoop loop, MultiplexedStreams stack, boolean acknowledges, IntSupplier unsentInLink) {
         this.loop = loop;
         createdNs = loop.nowNs();
         this.stack = stack;

@@ -24,6 +24,9 @@ public sealed interface ConnectionInput {
      */
     record Room(int bytes) implements ConnectionInput {}
 
+    /** A transport with its own streams, such as QUIC, has events for them. */
+    record Poll() implements ConnectionInput {}
+
     /**
      * Opens a stream for the first of the protocols that the remote peer supports. The result is
      * {@link ConnectionOutput.Opened} or {@link ConnectionOutput.Refused}. With a single protocol, the stream opens

@@ -25,7 +25,18 @@ import org.jspecify.annotations.Nullable;
  * message. To an unknown peer it proposes them in sequence, which costs a round trip but no second connection. A wrong clock can cause a
  * second dial with Noise.
  */
-final class ConnectionUpgrade implements SecureLayer {
+final class ConnectionUpgrade {
+    /** The callbacks to the layers above. Buffers are borrowed. */
+    interface Listener {
+        void ready(Secured channel, String muxer, Env<? super ConnectionOutput> env);
+
+        void up(ByteBuffer data, Env<? super ConnectionOutput> env);
+
+        void end(Env<? super ConnectionOutput> env);
+
+        void fail(String code, String reason, Env<? super ConnectionOutput> env);
+    }
+
     /** The most data that waits in a corked channel. For more, a copy would cost more than the record that it saves. */
     private static final int CORKED_BYTES_MAX = 4000;
 
@@ -66,13 +77,11 @@ final class ConnectionUpgrade implements SecureLayer {
         return ids.size() == 1 ? MultistreamMachine.lazy(ids.getFirst()) : MultistreamMachine.initiator(ids);
     }
 
-    @Override
-    public long deadlineNs() {
+    long deadlineNs() {
         return channel == null || failed ? deadlineNs : Math.min(deadlineNs, channel.deadlineNs());
     }
 
-    @Override
-    public void begin(Env<? super ConnectionOutput> env) {
+    void begin(Env<? super ConnectionOutput> env) {
         deadlineNs = env.nowNs() + setup.upgradeNs();
         MultistreamMachine negotiation = securityNegotiation;
         if (negotiation != null) {
@@ -80,8 +89,7 @@ final class ConnectionUpgrade implements SecureLayer {
         }
     }
 
-    @Override
-    public void tick(Env<? super ConnectionOutput> env) {
+    void tick(Env<? super ConnectionOutput> env) {
         if (env.nowNs() >= deadlineNs) {
             fail(CloseCode.TIMEOUT.code, "no secure channel within " + setup.upgradeNs() / 1_000_000 + " ms", env);
         } else if (channel != null && env.nowNs() >= channel.deadlineNs()) {
@@ -89,8 +97,7 @@ final class ConnectionUpgrade implements SecureLayer {
         }
     }
 
-    @Override
-    public void fromBelow(LayerInput input, Env<? super ConnectionOutput> env) {
+    void fromBelow(LayerInput input, Env<? super ConnectionOutput> env) {
         if (failed) {
             return;
         }
@@ -161,19 +168,17 @@ final class ConnectionUpgrade implements SecureLayer {
         return corked && (deferred == null ? 0 : deferred.size()) + moreBytes <= CORKED_BYTES_MAX;
     }
 
-    @Override
-    public void cork() {
+    void cork() {
         corked = true;
     }
 
-    @Override
-    public void uncork(Env<? super ConnectionOutput> env) {
+    void uncork(Env<? super ConnectionOutput> env) {
         corked = false;
         flushDeferred(env);
     }
 
-    @Override
-    public boolean remoteAcceptsEarlyFin() {
+    /** Returns whether the handshake has shown that {@link MultiplexedStreams#allowEarlyFin} is safe. */
+    boolean remoteAcceptsEarlyFin() {
         return channel instanceof NoiseMachine noise && noise.remoteAcceptsEarlyFin();
     }
 
@@ -201,8 +206,8 @@ final class ConnectionUpgrade implements SecureLayer {
         last.run();
     }
 
-    @Override
-    public void down(ByteBuffer data, Env<? super ConnectionOutput> env) {
+    /** Sends bytes from the multiplexer, or from its negotiation, to the remote peer. */
+    void down(ByteBuffer data, Env<? super ConnectionOutput> env) {
         if (inChannel || mayHold(data.remaining())) {
             byte[] copy = new byte[data.remaining()];
             data.get(copy);
@@ -280,8 +285,11 @@ final class ConnectionUpgrade implements SecureLayer {
         above.fail(code, reason, env);
     }
 
-    @Override
-    public void close(Env<? super ConnectionOutput> env, Runnable last) {
+    /**
+     * Flushes the last data from above, sends a close notification if the protocol has one, and then runs {@code last}.
+     * This happens immediately, or after the current input has been handled. No data passes afterwards.
+     */
+    void close(Env<? super ConnectionOutput> env, Runnable last) {
         closing = last;
         if (!inChannel || failed) {
             finish(env);

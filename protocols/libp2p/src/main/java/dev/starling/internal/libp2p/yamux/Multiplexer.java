@@ -11,9 +11,6 @@ public interface Multiplexer extends Machine<MuxInput, MuxOutput> {
     /** The {@link #resetCode} of a stream that we have reset because the remote peer stopped reading it. */
     long NOT_TAKEN = -1;
 
-    /** Returns whether the remote peer has sent a GoAway without an error. */
-    boolean goneAway();
-
     /**
      * Returns the error code of the reset that {@link MuxOutput.WasReset} reports: 0 if the remote peer gave no code,
      * or {@link #NOT_TAKEN} if we reset the stream. The value is valid only while that output is being handled.
@@ -35,6 +32,4 @@ public interface Multiplexer extends Machine<MuxInput, MuxOutput> {
     /** Returns the number of written bytes that are waiting to be sent. */
     long waitingBytes();
 
-    /** Returns the number of bytes that may still be passed down before more {@link MuxInput.Room} is granted. */
-    long roomBytes();
 }

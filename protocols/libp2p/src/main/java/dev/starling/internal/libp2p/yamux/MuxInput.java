@@ -14,18 +14,24 @@ public sealed interface MuxInput {
     /** The underlying connection is established. This input comes once, before all others. */
     record Begin() implements MuxInput {}
 
+    /** The inputs that only a multiplexer on a byte stream receives. */
+    sealed interface OfByteStream extends MuxInput {}
+
     /** Bytes from the remote peer, in order and split at arbitrary positions. */
-    record FromBelow(ByteBuffer data) implements MuxInput {}
+    record FromBelow(ByteBuffer data) implements OfByteStream {}
 
     /** The remote peer sends nothing more, which ends all streams. */
-    record EndBelow() implements MuxInput {}
+    record EndBelow() implements OfByteStream {}
 
     /**
      * Grants credit for sending additional bytes to the layers below. The initial credit is zero.
      *
      * @param bytes the additional credit, at least 0
      */
-    record Room(int bytes) implements MuxInput {}
+    record Room(int bytes) implements OfByteStream {}
+
+    /** A transport with its own streams, such as QUIC, has events for them. */
+    record Poll() implements MuxInput {}
 
     /**
      * Opens a stream. The result, which may come later, is {@link MuxOutput.Opened} or {@link MuxOutput.Refused}.

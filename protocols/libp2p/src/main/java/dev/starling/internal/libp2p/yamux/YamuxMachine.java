@@ -91,7 +91,7 @@ public final class YamuxMachine implements Multiplexer {
         receiver = new YamuxReceiver(config, streams, pings, sender, counters);
     }
 
-    @Override
+    /** Returns whether the remote peer has sent a GoAway without an error. */
     public boolean goneAway() {
         return receiver.remoteCode() == MuxCode.NORMAL;
     }
@@ -166,6 +166,7 @@ public final class YamuxMachine implements Multiplexer {
             case MuxInput.Consumed consumed -> consumed(consumed.stream(), consumed.bytes(), env);
             case MuxInput.Ping ping -> ping(ping.token(), env);
             case MuxInput.GoAway away -> goAway(away.code(), env);
+            case MuxInput.Poll() -> {}
             case MuxInput.Tick unused -> tick(env);
         }
         if (closed) {
@@ -197,7 +198,7 @@ public final class YamuxMachine implements Multiplexer {
         close(MuxEnd.NORMAL, "the connection was closed gracefully after its last stream", env);
     }
 
-    @Override
+    /** Returns the number of bytes that may still be passed down before more {@link MuxInput.Room} is granted. */
     public long roomBytes() {
         return sender.room();
     }
@@ -217,6 +218,7 @@ public final class YamuxMachine implements Multiplexer {
             case MuxInput.Begin unused -> {}
             case MuxInput.EndBelow unused -> {}
             case MuxInput.Room unused -> {}
+            case MuxInput.Poll() -> {}
             case MuxInput.Tick unused -> {}
             case MuxInput.GoAway unused -> {}
             case MuxInput.Finish unused -> {}

@@ -50,7 +50,7 @@ final class ConnectionAttackTest {
         for (int i = 0; i < 1000; i++) {
             hostile.say(Hostile.frame(1, Hostile.SYN, 2L * i + 3, 0));
         }
-        assertThat(victim.machine.streams()).isEqualTo(256);
+        assertThat(victim.machine.multiplexed().count()).isEqualTo(256);
         assertThat(hostile.frames().stream().filter(frame -> frame.startsWith("1/8/")))
                 .hasSize(745);
         assertThat(Held.bytes(victim.machine)).isLessThan(HELD_MAX + 256 * 4096);
@@ -59,7 +59,7 @@ final class ConnectionAttackTest {
         victim.passTo(10 * Hostile.SECOND);
         assertThat(hostile.frames().stream().filter(frame -> frame.startsWith("1/8/")))
                 .hasSize(255);
-        assertThat(victim.machine.streams()).isOne();
+        assertThat(victim.machine.multiplexed().count()).isOne();
         assertThat(victim.log).as("the application hears of none of it").isEmpty();
         goesOn();
         hostile.opens(2003);
@@ -83,7 +83,7 @@ final class ConnectionAttackTest {
             victim.read.remove(id);
             victim.writable.remove(id);
         }
-        assertThat(victim.machine.streams()).isOne();
+        assertThat(victim.machine.multiplexed().count()).isOne();
         assertThat(Held.bytes(victim.machine)).isLessThan(HELD_MAX);
         goesOn();
     }
@@ -122,7 +122,7 @@ final class ConnectionAttackTest {
         hostile.say(Hostile.data(Hostile.SYN | Hostile.FIN, id, Hostile.lines("/multistream/1.0.0", "/none")));
         assertThat(hostile.frames()).as("an end before anything is agreed on").contains("1/4/" + id + "/0");
         assertThat(victim.log).isEmpty();
-        assertThat(victim.machine.streams()).isOne();
+        assertThat(victim.machine.multiplexed().count()).isOne();
         goesOn();
     }
 
@@ -141,9 +141,9 @@ final class ConnectionAttackTest {
             victim.passTo(second * Hostile.SECOND);
             hostile.say(Hostile.data(0, 3, new byte[] {lines[second]}));
         }
-        assertThat(victim.machine.streams()).isEqualTo(2);
+        assertThat(victim.machine.multiplexed().count()).isEqualTo(2);
         victim.passTo(10 * Hostile.SECOND);
-        assertThat(victim.machine.streams()).isOne();
+        assertThat(victim.machine.multiplexed().count()).isOne();
         goesOn();
     }
 
@@ -239,7 +239,7 @@ final class ConnectionAttackTest {
         frame[1] = 28;
         victim.hear(frame);
         assertThat(victim.code()).isEqualTo("bad-mac");
-        assertThat(victim.machine.streams()).isZero();
+        assertThat(victim.machine.multiplexed().count()).isZero();
     }
 
     /** The keys are used up in the middle of a large write, or of a list of frames. */
@@ -291,7 +291,7 @@ final class ConnectionAttackTest {
                 case 5 -> victim.passTo(victim.nowNs + random.nextLong(2 * Hostile.SECOND));
                 default -> {}
             }
-            assertThat(victim.machine.streams()).isLessThanOrEqualTo(256 + 512);
+            assertThat(victim.machine.multiplexed().count()).isLessThanOrEqualTo(256 + 512);
             assertThat(Held.bytes(victim.machine)).isLessThan(HELD_MAX + 256 * 4096);
         }
         victim.passTo(victim.nowNs + 200 * Hostile.SECOND);

@@ -89,8 +89,8 @@ class ConnectionTest {
         assertThat(pair.dialer.all(ConnectionOutput.Finished.class)).hasSize(1);
         assertThat(pair.dialer.all(ConnectionOutput.Gone.class)).hasSize(1);
         assertThat(pair.listener.all(ConnectionOutput.Gone.class)).hasSize(1);
-        assertThat(pair.dialer.machine.streams()).isZero();
-        assertThat(pair.listener.machine.streams()).isZero();
+        assertThat(pair.dialer.machine.multiplexed().count()).isZero();
+        assertThat(pair.listener.machine.multiplexed().count()).isZero();
     }
 
     @Test
@@ -117,9 +117,9 @@ class ConnectionTest {
         assertThat(pair.dialer.all(ConnectionOutput.WasReset.class))
                 .containsExactly(new ConnectionOutput.WasReset(lazy, "refused"));
         assertThat(pair.listener.all(ConnectionOutput.Accepted.class)).isEmpty();
-        assertThat(pair.dialer.machine.streams()).isZero();
+        assertThat(pair.dialer.machine.multiplexed().count()).isZero();
         pair.run(20 * SECOND);
-        assertThat(pair.listener.machine.streams()).isZero();
+        assertThat(pair.listener.machine.multiplexed().count()).isZero();
     }
 
     @Test

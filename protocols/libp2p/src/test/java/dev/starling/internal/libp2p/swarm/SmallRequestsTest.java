@@ -43,7 +43,7 @@ class SmallRequestsTest {
             boolean handshake, boolean driver, int earlyFins) {
         ConnectionPair pair = connect(handshake);
         if (driver) {
-            pair.dialer.machine.allowEarlyFin();
+            pair.dialer.machine.multiplexed().allowEarlyFin();
         }
         request(pair, "hello");
 

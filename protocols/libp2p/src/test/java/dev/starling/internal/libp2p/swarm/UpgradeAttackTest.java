@@ -24,7 +24,7 @@ final class UpgradeAttackTest {
         assertThat(victim.code()).isEqualTo(code);
         assertThat(victim.closed.reason()).isNotBlank();
         assertThat(victim.machine.deadlineNs()).isEqualTo(Long.MAX_VALUE);
-        assertThat(victim.machine.streams()).isZero();
+        assertThat(victim.machine.multiplexed().count()).isZero();
         victim.hear(NOISE);
         victim.give(new ConnectionInput.Tick());
         victim.give(new ConnectionInput.Open(1, List.of("/echo/1")));

@@ -7,6 +7,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.internal.core.util.CloseCode;
 import dev.starling.internal.host.flow.HeapBudgets;
+import dev.starling.internal.host.link.DialMode;
 import dev.starling.internal.host.link.LinkDriver;
 import dev.starling.internal.host.link.LocalDiscovery;
 import dev.starling.internal.host.link.Resolving;
@@ -15,7 +16,9 @@ import dev.starling.internal.host.link.TxtRecords;
 import dev.starling.internal.host.link.WebQuestion;
 import dev.starling.internal.host.listen.VirtualHost;
 import dev.starling.internal.host.mdns.MdnsDiscovery;
-import dev.starling.internal.host.quic.QuicAddress;
+import dev.starling.internal.host.runner.TimedDial;
+import dev.starling.internal.host.transport.ConnectionAcceptor;
+import dev.starling.internal.host.transport.ConnectionTransport;
 import dev.starling.internal.libp2p.discovery.DnsaddrOutput;
 import dev.starling.internal.libp2p.discovery.MdnsConfig;
 import dev.starling.internal.libp2p.discovery.MdnsEvent;
@@ -29,20 +32,17 @@ import dev.starling.peer.protocol.LinkAcceptor;
 import dev.starling.peer.protocol.LinkLoop;
 import dev.starling.peer.protocol.Listening;
 import dev.starling.peer.protocol.TextServer;
-import dev.starling.peer.protocol.Transport;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The link driver of one simulated node. */
@@ -109,8 +109,36 @@ public final class SimLinkDriver implements LinkDriver, VirtualHost {
         }
     }
 
-    private Optional<Transport> quicFor(Multiaddr address) {
-        return quic == null || QuicAddress.of(address).isEmpty() ? Optional.empty() : Optional.of(quic.transport);
+    @Override
+    public List<ConnectionTransport> connectionTransports() {
+        return quic == null ? List.of() : List.of(new Stepping(quic.transport));
+    }
+
+    /** Makes each dial of a transport a step, which a simulation can fail. */
+    private final class Stepping implements ConnectionTransport {
+        private final ConnectionTransport transport;
+
+        Stepping(ConnectionTransport transport) {
+            this.transport = transport;
+        }
+
+        @Override
+        public boolean handles(Multiaddr address) {
+            return transport.handles(address);
+        }
+
+        @Override
+        public Listening listen(Multiaddr address, ConnectionAcceptor acceptor) {
+            return transport.listen(address, acceptor);
+        }
+
+        @Override
+        public Dialing dial(Multiaddr address, DialMode mode, ConnectionAcceptor connected, Dialing.Failure failure) {
+            Multiaddr location = address.withoutPeerId().orElse(address);
+            return mode != DialMode.Kind.ACCEPT_HOLE_PUNCH && stepFails(location)
+                    ? failDial(location, failure)
+                    : transport.dial(address, mode, connected, failure);
+        }
     }
 
     TcpStack tcp() {
@@ -201,7 +229,7 @@ public final class SimLinkDriver implements LinkDriver, VirtualHost {
 
     @Override
     public boolean dials(Multiaddr address) {
-        return quicFor(address).isPresent() || TransportAddress.of(address).isPresent();
+        return TransportAddress.of(address).isPresent();
     }
 
     @Override
@@ -209,12 +237,6 @@ public final class SimLinkDriver implements LinkDriver, VirtualHost {
         if (closed) {
             throw new PeerException(PeerException.Code.CLOSED, "the local peer is closed; cannot listen on " + address);
         }
-        return quicFor(address)
-                .map(real -> real.listen(address, acceptor))
-                .orElseGet(() -> listenOnStack(address, acceptor));
-    }
-
-    private Listening listenOnStack(Multiaddr address, LinkAcceptor acceptor) {
         TransportAddress wanted = TransportAddress.of(address)
                 .orElseThrow(() -> new PeerException(
                         PeerException.Code.BAD_ADDRESS,
@@ -241,67 +263,36 @@ public final class SimLinkDriver implements LinkDriver, VirtualHost {
     }
 
     @Override
-    public Dialing dial(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return failDial(address, connected, failure)
-                .or(() -> quicFor(address).map(real -> real.dial(address, connected, failure)))
-                .orElseGet(() -> dial(address, connected, failure, this::portTowards));
-    }
-
-    @Override
-    public Dialing dialFromListenPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return failDial(address, connected, failure)
-                .or(() -> quicFor(address).map(real -> real.dial(address, connected, failure)))
-                .orElseGet(() -> dial(address, connected, failure, to -> to.webSocket() ? 0 : ownPort(to)));
-    }
-
-    @Override
-    public Dialing dialFromPort(int port, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return failDial(address, connected, failure)
-                .or(() -> quicFor(address).map(real -> real.dialFromPort(port, address, connected, failure)))
-                .orElseGet(() -> dial(address, connected, failure, to -> port));
-    }
-
-    /**
-     * Performs the passive side of a hole punch. With QUIC, it only opens the local NAT while the remote peer dials.
-     */
-    @Override
-    public Dialing acceptHolePunch(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return quicFor(address)
-                .map(real -> real.acceptHolePunch(address, connected, failure))
-                .orElseGet(() -> dialFromListenPort(address, connected, failure));
-    }
-
-    @Override
-    public Dialing dialFromAnyPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return failDial(address, connected, failure)
-                .or(() -> quicFor(address).map(real -> real.dialFromAnyPort(address, connected, failure)))
-                .orElseGet(() -> dial(address, connected, failure, to -> 0));
-    }
-
-    @Override
-    public Dialing dialAnonymously(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return failDial(address, connected, failure)
-                .or(() -> quicFor(address).map(real -> real.dialAnonymously(address, connected, failure)))
-                .orElseGet(() -> dial(address, connected, failure, to -> 0));
-    }
-
-    /** Reports a dial as a step. If that step fails, it returns a dial that finds no route. */
-    private Optional<Dialing> failDial(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        SimProcess process = environment.process();
-        if (process == null || process.listener() == null || !process.fails(Step.DIAL, address.toString())) {
-            return Optional.empty();
+    public Dialing dial(Multiaddr address, DialMode mode, LinkAcceptor connected, Dialing.Failure failure) {
+        if (stepFails(address)) {
+            return failDial(address, failure);
         }
-        SimDial attempt = new SimDial(this, address, connected, failure, to -> 0);
-        dialing.add(attempt);
-        time.soon(() -> attempt.failed(CloseCode.UNREACHABLE.code));
-        return Optional.of(attempt);
-    }
-
-    private SimDial dial(
-            Multiaddr address, LinkAcceptor connected, Dialing.Failure failure, ToIntFunction<TransportAddress> port) {
-        SimDial attempt = new SimDial(this, address, connected, failure, port);
+        SimDial attempt = new SimDial(this, address, connected, failure, to -> localPort(mode, to));
         dialing.add(attempt);
         time.soon(() -> attempt.begin(closed, TransportAddress.of(address).orElse(null)));
+        return attempt;
+    }
+
+    private int localPort(DialMode mode, TransportAddress to) {
+        return switch (mode) {
+            case DialMode.Kind.FROM_LISTEN_PORT, DialMode.Kind.ACCEPT_HOLE_PUNCH -> to.webSocket() ? 0 : ownPort(to);
+            case DialMode.Kind.FROM_ANY_PORT, DialMode.Kind.ANONYMOUS -> 0;
+            case DialMode.FromPort(int port) -> port;
+            default -> portTowards(to);
+        };
+    }
+
+    /** Reports a dial as a step, and returns whether the simulation fails it. */
+    private boolean stepFails(Multiaddr address) {
+        SimProcess process = environment.process();
+        return process != null && process.listener() != null && process.fails(Step.DIAL, address.toString());
+    }
+
+    /** Returns a dial that finds no route. */
+    private Dialing failDial(Multiaddr address, Dialing.Failure failure) {
+        SimDial attempt = new SimDial(this, address, TimedDial::discard, failure, to -> 0);
+        dialing.add(attempt);
+        time.soon(() -> attempt.failed(CloseCode.UNREACHABLE.code));
         return attempt;
     }
 

@@ -4,6 +4,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.host.flow.HeapBudgets;
+import dev.starling.internal.host.link.DialMode;
 import dev.starling.internal.host.link.LinkDriver;
 import dev.starling.internal.host.link.LocalDiscovery;
 import dev.starling.internal.host.link.Resolving;
@@ -50,7 +51,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -240,26 +240,6 @@ public final class SocketLinkDriver implements LinkDriver, DriverLoop.Owner, Cha
         return to.port() != 0 && !to.ip().isWildcard();
     }
 
-    @Override
-    public Dialing dial(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return dial(address, connected, failure, TcpDialAttempt::begin);
-    }
-
-    @Override
-    public Dialing dialFromListenPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return dial(address, connected, failure, TcpDialAttempt::beginFromOwnPort);
-    }
-
-    @Override
-    public Dialing dialFromAddress(IpAddress own, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return dial(address, connected, failure, (dialing, to) -> dialing.beginFromAddress(own, to));
-    }
-
-    @Override
-    public Dialing dialFromAnyPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return dial(address, connected, failure, TcpDialAttempt::beginFromAnyPort);
-    }
-
     /** Returns whether the settings name a proxy for a host. */
     public static boolean hasProxyFor(ProxySettings proxies, String host, int port) {
         return ProxyTunnel.to(host, port, proxies).isPresent();
@@ -292,17 +272,14 @@ public final class SocketLinkDriver implements LinkDriver, DriverLoop.Owner, Cha
         });
     }
 
-    private Dialing dial(
-            Multiaddr address,
-            LinkAcceptor connected,
-            Dialing.Failure failure,
-            BiConsumer<TcpDialAttempt, TcpAddress> begin) {
+    @Override
+    public Dialing dial(Multiaddr address, DialMode mode, LinkAcceptor connected, Dialing.Failure failure) {
         DriverLoop loop = closing ? home : next();
         TcpDialAttempt dialing = new TcpDialAttempt(this, loop, address.toString(), connected, failure);
         try {
             TcpAddress to = TcpAddress.of(address);
             if (canBeDialed(to)) {
-                loop.submit(() -> begin.accept(dialing, to));
+                loop.submit(() -> begin(dialing, to, mode));
             } else {
                 dialing.failed(LinkFault.BAD_ADDRESS, "port 0 and the unspecified address cannot be dialed");
             }
@@ -310,6 +287,17 @@ public final class SocketLinkDriver implements LinkDriver, DriverLoop.Owner, Cha
             dialing.failed(LinkFault.BAD_ADDRESS, LinkFault.text(e));
         }
         return dialing;
+    }
+
+    private static void begin(TcpDialAttempt dialing, TcpAddress to, DialMode mode) {
+        switch (mode) {
+            case DialMode.Kind.USUAL, DialMode.Kind.UNTRUSTED -> dialing.begin(to);
+            case DialMode.Kind.FROM_LISTEN_PORT, DialMode.Kind.ACCEPT_HOLE_PUNCH -> dialing.beginFromOwnPort(to);
+            case DialMode.Kind.FROM_ANY_PORT, DialMode.Kind.ANONYMOUS -> dialing.beginFromAnyPort(to);
+            // Only QUIC dials from a chosen port.
+            case DialMode.FromPort unused -> dialing.beginFromOwnPort(to);
+            case DialMode.FromAddress(IpAddress own) -> dialing.beginFromAddress(own, to);
+        }
     }
 
     @Override

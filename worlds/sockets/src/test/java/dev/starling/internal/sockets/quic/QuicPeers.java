@@ -6,8 +6,8 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.internal.host.flow.HeapBudgets;
-import dev.starling.internal.host.quic.QuicAddress;
 import dev.starling.internal.host.quic.QuicTransport;
+import dev.starling.internal.host.spi.InternalHost;
 import dev.starling.internal.sockets.tcp.IoLoops;
 import dev.starling.internal.sockets.tcp.LinkOptions;
 import dev.starling.internal.sockets.tcp.SocketLinkDriver;
@@ -15,10 +15,7 @@ import dev.starling.internal.sockets.udp.WorldClock;
 import dev.starling.net.RealWorld;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
-import dev.starling.peer.protocol.Dialing;
 import dev.starling.peer.protocol.HostProtocol;
-import dev.starling.peer.protocol.LinkAcceptor;
-import dev.starling.peer.protocol.Listening;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.Transport;
 import java.util.HashMap;
@@ -56,33 +53,15 @@ final class QuicPeers implements AutoCloseable {
         QuicTransport transport =
                 new QuicTransport(environment, identity, QuicTransport.config(256), HeapBudgets.PROCESS);
         transports.put(identity.peerId(), transport);
-        Transport anyPort = new AnyPort(transport);
         return world.peer(
                 identity,
                 all -> options.accept(all.srp(false).protocol(new HostProtocol() {
                     @Override
                     public List<Transport> transports(ProtocolHost host) {
-                        return List.of(anyPort);
+                        InternalHost.of(host).addTransport(transport);
+                        return List.of();
                     }
                 })));
-    }
-
-    /** The host selects the transport of a listener with {@code dials}, which must therefore accept port 0. */
-    private record AnyPort(QuicTransport quic) implements Transport {
-        @Override
-        public boolean dials(Multiaddr address) {
-            return QuicAddress.of(address).isPresent();
-        }
-
-        @Override
-        public Listening listen(Multiaddr address, LinkAcceptor acceptor) {
-            return quic.listen(address, acceptor);
-        }
-
-        @Override
-        public Dialing dial(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-            return quic.dial(address, connected, failure);
-        }
     }
 
     Peer listening(String ip) {

@@ -3,18 +3,20 @@ package dev.starling.internal.sockets.quic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.encoding.Multiaddr;
+import dev.starling.internal.host.link.DialMode;
+import dev.starling.internal.host.transport.TransportConnection;
+import dev.starling.internal.libp2p.swarm.ConnectionInput;
+import dev.starling.internal.libp2p.swarm.ConnectionOutput;
 import dev.starling.internal.quic.QuicConfig;
 import dev.starling.internal.sockets.udp.WorldClock;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.Stream;
-import dev.starling.peer.protocol.LinkHandler;
 import dev.starling.testing.Eventually;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -126,7 +128,7 @@ final class QuicSocketsTest {
         Connection other = client.connect(server.addresses(), TIMEOUT);
         CompletableFuture<String> closed = new CompletableFuture<>();
         peers.transport(client)
-                .dial(server.addresses().getFirst(), link -> new ThrowingHandler(closed), (code, reason) -> {});
+                .dial(server.addresses().getFirst(), DialMode.Kind.USUAL, link -> ThrowingHandler.start(link, closed), (code, reason) -> {});
         assertThat(closed).succeedsWithin(TIMEOUT).isEqualTo("failed");
         assertThat(peers.takeFailures()).singleElement().asString().contains("a test's bug");
         assertEcho(other, 1000);
@@ -144,7 +146,7 @@ final class QuicSocketsTest {
     private String failure(Multiaddr address) {
         CompletableFuture<String> failed = new CompletableFuture<>();
         peers.transport(client)
-                .dial(address, link -> new ThrowingHandler(failed), (code, reason) -> failed.complete(code));
+                .dial(address, DialMode.Kind.USUAL, link -> ThrowingHandler.start(link, failed), (code, reason) -> failed.complete(code));
         return failed.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
     }
 
@@ -159,20 +161,25 @@ final class QuicSocketsTest {
         }
     }
 
-    private record ThrowingHandler(CompletableFuture<String> result) implements LinkHandler {
+    private record ThrowingHandler(CompletableFuture<String> result) implements TransportConnection.Owner {
+        static ThrowingHandler start(TransportConnection connection, CompletableFuture<String> result) {
+            connection.loop().execute(connection::start);
+            return new ThrowingHandler(result);
+        }
+
         @Override
-        public void received(ByteBuffer data) {
+        public void feedInBatch(ConnectionInput input, boolean heard) {
             throw new IllegalStateException("a test's bug");
         }
 
         @Override
-        public void pause() {}
+        public void batchEnded() {}
 
         @Override
-        public void sent(int bytes) {}
+        public void feed(ConnectionInput input) {}
 
         @Override
-        public void ended() {}
+        public void out(ConnectionOutput output) {}
 
         @Override
         public void closed(String code, String reason) {

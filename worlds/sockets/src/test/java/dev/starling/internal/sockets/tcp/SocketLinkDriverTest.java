@@ -7,6 +7,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.internal.host.link.DetachableLink;
 import dev.starling.internal.host.link.DetachedLink;
+import dev.starling.internal.host.link.DialMode;
 import dev.starling.internal.host.platform.Platform;
 import dev.starling.internal.http.address.HostAddresses;
 import dev.starling.internal.sockets.loop.NettyTransport;
@@ -134,7 +135,7 @@ class SocketLinkDriverTest {
     @EnabledOnOs(OS.LINUX)
     void a_dial_leaves_from_the_address_that_is_named() {
         Multiaddr there = listen("/ip4/127.0.0.1/tcp/0").addresses().getFirst();
-        from.dialFromAddress(IpAddress.parse("127.0.0.9"), there, dialer.acceptor(), (code, reason) -> {});
+        from.dial(there, new DialMode.FromAddress(IpAddress.parse("127.0.0.9")), dialer.acceptor(), (code, reason) -> {});
         await(listener::isLinked);
         CompletableFuture<Multiaddr> seen = new CompletableFuture<>();
         listener.run(link -> seen.complete(link.remoteAddress()));

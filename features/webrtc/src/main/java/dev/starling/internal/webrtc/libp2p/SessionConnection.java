@@ -3,30 +3,27 @@ package dev.starling.internal.webrtc.libp2p;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.PublicKey;
 import dev.starling.internal.host.flow.DatagramFrames;
-import dev.starling.internal.host.link.SecuredLink;
+import dev.starling.internal.host.transport.ConnectionAcceptor;
+import dev.starling.internal.host.transport.TransportConnection;
 import dev.starling.internal.libp2p.security.NoiseSetup;
 import dev.starling.internal.libp2p.security.Secured;
-import dev.starling.internal.libp2p.swarm.ConnectionMachine;
+import dev.starling.internal.libp2p.swarm.ConnectionInput;
 import dev.starling.internal.libp2p.swarm.ConnectionSetup;
-import dev.starling.internal.libp2p.swarm.ConnectionStack;
+import dev.starling.internal.libp2p.swarm.MultiplexedStreams;
 import dev.starling.internal.libp2p.yamux.YamuxMachine;
 import dev.starling.internal.webrtc.datachannel.Channel;
 import dev.starling.internal.webrtc.datachannel.Session;
 import dev.starling.internal.webrtc.dtls.Fingerprint;
 import dev.starling.internal.webrtc.loop.SessionRunner;
 import dev.starling.peer.protocol.Dialing;
-import dev.starling.peer.protocol.LinkAcceptor;
-import dev.starling.peer.protocol.LinkHandler;
-import dev.starling.peer.protocol.LinkLoop;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A WebRTC session as a link of the libp2p host. No bytes pass through the link; they only signal a poll. */
-final class SessionLink implements SecuredLink, SessionRunner.Handler {
+/** A WebRTC session as the host sees it, whose data channels are its streams. */
+final class SessionConnection extends TransportConnection implements SessionRunner.Handler {
     private static final String MUXER = "/webrtc";
-    private static final ByteBuffer POLL_SIGNAL = ByteBuffer.allocate(1).asReadOnlyBuffer();
 
     /** How the remote peer is authenticated. */
     sealed interface Authentication {
@@ -40,22 +37,23 @@ final class SessionLink implements SecuredLink, SessionRunner.Handler {
     private final SessionRunner runner;
     private final ChannelDatagrams datagrams;
     private final Authentication authentication;
-    private final LinkAcceptor acceptor;
+    private final ConnectionAcceptor acceptor;
     private final Dialing.Failure failure;
     private @Nullable Fingerprint remote;
     private @Nullable Multiaddr localAddress;
     private @Nullable Multiaddr remoteAddress;
-    private @Nullable LinkHandler handler;
     private @Nullable ChannelStreams streams;
     private @Nullable NoiseAuthentication noise;
     private @Nullable OfferForwarder forwarder;
-    private boolean reading = true;
+    private boolean started;
+    private boolean ended;
     private boolean closedHere;
-    /** Whether the handler is being polled. A transmission follows anyway, so its flush needs no further turn. */
+    /** Whether the owner is being polled. A transmission follows anyway, so its flush needs no further turn. */
     private boolean polling;
 
     /** @param failure called on the session's loop if it ends before the acceptor has been called */
-    SessionLink(SessionRunner runner, Authentication authentication, LinkAcceptor acceptor, Dialing.Failure failure) {
+    SessionConnection(SessionRunner runner, Authentication authentication, ConnectionAcceptor acceptor, Dialing.Failure failure) {
+        super(runner.loop());
         this.runner = runner;
         datagrams = new ChannelDatagrams(runner);
         this.authentication = authentication;
@@ -85,31 +83,7 @@ final class SessionLink implements SecuredLink, SessionRunner.Handler {
             localAddress = WebRtcAddresses.signalled(runner.localAddress());
             remoteAddress = WebRtcAddresses.signalled(runner.remoteAddress());
         }
-        handler = acceptor.accepted(this);
-    }
-
-    @Override
-    public ConnectionStack connection(ConnectionSetup setup) {
-        return connection(setup, YamuxMachine.Growth.UNLIMITED);
-    }
-
-    @Override
-    public ConnectionStack connection(ConnectionSetup setup, YamuxMachine.Growth growth) {
-        ChannelStreams created = new ChannelStreams(runner, setup.yamux(), growth);
-        streams = created;
-        return switch (authentication) {
-            case Authentication.ByNoise(NoiseSetup handshake) -> {
-                NoiseAuthentication stack = new NoiseAuthentication(
-                        runner,
-                        handshake,
-                        Objects.requireNonNull(remote),
-                        secured -> new ConnectionMachine(setup, secured, MUXER, created));
-                noise = stack;
-                yield stack;
-            }
-            case Authentication.BySignalling(PublicKey key) ->
-                new ConnectionMachine(setup, new Secured(key, key.peerId(), Optional.empty(), "/dtls"), MUXER, created);
-        };
+        handOver(acceptor);
     }
 
     @Override
@@ -152,15 +126,16 @@ final class SessionLink implements SecuredLink, SessionRunner.Handler {
 
     @Override
     public void afterBurst() {
-        if (forwarder != null && reading) {
+        if (!started || ended) {
+            return;
+        }
+        if (forwarder != null) {
             forwarder.admitted();
         }
-        boolean needed = (streams != null && streams.needsPoll()) || (noise != null && noise.needsPoll());
-        LinkHandler current = handler;
-        if (needed && reading && current != null) {
+        if ((streams != null && streams.needsPoll()) || (noise != null && noise.needsPoll())) {
             polling = true;
-            current.received(POLL_SIGNAL.duplicate());
-            current.pause();
+            owner().feedInBatch(new ConnectionInput.Poll(), /* heard= */ true);
+            owner().batchEnded();
             polling = false;
         }
     }
@@ -171,7 +146,7 @@ final class SessionLink implements SecuredLink, SessionRunner.Handler {
             failure.failed(code, reason);
             return;
         }
-        // The handler is never called from inside one of the link's own methods.
+        // The owner is never notified from inside one of the connection's own methods.
         runner.loop().execute(() -> {
             if (streams != null && code.equals(Session.CLOSED) && !closedHere) {
                 streams.closedByRemote(reason);
@@ -179,24 +154,58 @@ final class SessionLink implements SecuredLink, SessionRunner.Handler {
             if (!closedHere) {
                 afterBurst();
             }
-            LinkHandler current = handler;
-            handler = null;
-            if (current != null) {
-                current.closed(code, reason);
-            }
+            ended = true;
+            reportClosed(code, reason);
         });
     }
 
-    // ---- Link
+    // ---- the host's side
+
+    @Override
+    protected MultiplexedStreams build(ConnectionSetup setup, YamuxMachine.Growth windows) {
+        streams = new ChannelStreams(runner, setup.yamux(), windows);
+        if (authentication instanceof Authentication.ByNoise(NoiseSetup handshake)) {
+            noise = new NoiseAuthentication(runner, handshake, Objects.requireNonNull(remote), this::authenticated,
+                    (code, reason) -> multiplexed().close(code, reason, env()));
+        }
+        return new MultiplexedStreams(setup);
+    }
+
+    @Override
+    public void start() {
+        owner().feed(new ConnectionInput.Begin());
+        started = true;
+        runner.wake();
+    }
+
+    @Override
+    public void handle(ConnectionInput input) {
+        if (noise != null && isAuthenticating() && noise.handle(input, env())) {
+            return;
+        }
+        if (input instanceof ConnectionInput.Begin && authentication instanceof Authentication.BySignalling(PublicKey key)) {
+            authenticated(new Secured(key, key.peerId(), Optional.empty(), "/dtls"));
+        } else {
+            multiplexed().handle(input, env());
+        }
+    }
+
+    private boolean isAuthenticating() {
+        return noise != null && !noise.isOver() && !multiplexed().isClosed();
+    }
+
+    private void authenticated(Secured secured) {
+        multiplexed().start(secured, MUXER, Objects.requireNonNull(streams), env());
+    }
+
+    @Override
+    public long deadlineNs() {
+        return noise != null && isAuthenticating() ? noise.deadlineNs() : super.deadlineNs();
+    }
 
     @Override
     public DatagramFrames datagramFrames() {
         return datagrams;
-    }
-
-    @Override
-    public LinkLoop loop() {
-        return runner.loop();
     }
 
     @Override
@@ -210,19 +219,14 @@ final class SessionLink implements SecuredLink, SessionRunner.Handler {
     }
 
     @Override
-    public void write(ByteBuffer data) {
-        data.position(data.limit());
-    }
-
-    @Override
-    public void flush() {
+    protected void transmit() {
         if (!polling) {
             runner.wake();
         }
     }
 
     @Override
-    public void finish() {
+    protected void closeGracefully() {
         closedHere = true;
         runner.session().close();
         runner.wake();
@@ -234,9 +238,4 @@ final class SessionLink implements SecuredLink, SessionRunner.Handler {
         runner.abort("aborted", "aborted by this side");
     }
 
-    @Override
-    public void reading(boolean wanted) {
-        reading = wanted;
-        runner.wake();
-    }
 }

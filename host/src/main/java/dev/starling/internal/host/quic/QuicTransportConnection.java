@@ -7,18 +7,16 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.PublicKey;
 import dev.starling.internal.core.util.CloseCode;
 import dev.starling.internal.host.flow.DatagramFrames;
-import dev.starling.internal.host.link.SecuredLink;
+import dev.starling.internal.host.transport.ConnectionAcceptor;
+import dev.starling.internal.host.transport.TransportConnection;
 import dev.starling.internal.libp2p.security.Secured;
 import dev.starling.internal.libp2p.security.TlsMachine;
-import dev.starling.internal.libp2p.swarm.ConnectionMachine;
+import dev.starling.internal.libp2p.swarm.ConnectionInput;
 import dev.starling.internal.libp2p.swarm.ConnectionSetup;
-import dev.starling.internal.libp2p.swarm.ConnectionStack;
+import dev.starling.internal.libp2p.swarm.MultiplexedStreams;
 import dev.starling.internal.libp2p.yamux.YamuxMachine;
 import dev.starling.internal.quic.Closure;
 import dev.starling.internal.quic.QuicConnection;
-import dev.starling.peer.protocol.LinkAcceptor;
-import dev.starling.peer.protocol.LinkHandler;
-import dev.starling.peer.protocol.LinkLoop;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Objects;
@@ -28,12 +26,11 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A QUIC connection as a link of the libp2p host. No bytes pass through the link; they only signal a poll. */
-final class QuicLink implements SecuredLink, QuicSocket.Owner {
+/** An established QUIC connection as the host sees it. Its TLS handshake has authenticated the remote peer. */
+final class QuicTransportConnection extends TransportConnection implements QuicSocket.Owner {
     /** libp2p has no protocol id for the multiplexing of a transport. */
     private static final String MUXER = "/quic-v1";
 
-    private static final ByteBuffer POLL_SIGNAL = ByteBuffer.allocate(1).asReadOnlyBuffer();
 
     /** The datagrams that may await the connection's next turn. Further ones wait in their flow's queue, where they can expire. */
     private static final int UNSENT_DATAGRAMS_MAX = 8;
@@ -44,15 +41,17 @@ final class QuicLink implements SecuredLink, QuicSocket.Owner {
     private final @Nullable IpAddress dialed;
     private final Multiaddr remoteAddress;
     private final Frames frames;
-    private @Nullable LinkHandler handler;
-    private boolean reading = true;
+    private @Nullable QuicMultiplexer multiplexer;
+    private boolean started;
     private boolean finished;
+    private boolean ended;
     private long receivedDatagrams;
 
     /** A snapshot for other threads. */
     private volatile QuicConnection.Statistics statistics;
 
-    QuicLink(QuicSocket socket, QuicConnection connection) {
+    QuicTransportConnection(QuicSocket socket, QuicConnection connection) {
+        super(socket.transport.loop);
         this.socket = socket;
         this.connection = connection;
         remote = connection.remoteAddress();
@@ -63,9 +62,9 @@ final class QuicLink implements SecuredLink, QuicSocket.Owner {
         count(statistics.sentPackets(), statistics.lostPackets());
     }
 
-    void begin(LinkAcceptor owner) {
+    void begin(ConnectionAcceptor acceptor) {
         socket.transport.counters.open.incrementAndGet();
-        handler = owner.accepted(this);
+        handOver(acceptor);
         changed();
     }
 
@@ -102,28 +101,24 @@ final class QuicLink implements SecuredLink, QuicSocket.Owner {
     }
 
     @Override
-    public int backlogBytes(int unsentBytes) {
+    public int backlogBytes() {
         return connection.hasSendableData() ? Math.clamp(connection.unsentBytes(), 0, Integer.MAX_VALUE) : 0;
     }
 
     private void deliver() {
-        LinkHandler current = handler;
-        if (current != null && reading && !isClosedLocally()) {
-            if (connection.receivedDatagrams() > receivedDatagrams) {
-                receivedDatagrams = connection.receivedDatagrams();
-                current.received(POLL_SIGNAL.duplicate());
-            } else {
-                current.poll(POLL_SIGNAL.duplicate());
-            }
+        if (started && !ended && !isClosedLocally()) {
+            boolean heard = connection.receivedDatagrams() > receivedDatagrams;
+            receivedDatagrams = connection.receivedDatagrams();
+            owner().feedInBatch(new ConnectionInput.Poll(), heard);
             frames.poll();
-            current.pause();
+            owner().batchEnded();
         }
     }
 
     private void endIfClosed() {
-        // While reading is suspended, the data that preceded a remote close waits until the end of the draining period.
+        // Until the host has started the connection, the data that preceded a remote close waits until the end of the draining period.
         Closure closure = connection.closure();
-        if (closure != null && (reading || connection.state() != QuicConnection.State.DRAINING)) {
+        if (closure != null && (started || connection.state() != QuicConnection.State.DRAINING)) {
             end(finished ? CloseCode.FINISHED.code : Closures.code(closure), Closures.reason(closure));
         }
     }
@@ -133,11 +128,8 @@ final class QuicLink implements SecuredLink, QuicSocket.Owner {
         socket.forget(connection);
         socket.transport.counters.open.decrementAndGet();
         socket.transport.counters.increment("links-closed-" + code);
-        LinkHandler current = handler;
-        handler = null;
-        if (current != null) {
-            current.closed(code, reason);
-        }
+        ended = true;
+        reportClosed(code, reason);
     }
 
     private boolean isClosedLocally() {
@@ -145,30 +137,36 @@ final class QuicLink implements SecuredLink, QuicSocket.Owner {
     }
 
     @Override
-    public ConnectionStack connection(ConnectionSetup setup) {
-        return connection(setup, YamuxMachine.Growth.UNLIMITED);
+    protected MultiplexedStreams build(ConnectionSetup setup, YamuxMachine.Growth windows) {
+        multiplexer = new QuicMultiplexer(connection, setup.yamux(), windows);
+        MultiplexedStreams streams = new MultiplexedStreams(setup);
+        if (connection.isRemoteStarling()) {
+            streams.allowEarlyFin();
+        }
+        return streams;
     }
 
     @Override
-    public ConnectionStack connection(ConnectionSetup setup, YamuxMachine.Growth growth) {
-        PublicKey key = Objects.requireNonNull(connection.remoteKey());
-        Secured secured = new Secured(key, key.peerId(), Optional.empty(), TlsMachine.PROTOCOL);
-        ConnectionStack stack =
-                new ConnectionMachine(setup, secured, MUXER, new QuicMultiplexer(connection, setup.yamux(), growth));
-        if (connection.isRemoteStarling()) {
-            stack.allowEarlyFin();
+    public void start() {
+        owner().feed(new ConnectionInput.Begin());
+        started = true;
+        connection.reportAgain();
+    }
+
+    @Override
+    public void handle(ConnectionInput input) {
+        if (input instanceof ConnectionInput.Begin && !multiplexed().isClosed()) {
+            PublicKey key = Objects.requireNonNull(connection.remoteKey());
+            Secured secured = new Secured(key, key.peerId(), Optional.empty(), TlsMachine.PROTOCOL);
+            multiplexed().start(secured, MUXER, Objects.requireNonNull(multiplexer), env());
+        } else {
+            multiplexed().handle(input, env());
         }
-        return stack;
     }
 
     @Override
     public DatagramFrames datagramFrames() {
         return frames;
-    }
-
-    @Override
-    public LinkLoop loop() {
-        return socket.transport.loop;
     }
 
     @Override
@@ -183,18 +181,13 @@ final class QuicLink implements SecuredLink, QuicSocket.Owner {
         return remoteAddress;
     }
 
-    @Override
-    public void write(ByteBuffer data) {
-        data.position(data.limit());
-    }
-
     /** Does nothing, because each write has already woken the socket. */
     @Override
-    public void flush() {}
+    protected void transmit() {}
 
     /** Closes the connection. The multiplexer has already waited for the acknowledgments. */
     @Override
-    public void finish() {
+    protected void closeGracefully() {
         finished |= !isClosedLocally();
         abort();
     }
@@ -202,14 +195,6 @@ final class QuicLink implements SecuredLink, QuicSocket.Owner {
     @Override
     public void abort() {
         connection.close(0);
-    }
-
-    @Override
-    public void reading(boolean wanted) {
-        reading = wanted;
-        if (wanted) {
-            connection.reportAgain();
-        }
     }
 
     private final class Frames extends DatagramFrames {

@@ -1,9 +1,10 @@
-package dev.starling.internal.host.libp2p.delay;
+package dev.starling.internal.host.link;
 
 import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.internal.host.PathDelay;
 import dev.starling.peer.protocol.Link;
+import dev.starling.peer.protocol.LinkAcceptor;
 import dev.starling.peer.protocol.LinkHandler;
 import dev.starling.peer.protocol.LinkLoop;
 import java.nio.ByteBuffer;
@@ -14,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * A link decorator that delays inbound bytes to simulate latency. Delayed bytes are always delivered before the link's
  * close event. It buffers as much as the remote side sends within the delay.
  */
-final class DelayedLink implements Link, LinkHandler {
+@SuppressWarnings("exports") // Only the host uses this class.
+public final class DelayedLink implements Link, LinkHandler {
     /** @param bytes the data, or null for the end of the stream */
     private record DelayedChunk(long atNs, @Nullable ByteBuffer bytes) {}
 
@@ -26,15 +28,27 @@ final class DelayedLink implements Link, LinkHandler {
     private boolean reading = true;
     private boolean closed;
 
-    DelayedLink(Link link, PathDelay delay) {
+    private DelayedLink(Link link, PathDelay delay) {
         this.link = link;
         this.delay = delay;
         timer = link.loop().timer(this::release);
     }
 
-    /** Sets the handler. Call this before any data arrives. */
-    void setHandler(LinkHandler value) {
-        handler = value;
+    /** Returns an acceptor that passes each inbound link to {@code acceptor} with the delay. */
+    public static LinkAcceptor accepting(LinkAcceptor acceptor, PathDelay delay) {
+        return link -> {
+            DelayedLink delayed = new DelayedLink(link, delay);
+            delayed.handler = acceptor.accepted(delayed);
+            return delayed;
+        };
+    }
+
+    /** Like {@link #accepting}, for dialed links, whose local ports the delay learns. */
+    public static LinkAcceptor dialing(LinkAcceptor acceptor, PathDelay delay) {
+        return link -> {
+            link.localAddress().endpoint().ifPresent(delay::began);
+            return accepting(acceptor, delay).accepted(link);
+        };
     }
 
     private LinkHandler handler() {
