@@ -29,7 +29,11 @@ import java.util.function.BooleanSupplier;
 /** An identified connection of a {@link ScriptedHost}. The test plays the remote end of its streams. */
 final class ScriptedConnection {
     private static final ConnectionSetup UNUSED_SETUP = new ConnectionSetup(
-            true, List.of(new ConnectionSetup.Security("/none", () -> (input, env) -> {})), id -> false, YamuxConfig.DEFAULT, 1);
+            true,
+            List.of(new ConnectionSetup.Security("/none", () -> (input, env) -> {})),
+            id -> false,
+            YamuxConfig.DEFAULT,
+            1);
 
     /** The streams that the host has opened, and that the test has not answered. */
     final Deque<StreamUse<?>> streams = new ArrayDeque<>();
@@ -45,8 +49,8 @@ final class ScriptedConnection {
         traffic.onSilence(() -> {});
         Pending<Connection.Identified> identified = new DefaultPending<>(new NoWaiting());
         identified.complete(new Connection.Identified(identify, /* recordVerified= */ false));
-        ConnectionProgress progress = new ConnectionProgress(
-                loop, new MultiplexedStreams(UNUSED_SETUP), false, () -> 0);
+        ConnectionProgress progress =
+                new ConnectionProgress(loop, new MultiplexedStreams(UNUSED_SETUP), false, () -> 0);
         api = (HostConnection) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {InternalConnection.class},

@@ -8,7 +8,7 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.internal.core.text.SettingHint;
-import dev.starling.internal.host.link.LoopEnv;
+import dev.starling.internal.host.link.MachineDriver;
 import dev.starling.internal.host.problems.Limit;
 import dev.starling.internal.host.problems.LimitLog;
 import dev.starling.internal.host.serving.BandwidthLimiter;
@@ -50,8 +50,7 @@ public final class Mailboxes implements TextServer {
     private final ProtocolHost host;
     private final MailboxServer server;
     private final ProtocolStore protocolStore;
-    private final LoopEnv<MailboxOutput> env;
-    private final LinkLoop.Timer tickTimer;
+    private final MachineDriver<MailboxInput, MailboxOutput> driver;
     private final LinkLoop.Timer persistTimer;
     private final Map<Long, MailboxSession> sessions = new ConcurrentHashMap<>();
     private final ServiceMonitor monitor = new ServiceMonitor("mailbox");
@@ -67,8 +66,7 @@ public final class Mailboxes implements TextServer {
         this.limits = limits;
         server = new MailboxServer(limits, notice);
         protocolStore = host.protocolStore(STORE_NAME);
-        env = new LoopEnv<>(host.eventLoop(), this::perform);
-        tickTimer = host.eventLoop().timer(() -> handle(new MailboxInput.Tick()));
+        driver = new MachineDriver<>(host.eventLoop(), server, new MailboxInput.Tick(), this::perform);
         persistTimer = host.eventLoop().timer(this::persist);
         host.eventLoop().execute(() -> restore(protocolStore.readBlob()));
         InternalProtocolStore.of(protocolStore)
@@ -255,7 +253,7 @@ public final class Mailboxes implements TextServer {
             }
             sessions.put(number, this);
             monitor.add("accepted", 1);
-            handle(new MailboxInput.Joined(number));
+            driver.feed(new MailboxInput.Joined(number));
         }
 
         private void evict() {
@@ -273,14 +271,14 @@ public final class Mailboxes implements TextServer {
 
         private void end() {
             sessions.remove(number);
-            handle(new MailboxInput.Left(number));
+            driver.feed(new MailboxInput.Left(number));
         }
 
         @Override
         public void received(String text) {
             host.eventLoop().execute(() -> {
                 long before = server.refusals();
-                handle(new MailboxInput.Said(number, text));
+                driver.feed(new MailboxInput.Said(number, text));
                 if (server.refusals() > before) {
                     reportStorage();
                     monitor.refused("message", Refusal.FULL, address, Optional.empty());
@@ -295,11 +293,6 @@ public final class Mailboxes implements TextServer {
     }
 
     // ---- on the host's event loop
-
-    private void handle(MailboxInput input) {
-        server.handle(input, env.refreshTime());
-        tickTimer.at(server.deadlineNs());
-    }
 
     private void perform(MailboxOutput output) {
         switch (output) {

@@ -34,5 +34,4 @@ public interface Transport {
      * @param address the address, including the peer id if one is known
      */
     Dialing dial(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure);
-
 }

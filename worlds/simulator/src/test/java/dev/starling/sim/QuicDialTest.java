@@ -45,7 +45,8 @@ final class QuicDialTest {
     private final Peer client = world.peer(options -> options.srp(false).listen(LISTEN));
     private final Multiaddr address =
             server.addresses().getFirst().withoutPeerId().orElseThrow();
-    private final ConnectionTransport links = world.node(client).links().connectionTransports().getFirst();
+    private final ConnectionTransport links =
+            world.node(client).links().connectionTransports().getFirst();
     private final Recorder dial = new Recorder();
 
     @AfterEach

@@ -229,7 +229,9 @@ final class RealLinkDriver implements LinkDriver {
             try {
                 return quic().dial(address, mode, connected, failure);
             } catch (PeerException missing) {
-                hostLoop().execute(() -> failure.failed("unsupported", "cannot connect to " + address + ": " + missing.getMessage()));
+                hostLoop()
+                        .execute(() -> failure.failed(
+                                "unsupported", "cannot connect to " + address + ": " + missing.getMessage()));
                 return () -> {};
             }
         }

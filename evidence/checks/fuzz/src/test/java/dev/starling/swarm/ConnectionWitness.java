@@ -75,7 +75,9 @@ final class ConnectionWitness extends ScriptEnv<ConnectionOutput> {
                                 + setup.yamux().streams().outboundMax());
         assertThat(lives).hasSizeLessThanOrEqualTo(machine.multiplexed().count() + deadOnes());
         if (++inputs % 16 == 0) {
-            assertThat(Held.bytes(machine)).isLessThanOrEqualTo(HELD_MAX + (4L << 10) * machine.multiplexed().count());
+            assertThat(Held.bytes(machine))
+                    .isLessThanOrEqualTo(
+                            HELD_MAX + (4L << 10) * machine.multiplexed().count());
         }
     }
 

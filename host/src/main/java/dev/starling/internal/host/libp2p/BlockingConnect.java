@@ -6,11 +6,15 @@ import dev.starling.encoding.PeerId;
 import dev.starling.internal.core.retry.Timeouts;
 import dev.starling.internal.core.util.CloseCode;
 import dev.starling.internal.host.DefaultPending;
+import dev.starling.internal.host.connect.ConnectFailure;
+import dev.starling.internal.host.connect.ConnectRequest;
+import dev.starling.internal.host.connect.DialOutcome;
 import dev.starling.internal.host.problems.Subcode;
 import dev.starling.internal.libp2p.swarm.SwarmOutput.Unreachable.Attempt;
 import dev.starling.libp2p.PeerBook;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
+import dev.starling.peer.protocol.Dialing;
 import dev.starling.peer.protocol.LinkLoop;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,67 +34,52 @@ final class BlockingConnect implements ConnectRequests.Callback {
     private final Libp2pHost host;
     private final PeerBook book;
     private final BootstrapDialer bootstrap;
-    private final Optional<PeerId> peer;
-    private final List<Multiaddr> to;
-    private final boolean forceNew;
+    private final ConnectRequest request;
     private final Consumer<HostedConnection> onReached;
     private final Pending<HostedConnection> result;
     /** Accessed on the host's event loop. */
-    private final List<Attempt> attempts = new ArrayList<>(0);
-
-    /** The addresses at which a handshake has begun. Accessed on the host's event loop. */
-    private final Set<Multiaddr> answered = new LinkedHashSet<>();
+    private Dialing running = () -> {};
 
     BlockingConnect(
             Libp2pHost host,
             PeerBook book,
             BootstrapDialer bootstrap,
-            Optional<PeerId> peer,
-            List<Multiaddr> to,
-            boolean forceNew,
+            ConnectRequest request,
             Consumer<HostedConnection> onReached) {
         this.onReached = onReached;
         this.host = host;
         this.book = book;
         this.bootstrap = bootstrap;
-        this.peer = peer;
-        this.to = to;
-        this.forceNew = forceNew;
+        this.request = request;
         result = new DefaultPending<>(host.waitPoint());
     }
 
     @Override
     public void reached(HostedConnection connection) {
         onReached.accept(connection);
-        if (!result.complete(connection) && forceNew) {
+        if (!result.complete(connection) && request.has(ConnectRequest.Option.NEW_CONNECTION)) {
             // The caller has just timed out, and no one else owns this new connection.
             connection.close();
         }
     }
 
     @Override
-    public void tried(List<Attempt> more) {
-        attempts.addAll(more);
-    }
-
-    @Override
-    public void transportConnected(Multiaddr address) {
-        answered.add(ConnectRequests.location(address));
-    }
-
-    @Override
-    public void failed(PeerException why) {
+    public void failed(ConnectFailure failure) {
+        PeerException why = failure.cause();
+        List<Attempt> attempts = failure.attempts();
+        Optional<PeerId> peer = request.peer();
+        boolean byId = request.to().isEmpty() && peer.isPresent();
         // If every address has refused, the machine was reached, and advice about NATs would mislead.
         boolean refused =
                 !attempts.isEmpty() && attempts.stream().allMatch(attempt -> CloseCode.REFUSED.is(attempt.code()));
         if (refused
                 || why.code() != PeerException.Code.UNREACHABLE
-                || !attempts.stream().allMatch(this::isUnanswered)) {
+                || !attempts.stream().allMatch(attempt -> isUnanswered(attempt, failure.answered()))) {
             result.fail(why);
             return;
         }
         Optional<String> isolated = bootstrap.diagnosis();
-        if (to.isEmpty() && peer.isPresent() && isolated.isPresent()) {
+        if (byId && isolated.isPresent()) {
             // This side is cut off, so the individual dials say nothing about the other peer.
             result.fail(Subcode.NO_BOOTSTRAP_PEER.exception(
                     why.code(), "cannot look for " + peer.orElseThrow() + ", because " + isolated.get(), why));
@@ -98,8 +87,7 @@ final class BlockingConnect implements ConnectRequests.Callback {
         }
         Optional<Attempt> circuit =
                 attempts.stream().filter(BlockingConnect::isUnansweredCircuit).findFirst();
-        if (to.isEmpty()
-                && peer.isPresent()
+        if (byId
                 && circuit.isPresent()
                 && attempts.stream().noneMatch(attempt -> CloseCode.RELAY_NO_RESERVATION.is(attempt.code()))) {
             // Advice about NATs and relays would mislead, because a relay is already in use.
@@ -136,12 +124,11 @@ final class BlockingConnect implements ConnectRequests.Callback {
     /**
      * Returns whether an attempt got no response. A failed handshake does not count, because it shows that no NAT is in
      * the way. A circuit starts its handshake before the relay has responded. */
-    private boolean isUnanswered(Attempt attempt) {
+    private static boolean isUnanswered(Attempt attempt, Set<Multiaddr> answered) {
         return (DialOutcome.of(attempt) != DialOutcome.REJECTED || UNANSWERED.contains(CloseCode.of(attempt.code())))
                 && !CloseCode.NO_TRANSPORT.is(attempt.code())
                 && !CloseCode.NO_PORT.is(attempt.code())
-                && (!answered.contains(ConnectRequests.location(attempt.address()))
-                        || attempt.address().has(MultiaddrProtocol.P2P_CIRCUIT));
+                && (!answered.contains(attempt.address()) || attempt.address().has(MultiaddrProtocol.P2P_CIRCUIT));
     }
 
     private static boolean isUnansweredCircuit(Attempt attempt) {
@@ -155,15 +142,13 @@ final class BlockingConnect implements ConnectRequests.Callback {
     }
 
     /** Submits the request, and blocks the application's thread until the result is available. */
-    HostedConnection run(ConnectRetries retries, long token, Duration timeout) {
+    HostedConnection run(ConnectRequests requests) {
+        Duration timeout = Duration.ofNanos(request.timeoutNs());
         LinkLoop home = host.transports().hostLoop();
         long startNs = home.nowNs();
-        home.execute(() -> retries.submit(
-                token,
-                new ConnectRequests.ConnectRequest(peer, to, forceNew, timeout.toNanos(), this).asTrusted(),
-                startNs));
-        Runnable cancel = () -> home.execute(() -> retries.cancel(token));
-        // The swarm enforces the timeout. The margin allows for a busy event loop.
+        home.execute(() -> requests.submit(request, startNs, this, handle -> running = handle));
+        Runnable cancel = () -> home.execute(() -> running.cancel());
+        // The request's machine enforces the timeout. This wait ends only if the event loop is stuck.
         Optional<HostedConnection> connection;
         try {
             connection = result.await(timeout.plusSeconds(2));
@@ -179,8 +164,8 @@ final class BlockingConnect implements ConnectRequests.Callback {
         }
         PeerException timedOut = new PeerException(
                 PeerException.Code.TIMEOUT,
-                "no connection with " + peer.map(PeerId::toString).orElse(String.valueOf(to)) + " within "
-                        + Timeouts.text(timeout) + "; check that the peer is running, or allow more time");
+                "no connection with " + request.peer().map(PeerId::toString).orElse(String.valueOf(request.to()))
+                        + " within " + Timeouts.text(timeout) + "; check that the peer is running, or allow more time");
         if (!result.fail(timedOut)) {
             // The result has just arrived, so the caller must take ownership of the connection.
             return result.await(Duration.ZERO).orElseThrow(() -> timedOut);

@@ -8,13 +8,15 @@ import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.core.util.CloseCode;
 import dev.starling.internal.host.bootstrap.BootstrapFallback;
+import dev.starling.internal.host.connect.ConnectFailure;
+import dev.starling.internal.host.connect.ConnectRequest;
+import dev.starling.internal.host.connect.DialOutcome;
 import dev.starling.internal.host.problems.BootstrapProblems;
 import dev.starling.internal.host.problems.ProblemLog;
 import dev.starling.internal.libp2p.liveness.DialSchedule;
 import dev.starling.internal.libp2p.liveness.DialSchedule.Pace;
 import dev.starling.internal.libp2p.swarm.SwarmOutput.Unreachable.Attempt;
 import dev.starling.libp2p.PeerBook;
-import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.LinkLoop;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
@@ -60,7 +63,7 @@ final class BootstrapDialer {
     private final IntSupplier connections;
     private final Predicate<PeerId> connected;
     private final NameResolver resolver;
-    private final Consumer<ConnectRequests.ConnectRequest> connect;
+    private final BiConsumer<ConnectRequest, ConnectRequests.Callback> connect;
     private final Runnable dialed;
     private final LinkLoop home;
     private final PeerBook book;
@@ -123,7 +126,7 @@ final class BootstrapDialer {
             PeerBook book,
             IntSupplier connections,
             Predicate<PeerId> connected,
-            Consumer<ConnectRequests.ConnectRequest> connect,
+            BiConsumer<ConnectRequest, ConnectRequests.Callback> connect,
             Runnable dialed) {}
 
     /**
@@ -452,9 +455,9 @@ final class BootstrapDialer {
 
     private void requestConnection(Optional<PeerId> peer, List<Multiaddr> to, ConnectRequests.Callback callback) {
         open++;
-        ConnectRequests.ConnectRequest request =
-                new ConnectRequests.ConnectRequest(peer, to, false, DIAL_TIMEOUT_NS, callback);
-        connect.accept(callback instanceof DialCallback ? request.asTrusted() : request);
+        ConnectRequest request = new ConnectRequest(peer, to, DIAL_TIMEOUT_NS).with(ConnectRequest.Option.ONE_ROUND);
+        connect.accept(
+                callback instanceof DialCallback ? request.with(ConnectRequest.Option.TRUSTED) : request, callback);
     }
 
     /** The result of dialing a peer that is not configured, whose failure is therefore not the cause to report. */
@@ -467,7 +470,7 @@ final class BootstrapDialer {
         }
 
         @Override
-        public void failed(PeerException why) {
+        public void failed(ConnectFailure failure) {
             failed++;
             fallbackFailed = connections.getAsInt() == 0;
             dialFinished();
@@ -484,8 +487,7 @@ final class BootstrapDialer {
             this.to = to;
         }
 
-        @Override
-        public void tried(List<Attempt> attempts) {
+        private void examine(List<Attempt> attempts) {
             for (Attempt attempt : attempts) {
                 handshakeFailed |=
                         DialOutcome.of(attempt) == DialOutcome.REJECTED && !CloseCode.REFUSED.is(attempt.code());
@@ -517,9 +519,10 @@ final class BootstrapDialer {
         }
 
         @Override
-        public void failed(PeerException why) {
+        public void failed(ConnectFailure failure) {
             failed++;
-            String reason = String.valueOf(why.getMessage());
+            examine(failure.attempts());
+            String reason = String.valueOf(failure.cause().getMessage());
             // A failed handshake shows that the network works, and it names its own remedy.
             String cause = handshakeFailed ? " (" + reason + ")" : unanswered(reason);
             problem = wrongPeerWarnings.isEmpty() ? cause : ": " + String.join("; ", wrongPeerWarnings.values());

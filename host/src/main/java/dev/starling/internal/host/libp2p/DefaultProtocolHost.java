@@ -10,6 +10,8 @@ import dev.starling.internal.host.DefaultPending;
 import dev.starling.internal.host.Mailbox;
 import dev.starling.internal.host.WaitPoint;
 import dev.starling.internal.host.WorldDriver;
+import dev.starling.internal.host.connect.ConnectFailure;
+import dev.starling.internal.host.connect.ConnectRequest;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.flow.ListenIp;
 import dev.starling.internal.host.libp2p.stream.ApplicationStream;
@@ -295,15 +297,14 @@ record DefaultProtocolHost(
 
     @Override
     public void connect(PeerId peer, List<Multiaddr> known, Duration timeout, ConnectCallback answer) {
-        submit(Optional.of(peer), known, false, timeout, answer);
+        submit(new ConnectRequest(Optional.of(peer), known, timeout.toNanos()), answer);
     }
 
     @Override
     public void connectUntrusted(
             PeerId peer, List<Multiaddr> addresses, IpAddress source, Duration timeout, ConnectCallback answer) {
         submit(
-                new ConnectRequests.ConnectRequest(
-                        Optional.of(peer), addresses, Optional.of(source), false, timeout.toNanos(), adapt(answer)),
+                new ConnectRequest(Optional.of(peer), addresses, timeout.toNanos()).suppliedBy(Optional.of(source)),
                 answer);
     }
 
@@ -315,26 +316,21 @@ record DefaultProtocolHost(
             Duration timeout,
             ConnectCallback answer) {
         submit(
-                new ConnectRequests.ConnectRequest(
-                                Optional.of(peer), addresses, source, false, timeout.toNanos(), adapt(answer))
-                        .withSearch(),
+                new ConnectRequest(Optional.of(peer), addresses, timeout.toNanos())
+                        .suppliedBy(source)
+                        .with(ConnectRequest.Option.SEARCH),
                 answer);
     }
 
     @Override
     public void connectToAnyPeerAt(Multiaddr to, Duration timeout, ConnectCallback answer) {
-        submit(Optional.empty(), List.of(to), true, timeout, answer);
+        submit(anew(Optional.empty(), List.of(to), timeout), answer);
     }
 
     @Override
     public void connectDirectly(
             PeerId peer, List<Multiaddr> to, boolean meeting, Duration timeout, ConnectCallback answer) {
-        connectFrom(
-                meeting ? DialMode.Kind.FROM_LISTEN_PORT : DialMode.Kind.FROM_ANY_PORT,
-                peer,
-                to,
-                timeout,
-                answer);
+        connectFrom(meeting ? DialMode.Kind.FROM_LISTEN_PORT : DialMode.Kind.FROM_ANY_PORT, peer, to, timeout, answer);
     }
 
     @Override
@@ -342,14 +338,9 @@ record DefaultProtocolHost(
         connectFrom(new DialMode.FromPort(port), peer, List.of(to), timeout, answer);
     }
 
-    private void connectFrom(
-            DialMode from,
-            PeerId peer,
-            List<Multiaddr> to,
-            Duration timeout,
-            ConnectCallback answer) {
+    private void connectFrom(DialMode from, PeerId peer, List<Multiaddr> to, Duration timeout, ConnectCallback answer) {
         links.chooseMode(from, to);
-        submit(Optional.of(peer), to, true, timeout, new ConnectCallback() {
+        submit(anew(Optional.of(peer), to, timeout), new ConnectCallback() {
             @Override
             public void connected(HostConnection connection) {
                 links.forgetModes(to);
@@ -364,15 +355,14 @@ record DefaultProtocolHost(
         });
     }
 
-    private void submit(
-            Optional<PeerId> peer, List<Multiaddr> known, boolean forceNew, Duration timeout, ConnectCallback answer) {
-        submit(new ConnectRequests.ConnectRequest(peer, known, forceNew, timeout.toNanos(), adapt(answer)), answer);
+    private static ConnectRequest anew(Optional<PeerId> peer, List<Multiaddr> to, Duration timeout) {
+        return new ConnectRequest(peer, to, timeout.toNanos()).with(ConnectRequest.Option.NEW_CONNECTION);
     }
 
-    private void submit(ConnectRequests.ConnectRequest request, ConnectCallback answer) {
+    private void submit(ConnectRequest request, ConnectCallback answer) {
         long startNs = eventLoop.nowNs();
-        eventLoop.execute(
-                () -> swarm.requestConnection(request, startNs, attempt -> guarded(() -> answer.started(attempt))));
+        eventLoop.execute(() -> swarm.requests()
+                .submit(request, startNs, adapt(answer), attempt -> guarded(() -> answer.started(attempt))));
     }
 
     private ConnectRequests.Callback adapt(ConnectCallback answer) {
@@ -383,8 +373,8 @@ record DefaultProtocolHost(
             }
 
             @Override
-            public void failed(PeerException why) {
-                guarded(() -> answer.failed(why));
+            public void failed(ConnectFailure failure) {
+                guarded(() -> answer.failed(failure.cause()));
             }
         };
     }

@@ -85,7 +85,8 @@ final class DialBackConnection implements ConnectionLifecycleListener {
 
     /** Runs on the connection's event loop. */
     private HostedConnection arrived(TransportConnection transport) {
-        HostedConnection made = new HostedConnection(host, number, transport, host.anonymousSetup(transport.loop(), peer), this);
+        HostedConnection made =
+                new HostedConnection(host, number, transport, host.anonymousSetup(transport.loop(), peer), this);
         home.execute(() -> {
             connection = made;
             ConnectionScope scope = connectionResources.of(number);

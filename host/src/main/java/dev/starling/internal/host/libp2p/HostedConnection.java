@@ -12,6 +12,8 @@ import dev.starling.internal.host.libp2p.identify.IdentifyPushState;
 import dev.starling.internal.host.libp2p.identify.RemoteIdentifyState;
 import dev.starling.internal.host.libp2p.resources.ConnectionResources;
 import dev.starling.internal.host.libp2p.stream.ConnectionProgress;
+import dev.starling.internal.host.link.DeadlineTimer;
+import dev.starling.internal.host.link.LazyQueue;
 import dev.starling.internal.host.protocol.CircuitQuota;
 import dev.starling.internal.host.protocol.Traffic;
 import dev.starling.internal.host.serving.StarlingPeers;
@@ -90,7 +92,11 @@ final class HostedConnection implements InternalConnection, TransportConnection.
     private boolean linkClosed;
 
     HostedConnection(
-            Libp2pHost host, long number, TransportConnection transport, ConnectionSetup setup, ConnectionLifecycleListener lifecycle) {
+            Libp2pHost host,
+            long number,
+            TransportConnection transport,
+            ConnectionSetup setup,
+            ConnectionLifecycleListener lifecycle) {
         this.host = host;
         this.number = number;
         this.transport = transport;
@@ -104,9 +110,11 @@ final class HostedConnection implements InternalConnection, TransportConnection.
         }
         streams = new ConnectionStreams(this, later::add, () -> lifecycle.usageChanged(this));
         multiplexed = transport.attach(host.protocols().restrict(setup, this::remote), streams.resources);
-        progress = new ConnectionProgress(transport.loop(), multiplexed, transport.acknowledges(), transport::backlogBytes);
+        progress = new ConnectionProgress(
+                transport.loop(), multiplexed, transport.acknowledges(), transport::backlogBytes);
         gracefulClose = new GracefulClose(this, multiplexed, streams.listeners);
-        deadlineTimer = new DeadlineTimer(transport.loop(), transport::deadlineNs, () -> feed(new ConnectionInput.Tick()));
+        deadlineTimer =
+                new DeadlineTimer(transport.loop(), transport::deadlineNs, () -> feed(new ConnectionInput.Tick()));
         remoteIdentify = new RemoteIdentifyState(host.waitPoint());
         pushState = new IdentifyPushState(host.selfVersion());
         quota = transport.quota();
@@ -279,7 +287,8 @@ final class HostedConnection implements InternalConnection, TransportConnection.
         }
         host.observers().connectionOutput(this, output);
         switch (output) {
-            case ConnectionOutput.Down unused -> throw new IllegalStateException("the transport has not taken its bytes");
+            case ConnectionOutput.Down unused ->
+                throw new IllegalStateException("the transport has not taken its bytes");
             case ConnectionOutput.Ready(Secured channel, String id) -> {
                 secured = channel;
                 muxer = id;

@@ -106,8 +106,7 @@ public final class Libp2pHost implements AutoCloseable {
         this.driver = ObservedDriver.of(driver);
         LinkDriver world = driver.links();
         budgets = world.budgets();
-        links = new TransportRegistry(
-                world, options.peerOptions().pathDelay(), this::protocolFailed);
+        links = new TransportRegistry(world, options.peerOptions().pathDelay(), this::protocolFailed);
         listeners.addAll(options.peerOptions().connectionListeners());
         hostAddresses =
                 new HostAddresses(links.hostLoop(), options.peerOptions().announced(), this::addressesChanged);

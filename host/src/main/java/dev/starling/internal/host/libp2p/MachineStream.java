@@ -7,6 +7,7 @@ import dev.starling.internal.host.flow.ByteBudget;
 import dev.starling.internal.host.flow.HeapBudgets;
 import dev.starling.internal.host.libp2p.resources.ConnectionResources;
 import dev.starling.internal.host.libp2p.stream.CarrierStream;
+import dev.starling.internal.host.link.DeadlineTimer;
 import dev.starling.internal.host.link.LoopEnv;
 import dev.starling.internal.libp2p.swarm.ConnectionInput;
 import dev.starling.peer.protocol.Link;

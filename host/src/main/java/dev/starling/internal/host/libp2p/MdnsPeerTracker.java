@@ -4,9 +4,10 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
+import dev.starling.internal.host.connect.ConnectFailure;
+import dev.starling.internal.host.connect.ConnectRequest;
 import dev.starling.internal.libp2p.discovery.MdnsEvent;
 import dev.starling.libp2p.PeerBook;
-import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.LinkLoop;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -14,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -31,7 +32,7 @@ final class MdnsPeerTracker {
     private boolean dials;
     private final PeerBook book;
     private final Predicate<PeerId> connected;
-    private final Consumer<ConnectRequests.ConnectRequest> connect;
+    private final BiConsumer<ConnectRequest, ConnectRequests.Callback> connect;
     private final LinkLoop home;
     private final LinkLoop.Timer retryTimer;
     private final Map<PeerId, List<Multiaddr>> found = new LinkedHashMap<>();
@@ -47,7 +48,7 @@ final class MdnsPeerTracker {
             LinkLoop home,
             PeerBook book,
             Predicate<PeerId> connected,
-            Consumer<ConnectRequests.ConnectRequest> connect) {
+            BiConsumer<ConnectRequest, ConnectRequests.Callback> connect) {
         this.dials = dials;
         this.home = home;
         this.book = book;
@@ -96,8 +97,7 @@ final class MdnsPeerTracker {
             deferred = true;
         } else {
             open++;
-            connect.accept(new ConnectRequests.ConnectRequest(
-                    Optional.of(peer), addresses, false, DIAL_TIMEOUT_NS, new DialCallback(peer)));
+            connect.accept(new ConnectRequest(Optional.of(peer), addresses, DIAL_TIMEOUT_NS), new DialCallback(peer));
         }
     }
 
@@ -124,7 +124,7 @@ final class MdnsPeerTracker {
         }
 
         @Override
-        public void failed(PeerException why) {
+        public void failed(ConnectFailure failure) {
             dialFinished(peer);
             dialLater(peer);
         }

@@ -151,6 +151,10 @@ final class NameResolver {
             open.clear();
         }
 
+        boolean isOver() {
+            return over;
+        }
+
         /** Cancels the request, so that its callback is not called. */
         void cancel() {
             over = true;

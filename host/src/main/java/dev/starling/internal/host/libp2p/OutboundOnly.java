@@ -7,14 +7,15 @@ import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.core.util.BoundedMap;
-import dev.starling.peer.PeerException;
+import dev.starling.internal.host.connect.ConnectFailure;
+import dev.starling.internal.host.connect.ConnectRequest;
 import dev.starling.peer.protocol.LinkLoop;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 
 /**
  * Releases the connections that an outbound-only host needs only to find its targets, which are the peers that the application has
@@ -45,7 +46,7 @@ final class OutboundOnly {
     private final Collection<HostedConnection> connections;
     private final BootstrapDialer bootstrap;
     private final BooleanSupplier searching;
-    private final Consumer<ConnectRequests.ConnectRequest> connect;
+    private final BiConsumer<ConnectRequest, ConnectRequests.Callback> connect;
     /** The time at which each target was last connected. */
     private final Map<PeerId, Long> targets = BoundedMap.fifo(TARGETS_MAX);
     /** The addresses of the relays through which targets were reached. */
@@ -64,7 +65,7 @@ final class OutboundOnly {
             Collection<HostedConnection> connections,
             BootstrapDialer bootstrap,
             BooleanSupplier searching,
-            Consumer<ConnectRequests.ConnectRequest> connect) {
+            BiConsumer<ConnectRequest, ConnectRequests.Callback> connect) {
         this.home = home;
         this.connections = connections;
         this.bootstrap = bootstrap;
@@ -156,17 +157,16 @@ final class OutboundOnly {
 
     /** Redials and the searches use the relay once it has identified itself. */
     private void dial(Multiaddr relay) {
-        connect.accept(new ConnectRequests.ConnectRequest(
-                relay.peerId(), List.of(relay), false, FORGET_NS, new ConnectRequests.Callback() {
-                    @Override
-                    public void reached(HostedConnection connection) {}
+        connect.accept(new ConnectRequest(relay.peerId(), List.of(relay), FORGET_NS), new ConnectRequests.Callback() {
+            @Override
+            public void reached(HostedConnection connection) {}
 
-                    @Override
-                    public void failed(PeerException why) {
-                        // The target has probably moved to another relay, which a search finds.
-                        relay.peerId().ifPresent(relays::remove);
-                    }
-                }));
+            @Override
+            public void failed(ConnectFailure failure) {
+                // The target has probably moved to another relay, which a search finds.
+                relay.peerId().ifPresent(relays::remove);
+            }
+        });
     }
 
     void stop() {

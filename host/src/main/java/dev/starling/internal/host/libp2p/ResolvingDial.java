@@ -24,7 +24,8 @@ final class ResolvingDial implements Dialing {
         this.failure = failure;
     }
 
-    static Dialing begin(TransportRegistry links, LinkLoop home, Multiaddr address, LinkAcceptor connected, Failure failure) {
+    static Dialing begin(
+            TransportRegistry links, LinkLoop home, Multiaddr address, LinkAcceptor connected, Failure failure) {
         ResolvingDial dialing = new ResolvingDial(links, home, connected, failure);
         home.execute(() -> dialing.resolve(address));
         return dialing;
@@ -32,8 +33,8 @@ final class ResolvingDial implements Dialing {
 
     private void resolve(Multiaddr address) {
         if (!cancelled) {
-            Resolving resolving =
-                    links.resolve(address, early -> {}, answer -> found(address, answer.addresses(), answer.problems()));
+            Resolving resolving = links.resolve(
+                    address, early -> {}, answer -> found(address, answer.addresses(), answer.problems()));
             cancelStep = resolving::cancel;
         }
     }

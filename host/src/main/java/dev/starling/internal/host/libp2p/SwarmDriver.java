@@ -1,17 +1,20 @@
 package dev.starling.internal.host.libp2p;
 
 import dev.starling.core.Bytes;
+import dev.starling.core.Env;
+import dev.starling.core.Machine;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.core.util.CloseCode;
 import dev.starling.internal.host.DefaultPending;
 import dev.starling.internal.host.bootstrap.RememberedPeers;
+import dev.starling.internal.host.connect.ConnectRequest;
 import dev.starling.internal.host.libp2p.identify.IdentifyRecorder;
 import dev.starling.internal.host.libp2p.resources.ConnectionPriorities;
 import dev.starling.internal.host.libp2p.resources.ConnectionResources;
 import dev.starling.internal.host.libp2p.resources.UsageReporter;
 import dev.starling.internal.host.link.DialMode;
-import dev.starling.internal.host.link.LoopEnv;
+import dev.starling.internal.host.link.MachineDriver;
 import dev.starling.internal.host.problems.Limit;
 import dev.starling.internal.host.transport.ConnectionAcceptor;
 import dev.starling.internal.host.transport.TransportConnection;
@@ -57,9 +60,7 @@ final class SwarmDriver implements ConnectionAcceptor, ConnectionLifecycleListen
     private final LinkLoop home;
     private final DefaultPeerBook book = new DefaultPeerBook(PeerBookConfig.DEFAULT);
     private final SwarmMachine machine;
-    private final LoopEnv<SwarmOutput> env;
-    private final DeadlineTimer deadlineTimer;
-    private final SerialTasks inputs = new SerialTasks();
+    private final MachineDriver<SwarmInput, SwarmOutput> driver;
     private final Map<Long, Dialing> dials = new HashMap<>();
     /**
      * The dials that are repeated with all security protocols if the remote peer no longer supports the proposed one.
@@ -77,14 +78,11 @@ final class SwarmDriver implements ConnectionAcceptor, ConnectionLifecycleListen
 
     private final ConnectionPriorities priorities;
     private final ConnectRequests requests;
-    private final PeerSearches searches;
-    private final ConnectRetries retries;
     private final PeerBookPersister bookPersister;
     private final BootstrapDialer bootstrap;
     private final @Nullable OutboundOnly outboundOnly;
     final MdnsPeerTracker mdnsPeers;
     private final AtomicLong inbound = new AtomicLong();
-    private final AtomicLong tokens = new AtomicLong();
     private final AtomicLong queuedInputs = new AtomicLong();
 
     SwarmDriver(Libp2pHost host, TransportRegistry links, HostOptions options) {
@@ -97,20 +95,19 @@ final class SwarmDriver implements ConnectionAcceptor, ConnectionLifecycleListen
         connectionResources = new ConnectionResources(options.peerOptions().resources(), host::reached);
         securityCache = host.security;
         requests = new ConnectRequests(
-                links,
+                host,
                 book,
-                tokens::incrementAndGet,
+                this::bootstrap,
                 this::feed,
                 peer -> machine.connection(peer).isPresent(),
-                address -> bootstrap().relays(address),
-                () -> host.count("untrusted-address-rejected"));
+                this::search);
         bookPersister = new PeerBookPersister(book, options.peerOptions().store(), home);
         mdnsPeers = new MdnsPeerTracker(
                 options.peerOptions().dialMdnsPeers(),
                 home,
                 book,
                 peer -> established.open(peer) != null,
-                this::requestConnection);
+                requests::submit);
         bootstrap = new BootstrapDialer(
                 options.peerOptions().libp2pBootstrap(),
                 RememberedPeers.among(options.peerOptions().protocols()),
@@ -123,30 +120,31 @@ final class SwarmDriver implements ConnectionAcceptor, ConnectionLifecycleListen
                         book,
                         established::size,
                         peer -> established.open(peer) != null,
-                        request -> requests.submit(tokens.incrementAndGet(), request),
+                        requests::submit,
                         this::dialed));
         priorities = new ConnectionPriorities(
                 options.peerOptions().swarm(), host::reached, machine, live::get, bootstrap::includes, this::feed);
-        searches = new PeerSearches(home, requests, tokens::incrementAndGet, this::search, bootstrap);
-        retries = new ConnectRetries(home, searches);
         outboundOnly = options.peerOptions().outboundOnly()
-                ? new OutboundOnly(home, established.all(), bootstrap, searches::isSearching, this::requestConnection)
+                ? new OutboundOnly(home, established.all(), bootstrap, requests::isSearching, requests::submit)
                 : null;
-        env = new LoopEnv<>(home, this::out);
-        deadlineTimer = new DeadlineTimer(home, machine::deadlineNs, () -> feed(new SwarmInput.Tick()));
+        driver = new MachineDriver<>(home, new ObservedSwarm(), new SwarmInput.Tick(), this::out);
     }
 
     private void feed(SwarmInput input) {
-        feed(input, () -> machine.handle(input, env.refreshTime()));
+        driver.feed(input);
     }
 
-    private void feed(SwarmInput input, Runnable handle) {
-        boolean done = inputs.run(() -> {
+    /** Shows each input to the observers when the machine takes it. */
+    private final class ObservedSwarm implements Machine<SwarmInput, SwarmOutput> {
+        @Override
+        public void handle(SwarmInput input, Env<? super SwarmOutput> env) {
             host.observers().swarmInput(input);
-            handle.run();
-        });
-        if (done) {
-            deadlineTimer.update();
+            machine.handle(input, env);
+        }
+
+        @Override
+        public long deadlineNs() {
+            return machine.deadlineNs();
         }
     }
 
@@ -169,7 +167,8 @@ final class SwarmDriver implements ConnectionAcceptor, ConnectionLifecycleListen
             case SwarmOutput.Keep keep -> with(keep.link(), this::establish);
             case SwarmOutput.Drop(long link, String code, String reason) -> drop(link, code, reason);
             case SwarmOutput.Reached(long token, long link) -> reached(token, live.get(link));
-            case SwarmOutput.Unreachable unreachable -> requests.unreachable(unreachable);
+            case SwarmOutput.Unreachable unreachable ->
+                requests.unreachable(unreachable.token(), unreachable.reason(), unreachable.attempts());
             case SwarmOutput.Presence(PeerId peer, boolean connected) ->
                 host.protocols().presence(peer, connected);
         }
@@ -234,7 +233,8 @@ final class SwarmDriver implements ConnectionAcceptor, ConnectionLifecycleListen
         }
         Dialing dialing = links.dial(
                 attempt.expected().map(attempt.address()::withPeerId).orElse(attempt.address()),
-                links.chosenMode(attempt.address()).orElse(requests.isTrusted(attempt.address()) ? DialMode.Kind.USUAL : DialMode.Kind.UNTRUSTED),
+                links.chosenMode(attempt.address())
+                        .orElse(requests.isTrusted(attempt.address()) ? DialMode.Kind.USUAL : DialMode.Kind.UNTRUSTED),
                 transport -> arrived(attempt, transport),
                 (code, reason) -> {
                     if (dials.remove(number) != null) {
@@ -248,10 +248,14 @@ final class SwarmDriver implements ConnectionAcceptor, ConnectionLifecycleListen
     /** Handles a successfully dialed connection. Runs on its event loop. */
     private HostedConnection arrived(SecurityProposal attempt, TransportConnection transport) {
         long number = attempt.number();
-        long limitNs =
-                handshakeTimeouts.limitNs(transport.remoteAddress(), transport.loop().nowNs());
+        long limitNs = handshakeTimeouts.limitNs(
+                transport.remoteAddress(), transport.loop().nowNs());
         HostedConnection connection = new HostedConnection(
-                host, number, transport, host.setup(transport.loop(), true, attempt.only(), attempt.expected(), limitNs), this);
+                host,
+                number,
+                transport,
+                host.setup(transport.loop(), true, attempt.only(), attempt.expected(), limitNs),
+                this);
         home.execute(() -> {
             if (dials.remove(number) == null) {
                 on(connection, () -> connection.abort("cancelled", "the dial was cancelled"));
@@ -263,7 +267,6 @@ final class SwarmDriver implements ConnectionAcceptor, ConnectionLifecycleListen
                 return;
             }
             live.put(number, connection);
-            retries.transportConnected(attempt.address(), attempt.expected());
             if (securityCache.several()) {
                 attempts.put(number, attempt);
             }
@@ -381,14 +384,14 @@ final class SwarmDriver implements ConnectionAcceptor, ConnectionLifecycleListen
 
     private void establish(HostedConnection connection) {
         established.add(connection);
-        searches.connectionOpened(connection);
+        requests.connectionOpened(connection);
         host.publishEvent(new ConnectionEvent.Opened(connection));
         connection.admit(() -> host.protocols().opened(connection));
         changed();
     }
 
     private void removed(HostedConnection connection) {
-        searches.connectionIdentified(connection);
+        requests.connectionIdentified(connection);
         changed();
         if (established.open(connection.remote()) != null) {
             host.protocols().partialDisconnect(connection);
@@ -437,13 +440,13 @@ final class SwarmDriver implements ConnectionAcceptor, ConnectionLifecycleListen
             bookPersister.changed();
             priorities.onIdentified(connection);
             host.protocols().identified(connection, identified);
-            searches.connectionIdentified(connection);
+            requests.connectionIdentified(connection);
         });
     }
 
     /** Stops waiting for a connection's identify information. May be called from any thread. */
     void identifyFailed(HostedConnection connection) {
-        home.execute(() -> searches.connectionIdentified(connection));
+        home.execute(() -> requests.connectionIdentified(connection));
     }
 
     /** Passes the peer store to {@code use} and schedules it to be persisted. */
@@ -469,22 +472,14 @@ final class SwarmDriver implements ConnectionAcceptor, ConnectionLifecycleListen
                 .begin(host.transports(), address, timeout);
     }
 
-    /** Starts a connection request. */
-    void requestConnection(ConnectRequests.ConnectRequest request) {
-        requestConnection(request, home.nowNs(), attempt -> {});
-    }
-
-    void requestConnection(ConnectRequests.ConnectRequest request, long startNs, Consumer<Dialing> started) {
-        long token = tokens.incrementAndGet();
-        started.accept(() -> retries.cancel(token));
-        retries.submit(token, request, startNs);
+    ConnectRequests requests() {
+        return requests;
     }
 
     /** Implements {@link dev.starling.internal.host.spi.InternalHost#redial}. */
     Runnable redial(PeerId peer, List<Multiaddr> to, long timeoutNs) {
-        long token = tokens.incrementAndGet();
-        SwarmInput.Connect connect = new SwarmInput.Connect(token, Optional.of(peer), to, true, timeoutNs);
-        feed(connect, () -> machine.redial(connect, env.refreshTime()));
+        long token = requests.nextToken();
+        feed(new SwarmInput.Redial(new SwarmInput.Connect(token, Optional.of(peer), to, true, timeoutNs)));
         return () -> feed(new SwarmInput.GiveUp(token));
     }
 
@@ -508,8 +503,8 @@ final class SwarmDriver implements ConnectionAcceptor, ConnectionLifecycleListen
 
     /** Called when a round of bootstrap dials has finished. */
     private void dialed() {
-        searches.reevaluate();
-        if (searches.isSearching()) {
+        requests.reevaluate();
+        if (requests.isSearching()) {
             bootstrap.hurry();
         }
     }
@@ -558,15 +553,19 @@ final class SwarmDriver implements ConnectionAcceptor, ConnectionLifecycleListen
         boolean asks =
                 forceNew || queuedInputs.get() > 0 || Thread.currentThread().isInterrupted();
         HostedConnection known = asks || peer.isEmpty() ? null : established.reuse(peer.get());
-        HostedConnection connection = known != null
-                ? known
-                : new BlockingConnect(host, book, bootstrap, peer, to, forceNew, priorities::markUsed)
-                        .run(retries, tokens.incrementAndGet(), timeout);
+        HostedConnection connection =
+                known != null ? known : awaitConnection(new ConnectRequest(peer, to, timeout.toNanos()), forceNew);
         OutboundOnly targets = outboundOnly;
         if (targets != null) {
             home.execute(() -> targets.add(connection));
         }
         return connection;
+    }
+
+    private HostedConnection awaitConnection(ConnectRequest plain, boolean forceNew) {
+        ConnectRequest request = (forceNew ? plain.with(ConnectRequest.Option.NEW_CONNECTION) : plain)
+                .with(ConnectRequest.Option.TRUSTED);
+        return new BlockingConnect(host, book, bootstrap, request, priorities::markUsed).run(requests);
     }
 
     EstablishedConnections connections() {
@@ -596,7 +595,7 @@ final class SwarmDriver implements ConnectionAcceptor, ConnectionLifecycleListen
 
     /** Fails all pending requests after the world has closed the links. */
     void closed() {
-        retries.closed(new PeerException(
+        requests.closed(new PeerException(
                 PeerException.Code.CLOSED, "the local peer is closed, so it can no longer be used; open a new one"));
     }
 }

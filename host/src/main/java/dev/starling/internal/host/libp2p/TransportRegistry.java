@@ -101,7 +101,9 @@ final class TransportRegistry {
     /** Returns the address's transport if that has its own streams. */
     private Optional<ConnectionTransport> withOwnStreams(Multiaddr address) {
         return firstFor(address, added)
-                .or(() -> protocolTransport(address).isPresent() ? Optional.empty() : firstFor(address, world.connectionTransports()));
+                .or(() -> protocolTransport(address).isPresent()
+                        ? Optional.empty()
+                        : firstFor(address, world.connectionTransports()));
     }
 
     private static Optional<ConnectionTransport> firstFor(Multiaddr address, List<ConnectionTransport> transports) {
@@ -137,7 +139,9 @@ final class TransportRegistry {
 
     void prepare(Multiaddr address) {
         withOwnStreams(address)
-                .ifPresentOrElse(transport -> transport.prepare(address), () -> protocolTransport(address).orElse(world).prepare(address));
+                .ifPresentOrElse(
+                        transport -> transport.prepare(address),
+                        () -> protocolTransport(address).orElse(world).prepare(address));
     }
 
     // ---- connections
@@ -165,18 +169,23 @@ final class TransportRegistry {
     Listening listenForLinks(Multiaddr address, LinkAcceptor acceptor) {
         return protocolTransport(address)
                 .map(transport -> transport.listen(address, acceptor))
-                .orElseGet(() -> world.listen(address, delay == null ? acceptor : DelayedLink.accepting(acceptor, delay)));
+                .orElseGet(
+                        () -> world.listen(address, delay == null ? acceptor : DelayedLink.accepting(acceptor, delay)));
     }
 
     Dialing dialLink(Multiaddr address, DialMode mode, LinkAcceptor connected, Dialing.Failure failure) {
         // A dial-back tests the address itself, so it never passes through a relay.
         boolean direct = mode == DialMode.Kind.ANONYMOUS && address.has(MultiaddrProtocol.P2P_CIRCUIT);
-        Optional<Transport> other = direct || mode == DialMode.Kind.ACCEPT_HOLE_PUNCH ? Optional.empty() : protocolTransport(address);
+        Optional<Transport> other =
+                direct || mode == DialMode.Kind.ACCEPT_HOLE_PUNCH ? Optional.empty() : protocolTransport(address);
         if (other.isEmpty()) {
             markContacted(address, mode);
             // The world's transports take an address without a peer id. Others, such as circuit relay, need the id.
             return world.dial(
-                    address.withoutPeerId().orElse(address), mode, delay == null ? connected : DelayedLink.dialing(connected, delay), failure);
+                    address.withoutPeerId().orElse(address),
+                    mode,
+                    delay == null ? connected : DelayedLink.dialing(connected, delay),
+                    failure);
         }
         // The failure callback must never run inside this call, whatever the transport does.
         Dialing.Failure later = (code, reason) -> hostLoop().execute(() -> failure.failed(code, reason));
@@ -246,7 +255,8 @@ final class TransportRegistry {
         Optional<IpAddress> ip = remote.endpoint().map(Endpoint::ip);
         return ip.isPresent()
                 && modes.entrySet().stream()
-                        .anyMatch(one -> one.getValue() == DialMode.Kind.FROM_LISTEN_PORT && one.getKey().endpoint().map(Endpoint::ip).equals(ip));
+                        .anyMatch(one -> one.getValue() == DialMode.Kind.FROM_LISTEN_PORT
+                                && one.getKey().endpoint().map(Endpoint::ip).equals(ip));
     }
 
     // ---- names

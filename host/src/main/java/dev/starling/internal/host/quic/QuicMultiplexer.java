@@ -47,7 +47,8 @@ final class QuicMultiplexer implements Multiplexer {
     public void handle(MuxInput input, Env<? super MuxOutput> env) {
         switch (input) {
             case MuxInput.Begin() -> {}
-            case MuxInput.OfByteStream unused -> throw new IllegalArgumentException("QUIC has no byte stream for " + input);
+            case MuxInput.OfByteStream unused ->
+                throw new IllegalArgumentException("QUIC has no byte stream for " + input);
             case MuxInput.Poll() -> poll(env);
             case MuxInput.Open(long token) -> open(token, env);
             case MuxInput.Write write -> {
@@ -221,5 +222,4 @@ final class QuicMultiplexer implements Multiplexer {
     public long waitingBytes() {
         return connection.unsentBytes();
     }
-
 }

@@ -128,17 +128,24 @@ public final class QuicTransport implements ConnectionTransport {
         return attempt.start(to -> {
             switch (mode) {
                 case DialMode.Kind.ACCEPT_HOLE_PUNCH -> new HolePunch(listenerFor(to), to.endpoint(), attempt).send();
-                case DialMode.Kind.FROM_ANY_PORT -> dialOnly(to).dial(to.endpoint(), credentials.client(), attempt, connected);
+                case DialMode.Kind.FROM_ANY_PORT ->
+                    dialOnly(to).dial(to.endpoint(), credentials.client(), attempt, connected);
                 // It needs a new socket, because the remote NAT may already admit the others.
-                case DialMode.Kind.ANONYMOUS -> dialOnce(bindFor(to, 0), to, credentials.anonymousClient(), attempt, connected);
-                case DialMode.FromPort(int port) -> dialOnce(bindFor(to, port), to, credentials.client(), attempt, connected);
-                default -> find(to, true).orElseGet(() -> dialOnly(to)).dial(to.endpoint(), credentials.client(), attempt, connected);
+                case DialMode.Kind.ANONYMOUS ->
+                    dialOnce(bindFor(to, 0), to, credentials.anonymousClient(), attempt, connected);
+                case DialMode.FromPort(int port) ->
+                    dialOnce(bindFor(to, port), to, credentials.client(), attempt, connected);
+                default ->
+                    find(to, true)
+                            .orElseGet(() -> dialOnly(to))
+                            .dial(to.endpoint(), credentials.client(), attempt, connected);
             }
         });
     }
 
     /** Dials from a socket that closes with the connection. */
-    private static void dialOnce(QuicSocket socket, QuicAddress to, HandshakeSetup setup, Attempt attempt, ConnectionAcceptor connected) {
+    private static void dialOnce(
+            QuicSocket socket, QuicAddress to, HandshakeSetup setup, Attempt attempt, ConnectionAcceptor connected) {
         socket.dial(to.endpoint(), setup, attempt, connected);
         socket.retire();
     }

@@ -31,7 +31,6 @@ final class QuicTransportConnection extends TransportConnection implements QuicS
     /** libp2p has no protocol id for the multiplexing of a transport. */
     private static final String MUXER = "/quic-v1";
 
-
     /** The datagrams that may await the connection's next turn. Further ones wait in their flow's queue, where they can expire. */
     private static final int UNSENT_DATAGRAMS_MAX = 8;
 
@@ -116,7 +115,8 @@ final class QuicTransportConnection extends TransportConnection implements QuicS
     }
 
     private void endIfClosed() {
-        // Until the host has started the connection, the data that preceded a remote close waits until the end of the draining period.
+        // Until the host has started the connection, the data that preceded a remote close waits until the end of the
+        // draining period.
         Closure closure = connection.closure();
         if (closure != null && (started || connection.state() != QuicConnection.State.DRAINING)) {
             end(finished ? CloseCode.FINISHED.code : Closures.code(closure), Closures.reason(closure));

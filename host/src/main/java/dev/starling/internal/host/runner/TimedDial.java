@@ -41,7 +41,10 @@ public final class TimedDial {
             return;
         }
         TimedDial dial = new TimedDial(connected, failure);
-        dial.limit(links, to, links.dial(Multiaddr.of(to, "tcp"), new DialMode.FromAddress(from), dial::linked, dial::failed));
+        dial.limit(
+                links,
+                to,
+                links.dial(Multiaddr.of(to, "tcp"), new DialMode.FromAddress(from), dial::linked, dial::failed));
     }
 
     private void limit(LinkDriver links, Endpoint to, Dialing dialing) {

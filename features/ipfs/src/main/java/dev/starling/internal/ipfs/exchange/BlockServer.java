@@ -1,11 +1,10 @@
 package dev.starling.internal.ipfs.exchange;
 
-import dev.starling.core.Env;
 import dev.starling.encoding.Multihash;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.core.util.Nanos;
 import dev.starling.internal.host.flow.HeapBudgets;
-import dev.starling.internal.host.link.LoopEnv;
+import dev.starling.internal.host.link.MachineDriver;
 import dev.starling.internal.host.problems.Limit;
 import dev.starling.internal.host.problems.LimitLog;
 import dev.starling.internal.host.problems.MemoryLimits;
@@ -18,7 +17,6 @@ import dev.starling.internal.ipfs.bitswap.BitswapMessage.Presence;
 import dev.starling.internal.ipfs.bitswap.ServeMachine;
 import dev.starling.internal.ipfs.bitswap.ServeMachine.Input;
 import dev.starling.internal.ipfs.bitswap.ServeMachine.Output;
-import dev.starling.peer.protocol.LinkLoop;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -48,9 +46,7 @@ final class BlockServer {
     private final BitswapPeers peers;
     private final UnsentBlocks unsent;
     private final ServeMachine machine;
-    private final LoopEnv<Output> env;
-    private final LinkLoop.Timer timer;
-    private long timerNs = Env.NEVER;
+    private final MachineDriver<Input, Output> driver;
 
     BlockServer(ProtocolHost host, LocalBlocks blocks, BitswapPeers peers) {
         this.host = host;
@@ -61,20 +57,12 @@ final class BlockServer {
         backlogLimit = MemoryLimits.of(
                 "bitswap-unsent-memory", "reset the stream of a peer that does not read its blocks", backlogBytes);
         machine = new ServeMachine(BitswapConfig.DEFAULT.backlogBytes(backlogBytes));
-        env = new LoopEnv<>(host.eventLoop(), this::perform);
-        timer = host.eventLoop().timer(() -> {
-            timerNs = Env.NEVER;
-            handle(new Input.Tick());
-        });
+        driver = new MachineDriver<>(host.eventLoop(), machine, new Input.Tick(), this::perform);
     }
 
     /** Call this on the host's event loop. */
     void handle(Input input) {
-        machine.handle(input, env.refreshTime());
-        if (timerNs != machine.deadlineNs()) {
-            timerNs = machine.deadlineNs();
-            timer.at(timerNs);
-        }
+        driver.feed(input);
     }
 
     private void post(Input input) {

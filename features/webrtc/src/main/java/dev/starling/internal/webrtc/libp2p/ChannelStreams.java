@@ -299,7 +299,8 @@ final class ChannelStreams implements Multiplexer {
     public void handle(MuxInput input, Env<? super MuxOutput> env) {
         switch (input) {
             case MuxInput.Begin() -> begun = true;
-            case MuxInput.OfByteStream unused -> throw new IllegalArgumentException("WebRTC has no byte stream for " + input);
+            case MuxInput.OfByteStream unused ->
+                throw new IllegalArgumentException("WebRTC has no byte stream for " + input);
             case MuxInput.Poll() -> {}
             case MuxInput.Open(long token) -> open(token);
             case MuxInput.Write write -> {
@@ -527,5 +528,4 @@ final class ChannelStreams implements Multiplexer {
     public long waitingBytes() {
         return waitingBytes;
     }
-
 }

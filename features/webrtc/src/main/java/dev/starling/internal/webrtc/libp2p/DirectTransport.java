@@ -84,7 +84,8 @@ final class DirectTransport implements ConnectionTransport {
         return server;
     }
 
-    private static SessionConnection.Authentication noise(Identity identity, boolean listener, Optional<PeerId> expected) {
+    private static SessionConnection.Authentication noise(
+            Identity identity, boolean listener, Optional<PeerId> expected) {
         return new SessionConnection.Authentication.ByNoise(
                 new NoiseSetup(identity, listener, expected, List.of(), NoiseLimits.DEFAULT));
     }
@@ -166,7 +167,8 @@ final class DirectTransport implements ConnectionTransport {
 
     @Override
     public Dialing dial(Multiaddr address, DialMode mode, ConnectionAcceptor connected, Dialing.Failure failure) {
-        // An anonymous dial is trusted, because AutoNAT dials another IP address than the client's only after that has sent 30 kB.
+        // An anonymous dial is trusted, because AutoNAT dials another IP address than the client's only after that has
+        // sent 30 kB.
         Attempt attempt = new Attempt(address, mode != DialMode.Kind.UNTRUSTED, connected, failure);
         return dial(attempt, mode == DialMode.Kind.ANONYMOUS ? Identity::generate : random -> host.identity());
     }

@@ -37,7 +37,11 @@ final class NoiseAuthentication {
     private boolean over;
 
     NoiseAuthentication(
-            SessionRunner runner, NoiseSetup setup, Fingerprint remote, Consumer<Secured> succeeded, Dialing.Failure failure) {
+            SessionRunner runner,
+            NoiseSetup setup,
+            Fingerprint remote,
+            Consumer<Secured> succeeded,
+            Dialing.Failure failure) {
         this.runner = runner;
         this.succeeded = succeeded;
         this.failure = failure;
@@ -130,5 +134,4 @@ final class NoiseAuthentication {
     long deadlineNs() {
         return noise.deadlineNs();
     }
-
 }

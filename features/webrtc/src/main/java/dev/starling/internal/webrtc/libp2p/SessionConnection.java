@@ -52,7 +52,8 @@ final class SessionConnection extends TransportConnection implements SessionRunn
     private boolean polling;
 
     /** @param failure called on the session's loop if it ends before the acceptor has been called */
-    SessionConnection(SessionRunner runner, Authentication authentication, ConnectionAcceptor acceptor, Dialing.Failure failure) {
+    SessionConnection(
+            SessionRunner runner, Authentication authentication, ConnectionAcceptor acceptor, Dialing.Failure failure) {
         super(runner.loop());
         this.runner = runner;
         datagrams = new ChannelDatagrams(runner);
@@ -165,7 +166,11 @@ final class SessionConnection extends TransportConnection implements SessionRunn
     protected MultiplexedStreams build(ConnectionSetup setup, YamuxMachine.Growth windows) {
         streams = new ChannelStreams(runner, setup.yamux(), windows);
         if (authentication instanceof Authentication.ByNoise(NoiseSetup handshake)) {
-            noise = new NoiseAuthentication(runner, handshake, Objects.requireNonNull(remote), this::authenticated,
+            noise = new NoiseAuthentication(
+                    runner,
+                    handshake,
+                    Objects.requireNonNull(remote),
+                    this::authenticated,
                     (code, reason) -> multiplexed().close(code, reason, env()));
         }
         return new MultiplexedStreams(setup);
@@ -183,7 +188,8 @@ final class SessionConnection extends TransportConnection implements SessionRunn
         if (noise != null && isAuthenticating() && noise.handle(input, env())) {
             return;
         }
-        if (input instanceof ConnectionInput.Begin && authentication instanceof Authentication.BySignalling(PublicKey key)) {
+        if (input instanceof ConnectionInput.Begin
+                && authentication instanceof Authentication.BySignalling(PublicKey key)) {
             authenticated(new Secured(key, key.peerId(), Optional.empty(), "/dtls"));
         } else {
             multiplexed().handle(input, env());
@@ -237,5 +243,4 @@ final class SessionConnection extends TransportConnection implements SessionRunn
         closedHere = true;
         runner.abort("aborted", "aborted by this side");
     }
-
 }

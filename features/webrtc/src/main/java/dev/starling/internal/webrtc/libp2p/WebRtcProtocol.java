@@ -95,7 +95,8 @@ public final class WebRtcProtocol implements HostProtocol {
     @Override
     public List<Transport> transports(ProtocolHost host) {
         Sockets sockets = new Sockets(host);
-        Runnable removeDirect = InternalHost.of(host).addTransport(new DirectTransport(host, sockets, directVersion, forwardOffers));
+        Runnable removeDirect =
+                InternalHost.of(host).addTransport(new DirectTransport(host, sockets, directVersion, forwardOffers));
         joined = new Joined(host, sockets, removeDirect);
         return List.of(new RelayedTransport());
     }

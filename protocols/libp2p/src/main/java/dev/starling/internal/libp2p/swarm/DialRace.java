@@ -79,7 +79,7 @@ final class DialRace extends TimerQueue.Timer {
 
     final Optional<PeerId> peer;
     final boolean additional;
-    /** Whether the race ignores backoffs and starts none; see {@link SwarmMachine#redial}. */
+    /** Whether the race ignores backoffs and starts none; see {@link SwarmInput.Redial}. */
     final boolean redial;
 
     private final Dialer dialer;
@@ -397,7 +397,7 @@ final class DialRace extends TimerQueue.Timer {
     void failed(Dial dial, String code, String reason, long nowNs) {
         running.remove(dial.link);
         failedAtNs.put(key(dial.candidate), nowNs);
-        report(dial.candidate, code, reason);
+        attempts.add(new Attempt(dial.candidate.address(), code, reason, dial.transportConnected));
         lane(dial.candidate).nextNs = nowNs;
     }
 
@@ -490,7 +490,8 @@ final class DialRace extends TimerQueue.Timer {
                 .forEach(dial -> all.add(new Attempt(
                         dial.candidate.address(),
                         CloseCode.UNFINISHED.code,
-                        dial.transportConnected ? "connected, but not secured yet" : "no answer yet")));
+                        dial.transportConnected ? "connected, but not secured yet" : "no answer yet",
+                        dial.transportConnected)));
         for (LaneQueue lane : lanes.values()) {
             for (Candidate candidate : lane.candidates) {
                 long waitMs = (notBeforeNs(candidate, nowNs) - nowNs) / 1_000_000;

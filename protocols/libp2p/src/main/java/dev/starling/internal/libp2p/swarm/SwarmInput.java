@@ -39,6 +39,12 @@ public sealed interface SwarmInput {
     record Connect(long token, Optional<PeerId> peer, List<Multiaddr> addresses, boolean anew, long timeoutNs)
             implements SwarmInput {}
 
+    /**
+     * Requests an additional connection that probes whether the network has returned. Only the given addresses are dialed,
+     * regardless of their backoff, and failures start no backoff. The caller must limit the rate of such requests.
+     */
+    record Redial(Connect request) implements SwarmInput {}
+
     /** Cancels a request. It gets no result, and dials that no other request needs are cancelled. */
     record GiveUp(long token) implements SwarmInput {}
 

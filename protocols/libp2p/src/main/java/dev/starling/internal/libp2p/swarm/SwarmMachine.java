@@ -67,6 +67,7 @@ public final class SwarmMachine implements Machine<SwarmInput, SwarmOutput> {
         switch (input) {
             case SwarmInput.Listens(List<Multiaddr> addresses) -> rules.setListenAddresses(addresses);
             case SwarmInput.Connect connect -> connect(connect, /* redial= */ false, env);
+            case SwarmInput.Redial(SwarmInput.Connect connect) -> connect(connect, /* redial= */ true, env);
             case SwarmInput.GiveUp(long token) -> dialer.cancel(token, env);
             case SwarmInput.Incoming(long link, Multiaddr remote) -> incoming(link, remote, env);
             case SwarmInput.Arrived(long link) -> onTransportConnected(link);
@@ -131,15 +132,6 @@ public final class SwarmMachine implements Machine<SwarmInput, SwarmOutput> {
         } else {
             dialer.connect(connect, peer, redial, env);
         }
-    }
-
-    /**
-     * Handles a request for an additional connection that probes whether the network has returned. Only the given addresses are dialed,
-     * regardless of their backoff, and failures start no backoff. The caller must limit the rate of such requests.
-     */
-    public void redial(SwarmInput.Connect connect, Env<? super SwarmOutput> env) {
-        connect(connect, /* redial= */ true, env);
-        handle(new SwarmInput.Tick(), env);
     }
 
     /**

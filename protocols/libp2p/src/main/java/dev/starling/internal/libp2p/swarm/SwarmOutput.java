@@ -35,8 +35,16 @@ public sealed interface SwarmOutput {
 
     /** The connect request with {@code token} has failed. */
     record Unreachable(long token, String code, String reason, List<Attempt> attempts) implements SwarmOutput {
-        /** The outcome for one address. */
-        public record Attempt(Multiaddr address, String code, String reason) {}
+        /**
+         * The outcome for one address.
+         *
+         * @param answered whether the transport has connected, so that a handshake began
+         */
+        public record Attempt(Multiaddr address, String code, String reason, boolean answered) {
+            public Attempt(Multiaddr address, String code, String reason) {
+                this(address, code, reason, false);
+            }
+        }
     }
 
     /** The first connection with a peer has been established, or the last one has closed. */

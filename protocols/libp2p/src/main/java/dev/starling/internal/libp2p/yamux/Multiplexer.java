@@ -31,5 +31,4 @@ public interface Multiplexer extends Machine<MuxInput, MuxOutput> {
 
     /** Returns the number of written bytes that are waiting to be sent. */
     long waitingBytes();
-
 }

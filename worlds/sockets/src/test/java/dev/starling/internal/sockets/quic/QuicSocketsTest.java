@@ -128,7 +128,11 @@ final class QuicSocketsTest {
         Connection other = client.connect(server.addresses(), TIMEOUT);
         CompletableFuture<String> closed = new CompletableFuture<>();
         peers.transport(client)
-                .dial(server.addresses().getFirst(), DialMode.Kind.USUAL, link -> ThrowingHandler.start(link, closed), (code, reason) -> {});
+                .dial(
+                        server.addresses().getFirst(),
+                        DialMode.Kind.USUAL,
+                        link -> ThrowingHandler.start(link, closed),
+                        (code, reason) -> {});
         assertThat(closed).succeedsWithin(TIMEOUT).isEqualTo("failed");
         assertThat(peers.takeFailures()).singleElement().asString().contains("a test's bug");
         assertEcho(other, 1000);
@@ -146,7 +150,11 @@ final class QuicSocketsTest {
     private String failure(Multiaddr address) {
         CompletableFuture<String> failed = new CompletableFuture<>();
         peers.transport(client)
-                .dial(address, DialMode.Kind.USUAL, link -> ThrowingHandler.start(link, failed), (code, reason) -> failed.complete(code));
+                .dial(
+                        address,
+                        DialMode.Kind.USUAL,
+                        link -> ThrowingHandler.start(link, failed),
+                        (code, reason) -> failed.complete(code));
         return failed.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
     }
 

@@ -135,7 +135,8 @@ class SocketLinkDriverTest {
     @EnabledOnOs(OS.LINUX)
     void a_dial_leaves_from_the_address_that_is_named() {
         Multiaddr there = listen("/ip4/127.0.0.1/tcp/0").addresses().getFirst();
-        from.dial(there, new DialMode.FromAddress(IpAddress.parse("127.0.0.9")), dialer.acceptor(), (code, reason) -> {});
+        from.dial(
+                there, new DialMode.FromAddress(IpAddress.parse("127.0.0.9")), dialer.acceptor(), (code, reason) -> {});
         await(listener::isLinked);
         CompletableFuture<Multiaddr> seen = new CompletableFuture<>();
         listener.run(link -> seen.complete(link.remoteAddress()));

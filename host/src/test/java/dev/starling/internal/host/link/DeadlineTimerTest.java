@@ -1,4 +1,4 @@
-package dev.starling.internal.host.libp2p;
+package dev.starling.internal.host.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.starling.internal.host.libp2p;
+package dev.starling.internal.host.connect;
 
 import dev.starling.internal.core.util.CloseCode;
 import dev.starling.internal.host.problems.Subcode;
@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The evidence that a failed dial gives about the remote peer, which decides whether another dial could succeed. */
-enum DialOutcome {
+public enum DialOutcome {
     /** A transport, a handshake or a relay did not respond within its own time limit. */
     SILENT,
     /** The dial did not get near the peer, as happens while the local network is down. */
@@ -18,7 +18,7 @@ enum DialOutcome {
     /** The peer, its machine, its relay or a local rule has rejected the dial. */
     REJECTED;
 
-    static DialOutcome of(Attempt attempt) {
+    public static DialOutcome of(Attempt attempt) {
         return switch (CloseCode.of(attempt.code())) {
             // A circuit ends with "way-lost" if the connection to its relay has fallen silent and was replaced.
             // A relay reports "connection-failed" for a peer that has a reservation but does not respond.

@@ -1,4 +1,4 @@
-package dev.starling.internal.host.libp2p;
+package dev.starling.internal.host.link;
 
 import dev.starling.core.Env;
 import dev.starling.peer.protocol.LinkLoop;
@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
  * Ticks a machine when its deadline is reached. Deadlines change with every input and usually move later. The
  * underlying timer is therefore only ever moved earlier, and the deadline is checked again when it fires.
  */
-final class DeadlineTimer {
+public final class DeadlineTimer {
     private final LinkLoop loop;
     private final LongSupplier deadlineNs;
     private final Runnable tick;
@@ -16,7 +16,7 @@ final class DeadlineTimer {
     private long armedNs = Env.NEVER;
     private boolean stopped;
 
-    DeadlineTimer(LinkLoop loop, LongSupplier deadlineNs, Runnable tick) {
+    public DeadlineTimer(LinkLoop loop, LongSupplier deadlineNs, Runnable tick) {
         this.loop = loop;
         this.deadlineNs = deadlineNs;
         this.tick = tick;
@@ -24,7 +24,7 @@ final class DeadlineTimer {
     }
 
     /** Checks the machine's deadline. Call this after each input. */
-    void update() {
+    public void update() {
         long next = deadlineNs.getAsLong();
         if (next < armedNs && !stopped) {
             armedNs = next;
@@ -44,7 +44,7 @@ final class DeadlineTimer {
      * Stops the timer permanently. A machine that gets no more input retains its last deadline, which would otherwise
      * fire forever.
      */
-    void stop() {
+    public void stop() {
         stopped = true;
         armedNs = Env.NEVER;
         timer.at(Env.NEVER);
