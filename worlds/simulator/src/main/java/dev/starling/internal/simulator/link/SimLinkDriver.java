@@ -16,7 +16,6 @@ import dev.starling.internal.host.link.TxtRecords;
 import dev.starling.internal.host.link.WebQuestion;
 import dev.starling.internal.host.listen.VirtualHost;
 import dev.starling.internal.host.mdns.MdnsDiscovery;
-import dev.starling.internal.host.runner.TimedDial;
 import dev.starling.internal.host.transport.ConnectionAcceptor;
 import dev.starling.internal.host.transport.ConnectionTransport;
 import dev.starling.internal.libp2p.discovery.DnsaddrOutput;
@@ -28,7 +27,9 @@ import dev.starling.internal.simulator.time.SimProcess;
 import dev.starling.internal.simulator.time.VirtualTime;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.protocol.Dialing;
+import dev.starling.peer.protocol.Link;
 import dev.starling.peer.protocol.LinkAcceptor;
+import dev.starling.peer.protocol.LinkHandler;
 import dev.starling.peer.protocol.LinkLoop;
 import dev.starling.peer.protocol.Listening;
 import dev.starling.peer.protocol.TextServer;
@@ -290,10 +291,14 @@ public final class SimLinkDriver implements LinkDriver, VirtualHost {
 
     /** Returns a dial that finds no route. */
     private Dialing failDial(Multiaddr address, Dialing.Failure failure) {
-        SimDial attempt = new SimDial(this, address, TimedDial::discard, failure, to -> 0);
+        SimDial attempt = new SimDial(this, address, SimLinkDriver::neverConnects, failure, to -> 0);
         dialing.add(attempt);
         time.soon(() -> attempt.failed(CloseCode.UNREACHABLE.code));
         return attempt;
+    }
+
+    private static LinkHandler neverConnects(Link link) {
+        throw new IllegalStateException("a failed dial has connected to " + link.remoteAddress());
     }
 
     @Override
