@@ -25,10 +25,6 @@
       <artifactId>netty-handler</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-codec-http</artifactId>
-    </dependency>
-    <dependency>
       <groupId>dev.starling</groupId>
       <artifactId>starling-core</artifactId>
       <type>test-jar</type>

@@ -59,9 +59,6 @@ module dev.starling.core {
             dev.starling.transfer,
             dev.starling.tunnels,
             dev.starling.webrtc;
-    exports dev.starling.internal.core.headers to
-            dev.starling.services,
-            dev.starling.torrent;
     exports dev.starling.internal.core.hostname to
             dev.starling.host,
             dev.starling.http,
@@ -69,6 +66,16 @@ module dev.starling.core {
             dev.starling.sockets,
             dev.starling.torrent,
             dev.starling.tunnels;
+    exports dev.starling.internal.core.http to
+            dev.starling.documents,
+            dev.starling.host,
+            dev.starling.http,
+            dev.starling.ipfs,
+            dev.starling.nat,
+            dev.starling.services,
+            dev.starling.sockets,
+            dev.starling.torrent,
+            dev.starling.transfer;
     exports dev.starling.internal.core.overlay to
             dev.starling.programs;
     exports dev.starling.internal.core.retry to

@@ -49,10 +49,13 @@ module dev.starling.host {
             dev.starling.tunnels,
             dev.starling.webrtc;
     exports dev.starling.internal.host.http to
+            dev.starling.documents,
             dev.starling.http,
             dev.starling.ipfs,
             dev.starling.services,
-            dev.starling.torrent;
+            dev.starling.sockets,
+            dev.starling.torrent,
+            dev.starling.transfer;
     exports dev.starling.internal.host.link to
             dev.starling.http,
             dev.starling.ipfs,

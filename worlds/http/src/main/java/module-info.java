@@ -5,7 +5,6 @@ module dev.starling.http {
     requires transitive dev.starling.host;
     requires io.netty.buffer;
     requires io.netty.codec;
-    requires io.netty.codec.http;
     requires io.netty.common;
     requires io.netty.handler;
     requires io.netty.transport;

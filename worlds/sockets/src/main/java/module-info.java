@@ -12,7 +12,6 @@ module dev.starling.sockets {
     requires io.netty.transport.unix.common;
     requires io.netty.codec;
     requires io.netty.codec.dns;
-    requires io.netty.codec.http;
     requires io.netty.resolver.dns;
     requires java.naming;
     requires jdk.net;

@@ -1,7 +1,11 @@
 package dev.starling.http;
 
 import dev.starling.encoding.Multibase;
-import dev.starling.internal.core.headers.Head;
+import dev.starling.internal.core.http.Framing;
+import dev.starling.internal.core.http.Head;
+import dev.starling.internal.core.http.Response;
+import dev.starling.internal.core.http.Syntax;
+import dev.starling.internal.host.http.BodyOutput;
 import dev.starling.internal.services.Deadline;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
@@ -13,8 +17,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,12 +24,11 @@ import org.jspecify.annotations.Nullable;
  * it, and both sides would otherwise block in their writes.
  */
 final class ClientExchange {
-    private static final Pattern STATUS_LINE = Pattern.compile("(?s)HTTP/1\\.[0-9] ([1-9][0-9]{2})( .*)?");
     private static final Set<String> METHODS_WITH_CONTENT = Set.of("POST", "PUT", "PATCH");
-    private static final int INTERIM_RESPONSES_MAX = 8;
 
     private final ProtocolHost host;
     private final Stream stream;
+    private final StreamWire wire;
     private final PeerHttpRequest request;
     private final HttpLimits limits;
     private final Deadline deadline;
@@ -36,11 +37,12 @@ final class ClientExchange {
     private volatile boolean uploading;
     private volatile boolean uploaded;
     private volatile @Nullable PeerException writerFailure;
-    private volatile @Nullable BodyInput responseBody;
+    private volatile @Nullable ReceivedBody responseBody;
 
     ClientExchange(ProtocolHost host, Stream stream, PeerHttpRequest request, HttpLimits limits, Deadline deadline) {
         this.host = host;
         this.stream = stream;
+        wire = new StreamWire(host, stream, this::read);
         this.request = request;
         this.limits = limits;
         this.deadline = deadline;
@@ -71,15 +73,14 @@ final class ClientExchange {
         if (body != null || METHODS_WITH_CONTENT.contains(request.method)) {
             (body == null ? Framing.EMPTY : body.framing()).header().ifPresent(headers::add);
         }
-        headers.add(Fields.CLOSE);
-        stream.write(Fields.encode(request.method + " " + request.target + " HTTP/1.1", headers));
+        headers.add(Head.Header.CLOSE);
+        stream.write(new Head(request.method + " " + request.target + " HTTP/1.1", headers).encode());
         if (body == null) {
             uploaded = true;
         } else {
             uploading = true;
             // The routes of @libp2p/http 2.0.6 lose body bytes that share a frame with the head. The connection's event
-            // loop
-            // runs this task after it has framed the head.
+            // loop runs this task after it has framed the head.
             loopOfStream().execute(() -> host.spawn("HTTP request body", () -> upload(body)));
         }
     }
@@ -98,7 +99,7 @@ final class ClientExchange {
     }
 
     private void upload(PeerHttpRequest.Body body) {
-        BodyOutput out = new BodyOutput(stream, body.framing(), false);
+        BodyOutput out = new BodyOutput(wire, body.framing(), /* discard= */ false);
         try {
             body.writer().writeTo(out);
             out.finish();
@@ -122,32 +123,15 @@ final class ClientExchange {
     }
 
     private PeerHttpResponse receive() {
-        MessageReader reader = new MessageReader(this::read, limits.headBytesMax());
-        for (int interim = 0; interim <= INTERIM_RESPONSES_MAX; interim++) {
-            Head head = reader.readHead();
-            int status = statusOf(head);
-            if (status >= 200) {
-                Framing framing = request.method.equals("HEAD") || Framing.forbidsBody(status)
-                        ? Framing.EMPTY
-                        : Framing.of(head).orElse(Framing.END_OF_STREAM);
-                BodyInput body = new BodyInput(reader, framing, limits.bodyBytesMax(), this::close);
-                responseBody = body;
-                return new PeerHttpResponse(stream.connection().remote(), status, head, body);
-            }
+        try {
+            Response response =
+                    Response.read(wire, request.method, Syntax.LENIENT, limits.head(), limits.bodyBytesMax());
+            ReceivedBody body = new ReceivedBody(response.body(), this::close);
+            responseBody = body;
+            return new PeerHttpResponse(stream.connection().remote(), response.status(), response.head(), body);
+        } catch (IOException e) {
+            throw StreamWire.failure(e);
         }
-        throw MessageReader.malformed("more than " + INTERIM_RESPONSES_MAX + " interim responses precede it");
-    }
-
-    private static int statusOf(Head head) {
-        Matcher line = STATUS_LINE.matcher(head.line());
-        if (!line.matches()) {
-            throw MessageReader.malformed(Fields.quote(head.line()) + " is not a status line");
-        }
-        int status = Integer.parseInt(line.group(1));
-        if (status == 101) {
-            throw MessageReader.malformed("it switches protocols, which the request did not ask for");
-        }
-        return status;
     }
 
     /** Reads from the stream. A server that is silent during the upload is not idle; the writes have their own timeout. */
@@ -170,7 +154,7 @@ final class ClientExchange {
 
     private void close() {
         cancelReset.run();
-        BodyInput body = responseBody;
+        ReceivedBody body = responseBody;
         if (uploaded && body != null && body.isComplete()) {
             stream.close();
         } else {

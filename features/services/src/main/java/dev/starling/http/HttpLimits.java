@@ -1,5 +1,7 @@
 package dev.starling.http;
 
+import dev.starling.internal.core.http.HeadLimits;
+import dev.starling.internal.core.http.HeadReader;
 import dev.starling.internal.services.Deadline;
 import java.time.Duration;
 
@@ -39,6 +41,10 @@ public final class HttpLimits {
      */
     public HttpLimits headBytesMax(int bytes) {
         return new HttpLimits(bytes, bodyBytesMax, idleTimeout);
+    }
+
+    HeadLimits head() {
+        return HeadLimits.of(headBytesMax, HeadReader.HEADERS_MAX);
     }
 
     /** Returns the maximum size of a received body. Bodies are streamed, so the limit reserves no memory. */

@@ -4,7 +4,9 @@ import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpContext;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpPrincipal;
+import dev.starling.internal.core.http.Framing;
 import dev.starling.internal.core.text.Times;
+import dev.starling.internal.host.http.BodyOutput;
 import dev.starling.internal.services.Signal;
 import dev.starling.peer.PeerException;
 import dev.starling.sockets.PeerSocketAddress;
@@ -181,7 +183,7 @@ final class JdkExchange extends HttpExchange {
 
     @Override
     public URI getRequestURI() {
-        URI absolute = exchange.line.uri();
+        URI absolute = exchange.uri;
         // In a relative URI, a path that begins with two slashes would be taken for an authority.
         return absolute.getRawPath().startsWith("//")
                 ? absolute
@@ -196,7 +198,7 @@ final class JdkExchange extends HttpExchange {
 
     @Override
     public String getProtocol() {
-        return exchange.line.version();
+        return exchange.version();
     }
 
     @Override

@@ -1,7 +1,12 @@
 package dev.starling.http;
 
 import dev.starling.encoding.PeerId;
-import dev.starling.internal.core.headers.Head;
+import dev.starling.internal.core.http.Head;
+import dev.starling.internal.core.http.HttpException;
+import dev.starling.internal.host.http.BodyOutput;
+import dev.starling.internal.host.http.Exchange;
+import dev.starling.internal.host.http.ResponseHead;
+import dev.starling.internal.host.http.UrlText;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
@@ -9,12 +14,13 @@ import dev.starling.peer.protocol.ProtocolHost;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import java.util.regex.Pattern;
 
 /**
  * A request that a {@link PeerHttpHandler} is serving, and its response. The handler calls one of the methods named
@@ -24,32 +30,31 @@ import org.jspecify.annotations.Nullable;
  * body while another writes the response's. Only reading and responding block.
  */
 public final class PeerHttpExchange {
+    private static final Pattern SLASHES = Pattern.compile("//+");
+
     final ProtocolHost host;
     final HttpLimits limits;
-    final RequestLine line;
+
+    /** The target as an absolute URI, whose authority means nothing. */
+    final URI uri;
 
     private final Stream stream;
-    private final Head head;
-    private final BodyInput body;
+    private final Exchange exchange;
+    private final ReceivedBody body;
     private final List<Head.Header> responseHeaders = new ArrayList<>();
     private String routePath = "";
-    private volatile boolean continueExpected;
-    private volatile @Nullable BodyOutput response;
 
-    /**
-     * Parses a head.
-     *
-     * @throws PeerException with {@code PROTOCOL}, {@code UNSUPPORTED} or {@code TOO_LARGE}
-     */
-    PeerHttpExchange(ProtocolHost host, Stream stream, HttpLimits limits, Head head, MessageReader reader) {
+    PeerHttpExchange(ProtocolHost host, Stream stream, HttpLimits limits, Exchange exchange) throws HttpException {
         this.host = host;
         this.stream = stream;
         this.limits = limits;
-        this.head = head;
-        line = RequestLine.parse(head.line());
-        body = new BodyInput(reader, Framing.of(head).orElse(Framing.EMPTY), limits.bodyBytesMax(), () -> {});
-        continueExpected = !line.isHttp10()
-                && head.value("Expect").filter("100-continue"::equalsIgnoreCase).isPresent();
+        this.exchange = exchange;
+        body = new ReceivedBody(exchange.requestBody(), () -> {});
+        byte[] target = exchange.target().getBytes(StandardCharsets.ISO_8859_1);
+        uri = UrlText.toUri("http://peer" + new String(target, StandardCharsets.UTF_8));
+        if (!Routes.isPlain(uri.getPath())) {
+            throw HttpException.malformed("its path has a dot segment or a control character");
+        }
     }
 
     /** Returns the caller's peer id, which the connection's handshake has authenticated. */
@@ -64,7 +69,7 @@ public final class PeerHttpExchange {
 
     /** Returns the method, such as {@code GET}. */
     public String method() {
-        return line.method();
+        return exchange.method();
     }
 
     /**
@@ -72,7 +77,9 @@ public final class PeerHttpExchange {
      * control characters.
      */
     public String path() {
-        return line.path();
+        // File systems merge slashes too, so //admin would otherwise bypass the route /admin, and /files//etc would be
+        // absolute.
+        return SLASHES.matcher(uri.getPath()).replaceAll("/");
     }
 
     /** Returns the part of {@link #path()} after the route's path. It is empty or begins with a slash. */
@@ -82,17 +89,17 @@ public final class PeerHttpExchange {
 
     /** Returns the query without the question mark. Its percent-escapes are not decoded. */
     public Optional<String> query() {
-        return Optional.ofNullable(line.uri().getRawQuery());
+        return Optional.ofNullable(uri.getRawQuery());
     }
 
     /** Returns the value of a request header, ignoring the case of its name. Repeated headers are joined with commas. */
     public Optional<String> header(String name) {
-        return head.value(name);
+        return exchange.head().value(name);
     }
 
     /** Returns all request headers as an unmodifiable map with case-insensitive keys. */
     public Map<String, List<String>> headers() {
-        return Fields.toMap(head);
+        return exchange.head().toMap();
     }
 
     /**
@@ -103,9 +110,10 @@ public final class PeerHttpExchange {
      * @throws PeerException with the codes of {@link Stream} if the interim response cannot be sent
      */
     public InputStream body() {
-        if (continueExpected) {
-            continueExpected = false;
-            stream.write(Fields.encode("HTTP/1.1 100 Continue", List.of()));
+        try {
+            exchange.sendContinue();
+        } catch (IOException e) {
+            throw StreamWire.failure(e);
         }
         return body;
     }
@@ -118,7 +126,7 @@ public final class PeerHttpExchange {
      * @throws IllegalStateException if the response has been started
      */
     public PeerHttpExchange responseHeader(String name, String value) {
-        checkNotResponded();
+        exchange.checkNotResponded();
         responseHeaders.add(Fields.checked(name, value));
         return this;
     }
@@ -152,32 +160,15 @@ public final class PeerHttpExchange {
      * @throws PeerException with the codes of {@link Stream} if the head cannot be sent
      */
     public OutputStream respondStreaming(int status, long length) {
-        checkNotResponded();
-        if (status < 200 || status > 599) {
-            throw new IllegalArgumentException(
-                    "the status of a response must be between 200 and 599, but is " + status);
+        try {
+            return exchange.begin(status, responseHeaders, length);
+        } catch (IOException e) {
+            throw StreamWire.failure(e);
         }
-        Framing framing = Framing.ofDeclared(length);
-        if (Framing.forbidsBody(status)) {
-            if (length > 0) {
-                throw new IllegalArgumentException("a response with the status " + status + " cannot have a body");
-            }
-            framing = Framing.EMPTY;
-        } else if (length < 0 && line.isHttp10()) {
-            framing = Framing.END_OF_STREAM;
-        }
-        BodyOutput out = new BodyOutput(stream, framing, method().equals("HEAD"));
-        continueExpected = false;
-        response = out;
-        stream.write(ResponseHead.encode(
-                status, responseHeaders, framing, host.eventLoop().epochMs()));
-        return out;
     }
 
-    private void checkNotResponded() {
-        if (response != null) {
-            throw new IllegalStateException("the response has already been started");
-        }
+    String version() {
+        return exchange.line().version();
     }
 
     /** @param path the matching route's path, without a trailing slash */
@@ -190,7 +181,7 @@ public final class PeerHttpExchange {
     }
 
     Optional<BodyOutput> response() {
-        return Optional.ofNullable(response);
+        return exchange.response();
     }
 
     Optional<PeerException> requestFailure() {

@@ -3,7 +3,8 @@ package dev.starling.http;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
-import dev.starling.internal.core.headers.Head;
+import dev.starling.internal.core.http.Framing;
+import dev.starling.internal.core.http.Head;
 import dev.starling.internal.host.http.UrlText;
 import dev.starling.internal.services.Deadline;
 import java.io.IOException;
@@ -119,7 +120,7 @@ public final class PeerHttpRequest {
      * @throws IllegalArgumentException if the name is not an HTTP token, or is {@code CONNECT}
      */
     public PeerHttpRequest method(String name) {
-        if (!name.matches(Fields.TOKEN) || name.equals("CONNECT")) {
+        if (!Head.isToken(name) || name.equals("CONNECT")) {
             throw new IllegalArgumentException(Fields.quote(name) + " is not a supported HTTP method");
         }
         return new PeerHttpRequest(server, target, name, headers, body, timeout);

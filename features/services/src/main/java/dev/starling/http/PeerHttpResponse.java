@@ -1,7 +1,7 @@
 package dev.starling.http;
 
 import dev.starling.encoding.PeerId;
-import dev.starling.internal.core.headers.Head;
+import dev.starling.internal.core.http.Head;
 import dev.starling.peer.PeerException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -17,9 +17,9 @@ public final class PeerHttpResponse implements AutoCloseable {
     private final PeerId server;
     private final int status;
     private final Head head;
-    private final BodyInput body;
+    private final ReceivedBody body;
 
-    PeerHttpResponse(PeerId server, int status, Head head, BodyInput body) {
+    PeerHttpResponse(PeerId server, int status, Head head, ReceivedBody body) {
         this.server = server;
         this.status = status;
         this.head = head;
@@ -43,7 +43,7 @@ public final class PeerHttpResponse implements AutoCloseable {
 
     /** Returns all headers as an unmodifiable map with case-insensitive keys. */
     public Map<String, List<String>> headers() {
-        return Fields.toMap(head);
+        return head.toMap();
     }
 
     /**

@@ -26,7 +26,7 @@ final class Routes implements PeerHttpHandler {
     }
 
     synchronized void add(String path, PeerHttpHandler handler) {
-        if (!path.startsWith("/") || path.contains("//") || !RequestLine.isPlain(path)) {
+        if (!path.startsWith("/") || path.contains("//") || !isPlain(path)) {
             throw new IllegalArgumentException("the route " + Fields.quote(path)
                     + " must begin with a slash and have no repeated slashes, dot segments or control characters");
         }
@@ -43,6 +43,16 @@ final class Routes implements PeerHttpHandler {
         }
         add(path, handler);
         protocolPaths.put(protocol, escaped(path));
+    }
+
+    /** Returns whether a decoded path cannot lead out of the prefix that it begins with. */
+    static boolean isPlain(String path) {
+        for (String segment : path.split("[/\\\\]", -1)) {
+            if (segment.equals(".") || segment.equals("..")) {
+                return false;
+            }
+        }
+        return path.chars().noneMatch(Character::isISOControl);
     }
 
     private static String escaped(String path) {

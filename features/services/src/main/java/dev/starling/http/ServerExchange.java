@@ -1,7 +1,13 @@
 package dev.starling.http;
 
-import dev.starling.internal.core.headers.Head;
+import dev.starling.internal.core.http.Head;
+import dev.starling.internal.core.http.HeadReader;
+import dev.starling.internal.core.http.HttpException;
+import dev.starling.internal.core.http.Syntax;
 import dev.starling.internal.core.text.VisibleText;
+import dev.starling.internal.host.http.BodyOutput;
+import dev.starling.internal.host.http.Exchange;
+import dev.starling.internal.host.http.ResponseHead;
 import dev.starling.internal.host.problems.Limit;
 import dev.starling.internal.host.problems.LimitLog;
 import dev.starling.internal.services.Deadline;
@@ -10,8 +16,6 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.protocol.ProtocolHost;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.Optional;
 
 /** The server's side of one stream: it reads the request, runs a handler, and turns failures into responses or a reset. */
@@ -30,34 +34,29 @@ final class ServerExchange {
     /** Responds with an error before there is a valid request. */
     void refuse(int status, String reason) {
         host.incrementCounter("http-" + status);
-        byte[] text = (VisibleText.inline(reason) + "\n").getBytes(StandardCharsets.UTF_8);
-        Framing framing = Framing.ofLength(text.length);
-        stream.write(ResponseHead.encode(
-                status,
-                List.of(ResponseHead.PLAIN_TEXT),
-                framing,
+        stream.write(ResponseHead.rejection(
+                new HttpException(status, reason),
+                /* isHead= */ false,
                 host.eventLoop().epochMs()));
-        stream.write(text);
     }
 
     /** @throws PeerException if the stream fails, which the host counts */
     void serve(PeerHttpHandler handler) {
-        MessageReader reader = new MessageReader(stream::read, limits.headBytesMax());
-        Head head = null;
+        StreamWire wire = new StreamWire(host, stream, stream::read);
         PeerHttpExchange exchange;
         try {
-            head = readHead(reader);
-            exchange = new PeerHttpExchange(host, stream, limits, head, reader);
-        } catch (PeerException e) {
-            switch (e.code()) {
-                case PROTOCOL -> refuse(400, String.valueOf(e.getMessage()));
-                case TOO_LARGE -> {
-                    reportSize(/* ofHead= */ head == null);
-                    refuse(head == null ? 431 : 413, String.valueOf(e.getMessage()));
-                }
-                case UNSUPPORTED -> refuse(501, String.valueOf(e.getMessage()));
-                default -> throw e;
+            exchange = new PeerHttpExchange(
+                    host,
+                    stream,
+                    limits,
+                    new Exchange(wire, readHead(wire), limits.bodyBytesMax(), /* keepAlive= */ false));
+        } catch (HttpException invalid) {
+            // One limit covers the request line and the headers.
+            int status = invalid.status == 414 ? 431 : invalid.status;
+            if (status == 413 || status == 431) {
+                reportSize(/* ofHead= */ status == 431);
             }
+            refuse(status, invalid.reason);
             return;
         }
         try {
@@ -70,11 +69,15 @@ final class ServerExchange {
         }
     }
 
-    private Head readHead(MessageReader reader) {
+    private Head readHead(StreamWire wire) throws HttpException {
         Deadline deadline = new Deadline(host, limits.idleTimeout());
         Runnable cancelReset = deadline.resetOnExpiry(stream);
         try {
-            return reader.readHead();
+            return new HeadReader(Syntax.LENIENT, limits.head()).read(wire);
+        } catch (HttpException invalid) {
+            throw invalid;
+        } catch (IOException truncated) {
+            throw deadline.explain(StreamWire.failure(truncated), "the head of an HTTP request");
         } catch (PeerException e) {
             throw deadline.explain(e, "the head of an HTTP request");
         } finally {

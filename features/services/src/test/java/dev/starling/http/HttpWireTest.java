@@ -60,14 +60,14 @@ class HttpWireTest extends TwoPeers {
     @Test
     void the_server_accepts_each_framing_and_any_host() {
         serveEcho();
-        String head = "HTTP/1.1 200 |Transfer-Encoding: chunked|Connection: close||";
+        String head = "HTTP/1.1 200 OK|Transfer-Encoding: chunked|Connection: close||";
         assertThat(responseTo("POST / HTTP/1.1|Host: :|Content-Length: 2||hiGET"))
                 .isEqualTo(head + "2|hi|0||");
         assertThat(responseTo(CHUNKED + "A;x=y|0123456789|0|Sum: 1||")).isEqualTo(head + "a|0123456789|0||");
         assertThat(responseTo("GET http://example.org?a HTTP/1.1||")).isEqualTo(head + "0||");
         assertThat(responseTo("HEAD / HTTP/1.1|Content-Length: 2||hi")).isEqualTo(head);
         assertThat(responseTo("POST / HTTP/1.0|Content-Length: 2||hi"))
-                .isEqualTo("HTTP/1.1 200 |Connection: close||hi");
+                .isEqualTo("HTTP/1.1 200 OK|Connection: close||hi");
         assertThat(responseTo("PUT / HTTP/1.1|Expect: 100-continue|Content-Length: 1||x"))
                 .isEqualTo("HTTP/1.1 100 Continue||" + head + "1|x|0||");
     }

@@ -18,8 +18,9 @@ import dev.starling.filesharing.napster.NapsterCodec;
 import dev.starling.filesharing.napster.NapsterConfig;
 import dev.starling.filesharing.napster.NapsterMessage;
 import dev.starling.filesharing.napster.NapsterServer;
-import dev.starling.internal.core.headers.Head;
-import dev.starling.internal.core.headers.HeadReader;
+import dev.starling.internal.core.http.Head;
+import dev.starling.internal.core.http.HeadReader;
+import dev.starling.internal.core.http.HttpException;
 import dev.starling.internal.core.overlay.OverlayInput;
 import dev.starling.internal.core.overlay.OverlayOutput;
 import java.nio.ByteBuffer;
@@ -100,18 +101,25 @@ final class OverlayTargets {
 
     /** A head that is read says the same when it is written and read again, however it is cut. */
     private static void head(byte[] input) {
-        read(() -> new HeadReader().read(ByteBuffer.wrap(input))).ifPresent(head -> {
+        read(() -> feed(new HeadReader(), input)).ifPresent(head -> {
             Bytes wire = head.encode(Head.LineEnd.CR_LF);
             if (wire.length() > HeadReader.HEAD_BYTES_MAX) {
                 return;
             }
             HeadReader again = new HeadReader();
             for (int i = 0; i < wire.length() - 1; i++) {
-                assertThat(again.read(ByteBuffer.wrap(new byte[] {wire.at(i)}))).isNull();
+                assertThat(feed(again, wire.at(i))).isNull();
             }
-            assertThat(again.read(ByteBuffer.wrap(new byte[] {wire.at(wire.length() - 1)})))
-                    .isEqualTo(head);
+            assertThat(feed(again, wire.at(wire.length() - 1))).isEqualTo(head);
         });
+    }
+
+    private static @Nullable Head feed(HeadReader reader, byte... bytes) {
+        try {
+            return reader.read(ByteBuffer.wrap(bytes));
+        } catch (HttpException refused) {
+            throw new IllegalArgumentException(refused.reason, refused);
+        }
     }
 
     private static void upload(byte[] input) {

@@ -1,6 +1,6 @@
 package dev.starling.net.web;
 
-import dev.starling.internal.http.HttpException;
+import dev.starling.internal.core.http.HttpException;
 import dev.starling.internal.http.HttpExchange;
 import dev.starling.internal.http.RequestTarget;
 import java.nio.charset.StandardCharsets;

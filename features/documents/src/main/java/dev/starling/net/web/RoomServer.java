@@ -8,7 +8,6 @@ import dev.starling.documents.BrowserRooms;
 import dev.starling.documents.BrowserSession;
 import dev.starling.identity.Identity;
 import dev.starling.internal.host.flow.HeapBudgets;
-import dev.starling.internal.http.HttpException;
 import dev.starling.internal.http.HttpExchange;
 import dev.starling.internal.http.HttpServer;
 import dev.starling.internal.http.RequestTarget;
@@ -273,7 +272,7 @@ public final class RoomServer implements AutoCloseable {
 
     private final class Requests implements HttpServer.Handler {
         @Override
-        public void handle(HttpExchange exchange) throws IOException, HttpException {
+        public void handle(HttpExchange exchange) throws IOException {
             exchange.requireNoBody();
             RequestTarget target = RoomPassword.merge(exchange, RequestTarget.parse(exchange.target()));
             String refusal = originPolicy.refusal(exchange, target);
@@ -301,7 +300,7 @@ public final class RoomServer implements AutoCloseable {
         }
     }
 
-    private void upgrade(HttpExchange exchange, RequestTarget target) throws IOException, HttpException {
+    private void upgrade(HttpExchange exchange, RequestTarget target) throws IOException {
         String subprotocol = RoomPassword.confirmation(exchange).orElse(WsHandshake.subprotocol(exchange.head()));
         WebSocketConnection connection =
                 WebSocketConnection.forRequest(exchange, subprotocol, MESSAGE_BYTES_MAX, backlog);

@@ -41,7 +41,9 @@ final class ConnectionPool implements AutoCloseable {
     Optional<HttpConnection> takeInBody(HttpUrl url, TcpConnector connector, long position) {
         return take(
                 connector,
-                one -> one.inBody() && one.url().equals(url) && one.connection().position() <= position);
+                one -> one.inBody()
+                        && one.url().equals(url)
+                        && one.connection().body().position() <= position);
     }
 
     private synchronized Optional<HttpConnection> take(TcpConnector connector, Predicate<Idle> fits) {
@@ -73,6 +75,6 @@ final class ConnectionPool implements AutoCloseable {
         while (!idle.isEmpty()) {
             discard(idle.remove().connection());
         }
-        open.forEach(HttpConnection::abort);
+        open.forEach(HttpConnection::close);
     }
 }

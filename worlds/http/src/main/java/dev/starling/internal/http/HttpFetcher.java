@@ -1,22 +1,20 @@
 package dev.starling.internal.http;
 
+import dev.starling.internal.core.http.Head;
+import dev.starling.internal.core.http.Response;
 import dev.starling.internal.host.http.HttpStatusException;
 import dev.starling.internal.host.link.TimedFetcher.BodyReader;
 import dev.starling.internal.host.link.WebQuestion;
 import dev.starling.peer.PeerException;
-import io.netty.handler.codec.http.DefaultHttpRequest;
-import io.netty.handler.codec.http.HttpHeaders;
-import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpRequest;
-import io.netty.handler.codec.http.HttpResponse;
-import io.netty.handler.codec.http.HttpVersion;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -41,7 +39,7 @@ public final class HttpFetcher implements AutoCloseable {
     /** Where the last range of a URL came from, so that the next one saves the redirects. */
     private final Map<HttpUrl, HttpUrl> redirects = new ConcurrentHashMap<>();
 
-    private record Exchange(HttpConnection connection, HttpResponse response) {}
+    private record Exchange(HttpConnection connection, Response response) {}
 
     /** The media types and the reader of a body that is used while it arrives. */
     private record Streaming(String accept, BodyReader reader) {}
@@ -110,8 +108,8 @@ public final class HttpFetcher implements AutoCloseable {
                 pauses.check(url);
                 Exchange exchange = exchange(url, connector, question, streaming);
                 pauses.note(url, exchange.response());
-                String location = exchange.response().headers().get("Location");
-                if (exchange.response().status().code() / 100 != 3 || location == null) {
+                String location = exchange.response().head().first("Location");
+                if (exchange.response().status() / 100 != 3 || location.isEmpty()) {
                     byte[] body = body(exchange, url, connector, question, streaming);
                     remember(original, url, question);
                     return body;
@@ -168,18 +166,17 @@ public final class HttpFetcher implements AutoCloseable {
 
     private Exchange send(HttpConnection connection, HttpUrl url, WebQuestion question, @Nullable Streaming streaming)
             throws IOException {
-        HttpRequest request = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, url.target());
-        HttpHeaders headers = request.headers()
-                .set("Host", url.authority())
-                .set("User-Agent", "Starling")
-                .set("Accept", streaming == null ? "*/*" : streaming.accept())
-                // A compressor would hold back the first parts of a stream.
-                .set("Accept-Encoding", question.begin().isPresent() || streaming != null ? "identity" : "gzip");
+        // A compressor would hold back the first parts of a stream.
+        String coding = question.begin().isPresent() || streaming != null ? "identity" : "gzip";
+        List<Head.Header> headers = new ArrayList<>(List.of(
+                new Head.Header("User-Agent", "Starling"),
+                new Head.Header("Accept", streaming == null ? "*/*" : streaming.accept()),
+                new Head.Header("Accept-Encoding", coding)));
         question.begin()
-                .ifPresent(begin -> headers.set("Range", "bytes=" + begin + "-" + (begin + question.bytesMax() - 1)));
-        url.basicAuthorization().ifPresent(value -> headers.set("Authorization", value));
+                .ifPresent(begin -> headers.add(
+                        new Head.Header("Range", "bytes=" + begin + "-" + (begin + question.bytesMax() - 1))));
         try {
-            return new Exchange(connection, connection.send(url, request));
+            return new Exchange(connection, connection.send(url, headers, /* body= */ null));
         } catch (IOException | RuntimeException e) {
             pool.discard(connection);
             throw e;
@@ -190,15 +187,15 @@ public final class HttpFetcher implements AutoCloseable {
             Exchange exchange, HttpUrl url, TcpConnector connector, WebQuestion question, @Nullable Streaming streaming)
             throws IOException {
         HttpConnection connection = exchange.connection();
-        HttpResponse response = exchange.response();
-        int status = response.status().code();
+        Response response = exchange.response();
+        int status = response.status();
         boolean rangeIgnored = status == 200 && question.begin().isPresent();
         byte[] body;
         try {
             if (status != 200 && (status != 206 || question.begin().isEmpty())) {
                 throw errorStatus(exchange, url, question);
             }
-            String range = response.headers().get("Content-Range", "");
+            String range = response.head().first("Content-Range");
             if (status == 206
                     && !range.matches("(?i)bytes[ =]" + question.begin().getAsLong() + "-.*")) {
                 throw new PeerException(
@@ -247,11 +244,11 @@ public final class HttpFetcher implements AutoCloseable {
 
     private static byte[] skipAndRead(HttpConnection connection, HttpUrl url, WebQuestion question) throws IOException {
         long begin = question.begin().getAsLong();
-        while (connection.position() < begin) {
-            if (connection.skip(begin - connection.position()) == 0) {
+        while (connection.body().position() < begin) {
+            if (connection.skip(begin - connection.body().position()) == 0) {
                 throw new PeerException(
                         PeerException.Code.PROTOCOL,
-                        url.host() + " has a file of only " + connection.position()
+                        url.host() + " has a file of only " + connection.body().position()
                                 + " bytes, which is shorter than expected; the server has another version of it");
             }
         }
@@ -264,16 +261,12 @@ public final class HttpFetcher implements AutoCloseable {
      * @param keepBody whether a later range may be read from the rest of the body
      */
     private void release(HttpConnection connection, TcpConnector connector, HttpUrl url, boolean keepBody) {
-        try {
-            boolean inBody = keepBody && !connection.isAtEnd();
-            if (inBody || connection.finishResponse()) {
-                pool.keep(connection, connector, url, inBody);
-                return;
-            }
-        } catch (IOException malformedRest) {
-            // The caller does not need the rest, but the connection cannot be reused.
+        boolean inBody = keepBody && !connection.body().isComplete();
+        if (inBody || connection.finishResponse()) {
+            pool.keep(connection, connector, url, inBody);
+        } else {
+            pool.discard(connection);
         }
-        pool.discard(connection);
     }
 
     private static PeerException errorStatus(Exchange exchange, HttpUrl url, WebQuestion question) {
@@ -288,7 +281,7 @@ public final class HttpFetcher implements AutoCloseable {
         } catch (IOException | PeerException unreadable) {
             body = new byte[0];
         }
-        int status = exchange.response().status().code();
+        int status = exchange.response().status();
         Optional<Duration> pause = RetryPauses.requestedBy(exchange.response());
         String advice = switch (status) {
             case 401 ->
@@ -308,11 +301,11 @@ public final class HttpFetcher implements AutoCloseable {
                 new HttpStatusException(status, body, pause.orElse(null)));
     }
 
-    private static boolean isGzip(HttpResponse response) {
-        return response.headers().get("Content-Encoding", "").matches("(?i)(x-)?gzip");
+    private static boolean isGzip(Response response) {
+        return response.head().first("Content-Encoding").matches("(?i)(x-)?gzip");
     }
 
-    private static byte[] decode(byte[] body, HttpResponse response, int bytesMax) throws IOException {
+    private static byte[] decode(byte[] body, Response response, int bytesMax) throws IOException {
         if (!isGzip(response)) {
             return body;
         }

@@ -1,6 +1,7 @@
 package dev.starling.internal.http;
 
 import dev.starling.identity.Identity;
+import dev.starling.internal.core.http.HttpException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -46,7 +47,7 @@ public final class HttpServer implements AutoCloseable {
          *
          * @throws HttpException before the response has begun, to reject the request with a plain-text error
          */
-        void handle(HttpExchange exchange) throws IOException, HttpException;
+        void handle(HttpExchange exchange) throws IOException;
 
         /** Reports a request that is rejected with an {@link HttpException}, by the server or by {@link #handle}. */
         default void rejected(String reason) {}

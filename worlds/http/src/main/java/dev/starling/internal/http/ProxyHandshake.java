@@ -1,16 +1,20 @@
 package dev.starling.internal.http;
 
 import dev.starling.core.IpAddress;
+import dev.starling.internal.core.http.Head;
+import dev.starling.internal.core.http.HttpException;
+import dev.starling.internal.core.http.Response;
+import dev.starling.internal.core.http.Syntax;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 
 /** Asks a proxy for a tunnel. It never reads past the proxy's reply, so the socket can be handed to any protocol afterwards. */
 final class ProxyHandshake {
-    private static final int HEAD_BYTES_MAX = 32 << 10;
     private static final byte SOCKS_VERSION = 5;
     private static final byte NO_AUTHENTICATION = 0;
     private static final byte PASSWORD = 2;
@@ -31,29 +35,29 @@ final class ProxyHandshake {
     private ProxyHandshake() {}
 
     /** Sends a CONNECT request (RFC 9110 §9.3.6). */
-    static void httpConnect(Socket socket, HttpUrl proxy, String host, int port) throws IOException {
+    static void httpConnect(Socket socket, HttpUrl proxy, String host, int port, Duration timeout) throws IOException {
         String authority = (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
-        String login = proxy.basicAuthorization()
-                .map(value -> "Proxy-Authorization: " + value + "\r\n")
-                .orElse("");
-        String request = "CONNECT " + authority + " HTTP/1.1\r\nHost: " + authority + "\r\n" + login + "\r\n";
-        socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
-        DataInputStream in = new DataInputStream(socket.getInputStream());
-        StringBuilder head = new StringBuilder();
-        while (head.indexOf("\n\n", head.length() - 2) < 0) {
-            char next = (char) in.readUnsignedByte();
-            head.append(next == '\r' ? ' ' : next);
-            if (head.indexOf("\n \n", head.length() - 3) >= 0 || head.length() > HEAD_BYTES_MAX) {
-                break;
-            }
+        Head request = new Head("CONNECT " + authority + " HTTP/1.1").with("Host", authority);
+        socket.getOutputStream()
+                .write(proxy.basicAuthorization()
+                        .map(value -> request.with("Proxy-Authorization", value))
+                        .orElse(request)
+                        .encode());
+        int status;
+        try {
+            status = Response.read(
+                            SocketInput.unbuffered(socket, timeout),
+                            "CONNECT",
+                            Syntax.TOLERANT,
+                            HttpConnection.LIMITS,
+                            0)
+                    .status();
+        } catch (HttpException invalid) {
+            throw new IOException("its reply is not HTTP", invalid);
         }
-        if (head.length() > HEAD_BYTES_MAX || !head.toString().matches("(?s)HTTP/1\\.[01] [0-9]{3}.*")) {
-            throw new IOException("its reply is not HTTP");
-        }
-        String status = head.substring(9, 12);
-        if (!status.startsWith("2")) {
+        if (status >= 300) {
             throw new IOException("it answers CONNECT with status " + status
-                    + (status.equals("407") ? "; put a valid USER:PASSWORD@ into the proxy's URL" : ""));
+                    + (status == 407 ? "; put a valid USER:PASSWORD@ into the proxy's URL" : ""));
         }
     }
 

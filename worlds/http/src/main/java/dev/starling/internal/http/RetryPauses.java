@@ -1,14 +1,17 @@
 package dev.starling.internal.http;
 
+import dev.starling.internal.core.http.Head;
+import dev.starling.internal.core.http.Response;
 import dev.starling.internal.core.util.BoundedMap;
 import dev.starling.internal.host.http.HttpStatusException;
 import dev.starling.peer.PeerException;
-import io.netty.handler.codec.DateFormatter;
-import io.netty.handler.codec.http.HttpHeaders;
-import io.netty.handler.codec.http.HttpResponse;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Date;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -29,36 +32,47 @@ final class RetryPauses {
      * Returns the pause that a response asks for. The statuses 502 and 504 do not count, because IPFS gateways use them for a single block
      * that they cannot find.
      */
-    static Optional<Duration> requestedBy(HttpResponse response) {
-        int status = response.status().code();
+    static Optional<Duration> requestedBy(Response response) {
+        int status = response.status();
         if (status != 429 && status != 503) {
             return Optional.empty();
         }
-        return seconds(response.headers())
+        return seconds(response.head())
                 .or(() -> status == 429 ? Optional.of(SECONDS_MIN) : Optional.empty())
                 .map(seconds -> Duration.ofSeconds(Math.clamp(seconds, SECONDS_MIN, SECONDS_MAX)));
     }
 
     /** A date is compared with the response's own date, because the local clock may be wrong. */
-    private static Optional<Long> seconds(HttpHeaders headers) {
-        String value = headers.get("Retry-After", "").strip();
+    private static Optional<Long> seconds(Head head) {
+        String value = head.first("Retry-After");
         if (value.matches("[0-9]+")) {
             return Optional.of(value.length() > 9 ? SECONDS_MAX : Long.parseLong(value));
         }
-        Instant now = date(headers.get("Date", "")).orElseGet(Instant::now);
+        Instant now = date(head.first("Date")).orElseGet(Instant::now);
         return date(value).map(end -> Duration.between(now, end).toSeconds());
     }
 
+    /** Parses a date in any of the three formats of RFC 9110 §5.6.7. */
     private static Optional<Instant> date(String text) {
-        return Optional.ofNullable(DateFormatter.parseHttpDate(text)).map(Date::toInstant);
+        for (String format : List.of(
+                "EEE, d MMM yyyy HH:mm:ss 'GMT'", "EEEE, dd-MMM-yy HH:mm:ss 'GMT'", "EEE MMM ppd HH:mm:ss yyyy")) {
+            try {
+                return Optional.of(DateTimeFormatter.ofPattern(format, Locale.US)
+                        .withZone(ZoneOffset.UTC)
+                        .parse(text, Instant::from));
+            } catch (DateTimeParseException otherFormat) {
+                // The next format may fit.
+            }
+        }
+        return Optional.empty();
     }
 
     /** Starts the pause that a response asks for, unless a longer one is running. */
-    synchronized void note(HttpUrl url, HttpResponse response) {
+    synchronized void note(HttpUrl url, Response response) {
         requestedBy(response)
                 .ifPresent(pause -> pauses.merge(
                         url.origin(),
-                        new Pause(response.status().code(), System.nanoTime() + pause.toNanos()),
+                        new Pause(response.status(), System.nanoTime() + pause.toNanos()),
                         (running, next) -> running.endNs() - next.endNs() > 0 ? running : next));
     }
 

@@ -1,24 +1,26 @@
 package dev.starling.internal.http;
 
-import dev.starling.internal.core.text.VisibleText;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
+import dev.starling.internal.core.http.Framing;
+import dev.starling.internal.core.http.Head;
+import dev.starling.internal.core.http.HeadReader;
+import dev.starling.internal.core.http.HttpException;
+import dev.starling.internal.core.http.Syntax;
+import dev.starling.internal.host.http.ResponseHead;
+import dev.starling.internal.host.http.Wire;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
-import java.nio.charset.StandardCharsets;
+import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /** One accepted connection of an {@link HttpServer}: the request loop, the input buffer and the timeouts. Only its own thread writes, and only that thread or its {@link DisconnectWatch} reads. */
-final class ServerConnection implements AutoCloseable {
+final class ServerConnection implements Wire, AutoCloseable {
     /** The longest silence within a streamed request body, and after a streamed response. */
     static final Duration IDLE_TIMEOUT = Duration.ofSeconds(60);
 
@@ -33,8 +35,6 @@ final class ServerConnection implements AutoCloseable {
     private static final int WRITE_BYTES = 256 << 10;
 
     private static final int LINGER_READS_MAX = 8;
-    private static final int EMPTY_LINES_MAX = 8;
-    private static final String RETRY_AFTER_SECONDS = "5";
 
     private enum State {
         /** The head of the next request is not complete. */
@@ -52,11 +52,12 @@ final class ServerConnection implements AutoCloseable {
 
     private final ServerLimits limits;
     private final Runnable watchRequested;
-    private final ByteBuf input = Unpooled.wrappedBuffer(new byte[READ_BYTES]).clear();
+    private final ByteBuffer input = ByteBuffer.allocate(READ_BYTES).limit(0);
     private final AtomicReference<State> state = new AtomicReference<>(State.IDLE);
     private volatile long idleSinceNs = System.nanoTime();
 
     private long requestDeadlineNs;
+    private boolean requestTimeoutLifted;
     private volatile @Nullable DisconnectWatch watch;
     private volatile long writeStartNs;
     private volatile boolean writing;
@@ -88,7 +89,7 @@ final class ServerConnection implements AutoCloseable {
             HttpExchange exchange;
             do {
                 isHead = false;
-                HttpHead head = readHead();
+                Head head = readHead();
                 if (head == null) {
                     handler.overloaded();
                     refuse(/* linger= */ false);
@@ -109,7 +110,7 @@ final class ServerConnection implements AutoCloseable {
         idleSinceNs = System.nanoTime();
         state.set(State.IDLE);
         endWatch();
-        return input.isReadable() || fill(limits.requestTimeout());
+        return input.hasRemaining() || fill(limits.requestTimeout());
     }
 
     /** Returns when this connection was accepted, or finished its last response. Thread-safe. */
@@ -172,23 +173,22 @@ final class ServerConnection implements AutoCloseable {
 
     /** Appends input to the buffer. Returns false at the end of the stream. */
     boolean readAhead(Duration timeout) throws IOException {
-        input.discardReadBytes();
-        int count = readSocket(input.array(), input.writerIndex(), input.writableBytes(), timeout);
-        input.writerIndex(input.writerIndex() + Math.max(0, count));
+        int end = input.compact().flip().limit();
+        int count = readSocket(input.array(), end, input.capacity() - end, timeout);
+        input.limit(end + Math.max(0, count));
         return count >= 0;
     }
 
     boolean isInputFull() {
-        return !input.isWritable();
+        return input.limit() == input.capacity();
     }
 
     /** Answers a handler's unchecked exception with 500, and rethrows it for the thread's uncaught exception handler to report. */
-    private void handle(HttpServer.Handler handler, HttpExchange exchange, boolean isHead)
-            throws IOException, HttpException {
+    private void handle(HttpServer.Handler handler, HttpExchange exchange, boolean isHead) throws IOException {
         try {
             handler.handle(exchange);
         } catch (HttpException invalid) {
-            if (exchange.hasBodyBegun()) {
+            if (exchange.response().isPresent()) {
                 // An error response would become part of the body.
                 handler.rejected(invalid.reason);
                 throw new IOException(invalid.reason, invalid);
@@ -217,32 +217,18 @@ final class ServerConnection implements AutoCloseable {
     }
 
     private void writeError(HttpException invalid, boolean isHead) throws IOException {
-        byte[] text = (VisibleText.inline(invalid.reason) + "\n").getBytes(StandardCharsets.UTF_8);
-        Map<String, String> headers = new LinkedHashMap<>();
-        headers.put("Content-Type", "text/plain; charset=utf-8");
-        headers.put("X-Content-Type-Options", "nosniff");
-        headers.put("Content-Length", Integer.toString(text.length));
-        headers.put("Connection", "close");
-        if (invalid.status == 426) {
-            // The response must name the required protocol and version (RFC 9110 §15.5.22, RFC 6455 §4.4).
-            headers.put("Upgrade", "websocket");
-            headers.put("Sec-WebSocket-Version", "13");
-            headers.put("Connection", "Upgrade, close");
-        }
-        if (invalid.status == 503) {
-            headers.put("Retry-After", RETRY_AFTER_SECONDS);
-        }
-        new ResponseWriter(output()).head(invalid.status, headers, isHead ? new byte[0] : text);
+        byte[] response = ResponseHead.rejection(invalid, isHead, epochMs());
+        write(response, 0, response.length);
     }
 
     /** Returns null if the connection was evicted before the head was complete. */
-    private @Nullable HttpHead readHead() throws IOException, HttpException {
+    private @Nullable Head readHead() throws IOException {
         requestDeadlineNs = System.nanoTime() + limits.requestTimeout().toNanos();
-        HttpHead.Collector collector =
-                new HttpHead.Collector(limits.lineBytesMax(), limits.headBytesMax(), limits.headersMax());
-        collector.allowEmptyLines(EMPTY_LINES_MAX);
+        requestTimeoutLifted = false;
+        HeadReader reader = new HeadReader(Syntax.STRICT, limits.head());
+        Head head = reader.read(input);
         try {
-            while (!collector.take(input)) {
+            for (; head == null; head = reader.read(input)) {
                 if (!fill(requestTimeLeft())) {
                     if (state.get() == State.EVICTED) {
                         return null;
@@ -252,28 +238,28 @@ final class ServerConnection implements AutoCloseable {
                 detectTls();
             }
         } catch (SocketTimeoutException slow) {
-            if (collector.first() < 0) {
+            if (reader.firstByte() < 0) {
                 // Browsers open connections in advance, and would take a response for that of their later request.
                 throw slow;
             }
             throw new HttpException(
                     408, "no complete request within " + limits.requestTimeout().toMillis() + " ms");
         }
-        return state.compareAndSet(State.IDLE, State.BUSY) ? collector.head() : null;
+        return state.compareAndSet(State.IDLE, State.BUSY) ? head : null;
     }
 
     private void detectTls() throws IOException {
         SelfSignedTls tls = offeredTls;
         offeredTls = null;
-        if (tls != null && input.getByte(0) == SelfSignedTls.FIRST_BYTE) {
-            byte[] consumed = new byte[input.readableBytes()];
-            input.readBytes(consumed);
+        if (tls != null && input.get(0) == SelfSignedTls.FIRST_BYTE) {
+            byte[] consumed = new byte[input.remaining()];
+            input.get(consumed);
             socket = tls.accept(tcp, consumed);
         }
     }
 
     /** Returns what is left of the current request's timeout. */
-    Duration requestTimeLeft() throws SocketTimeoutException {
+    private Duration requestTimeLeft() throws SocketTimeoutException {
         long leftNs = requestDeadlineNs - System.nanoTime();
         if (leftNs <= 0) {
             throw new SocketTimeoutException(
@@ -285,7 +271,7 @@ final class ServerConnection implements AutoCloseable {
     /** Replaces the buffer's content with new bytes. Returns false at the end of the stream. */
     private boolean fill(Duration timeout) throws IOException {
         int count = readSocket(input.array(), 0, input.capacity(), timeout);
-        input.setIndex(0, Math.max(0, count));
+        input.clear().limit(Math.max(0, count));
         return count >= 0;
     }
 
@@ -306,42 +292,65 @@ final class ServerConnection implements AutoCloseable {
         }
     }
 
-    /** Reads bytes that follow the head. Returns -1 at the end of the stream. */
-    int read(byte[] into, int offset, int length, Duration timeout) throws IOException {
+    /** Lets the current request's body take any time while it makes progress. */
+    void liftRequestTimeout() {
+        requestTimeoutLifted = true;
+    }
+
+    private Duration bodyTimeout() throws SocketTimeoutException {
+        return requestTimeoutLifted ? IDLE_TIMEOUT : requestTimeLeft();
+    }
+
+    @Override
+    public ByteBuffer buffer() throws IOException {
         endWatch();
-        if (!input.isReadable()) {
-            return readSocket(into, offset, length, timeout);
+        if (!input.hasRemaining()) {
+            fill(bodyTimeout());
         }
-        int count = Math.min(length, input.readableBytes());
-        input.readBytes(into, offset, count);
-        return count;
+        return input;
+    }
+
+    /** Bypasses the buffer once it is empty, which saves an upload a copy. */
+    @Override
+    public int read(byte[] into, int offset, int length) throws IOException {
+        endWatch();
+        return input.hasRemaining()
+                ? Wire.super.read(into, offset, length)
+                : readSocket(into, offset, length, bodyTimeout());
     }
 
     boolean hasBufferedInput() {
-        return input.isReadable();
+        return input.hasRemaining();
     }
 
-    /** Returns an unbuffered stream to the client. Closing it has no effect. */
-    OutputStream output() {
-        return new OutputStream() {
-            @Override
-            public void write(int one) throws IOException {
-                write(new byte[] {(byte) one}, 0, 1);
+    @Override
+    public void write(byte[] bytes, int offset, int length) throws IOException {
+        try {
+            for (int done = 0; done < length; done += WRITE_BYTES) {
+                writeStartNs = System.nanoTime();
+                writing = true;
+                socket.getOutputStream().write(bytes, offset + done, Math.min(WRITE_BYTES, length - done));
             }
+        } finally {
+            writing = false;
+        }
+    }
 
-            @Override
-            public void write(byte[] bytes, int offset, int length) throws IOException {
-                try {
-                    for (int done = 0; done < length; done += WRITE_BYTES) {
-                        writeStartNs = System.nanoTime();
-                        writing = true;
-                        socket.getOutputStream().write(bytes, offset + done, Math.min(WRITE_BYTES, length - done));
-                    }
-                } finally {
-                    writing = false;
-                }
+    /** Makes closing send a reset, unless the chunked coding already shows where the body ends. */
+    @Override
+    public void setBodyUnfinished(Framing framing, boolean unfinished) {
+        try {
+            if (framing.equals(Framing.END_OF_STREAM)) {
+                socket.setSoLinger(unfinished, 0);
             }
-        };
+        } catch (SocketException broken) {
+            close();
+        }
+    }
+
+    @Override
+    public long epochMs() {
+        return System.currentTimeMillis();
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.starling.internal.http;
 
+import dev.starling.internal.core.http.HeadLimits;
 import java.time.Duration;
 
 /**
@@ -22,16 +23,25 @@ public record ServerLimits(
     /** A browser sends the cookies of a host to all of its ports, so a server gets those of other applications too. */
     private static final int HEADERS_BYTES_MAX = 32 << 10;
 
+    private static final int LINE_BYTES_MAX = 4096;
+    private static final int HEADERS_MAX = 100;
+    private static final int EMPTY_LINES_MAX = 8;
+
     /** Returns the limits for a server that other machines can reach. Each connection carries one request. */
     public static ServerLimits forNetwork(int connectionsMax, int connectionsPerAddressMax) {
         return new ServerLimits(
                 connectionsMax,
                 connectionsPerAddressMax,
                 Duration.ofSeconds(10),
-                HttpHead.LINE_BYTES_MAX,
-                HttpHead.LINE_BYTES_MAX + HEADERS_BYTES_MAX,
-                HttpHead.HEADERS_MAX,
+                LINE_BYTES_MAX,
+                LINE_BYTES_MAX + HEADERS_BYTES_MAX,
+                HEADERS_MAX,
                 false);
+    }
+
+    HeadLimits head() {
+        int headersBytesMax = Math.max(8 << 10, headBytesMax - lineBytesMax);
+        return new HeadLimits(lineBytesMax, headersBytesMax, headBytesMax, headersMax, EMPTY_LINES_MAX);
     }
 
     /** Returns a copy that lets a connection carry several requests. */

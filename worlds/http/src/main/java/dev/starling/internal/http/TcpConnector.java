@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.nio.channels.SelectionKey;
@@ -20,6 +21,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
 
 /**
  * Opens a TCP connection to the host of a URL, directly or through a proxy. The addresses of a name are tried in a staggered race (RFC
@@ -58,6 +62,16 @@ public record TcpConnector(
                 }
             }
         }
+    }
+
+    /** Adds TLS to a connection to the URL's host, whose name the certificate must have. The first write performs the handshake. */
+    public Socket withTls(Socket tcp, HttpUrl url, SSLSocketFactory factory) throws IOException {
+        tcp.setSoTimeout((int) timeout.toMillis());
+        SSLSocket socket = (SSLSocket) factory.createSocket(tcp, url.host(), url.port(), true);
+        SSLParameters parameters = socket.getSSLParameters();
+        parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        socket.setSSLParameters(parameters);
+        return socket;
     }
 
     /** Connects to an HTTP proxy that will resolve the URL's host itself, so every address of that host must pass the filter. */
@@ -119,7 +133,7 @@ public record TcpConnector(
         try {
             channel.socket().setSoTimeout((int) timeout.toMillis());
             if (proxy.scheme().equals("http")) {
-                ProxyHandshake.httpConnect(channel.socket(), proxy, host, port);
+                ProxyHandshake.httpConnect(channel.socket(), proxy, host, port, timeout);
             } else {
                 ProxyHandshake.socks5(channel.socket(), proxy, host, port);
             }

@@ -265,7 +265,8 @@ class HttpFetcherTest {
     @ValueSource(
             strings = {
                 "Retry-After: 120",
-                "Date: Sun, 06 Nov 1994 08:49:37 GMT\r\nRetry-After: Sun, 06 Nov 1994 08:51:37 GMT"
+                "Date: Sun, 06 Nov 1994 08:49:37 GMT\r\nRetry-After: Sun, 06 Nov 1994 08:51:37 GMT",
+                "Date: Sun Nov  6 08:49:37 2022\r\nRetry-After: Sunday, 06-Nov-22 08:51:37 GMT"
             })
     void no_request_reaches_a_server_before_its_retry_after(String header) {
         serve(response("429 Too Many Requests", header, ""), response("200 OK", "Server: x", "early"));

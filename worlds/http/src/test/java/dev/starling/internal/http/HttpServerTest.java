@@ -3,6 +3,7 @@ package dev.starling.internal.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.starling.internal.core.http.HttpException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;

@@ -1,5 +1,6 @@
 package dev.starling.internal.http;
 
+import dev.starling.internal.core.http.HeadReader;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -31,11 +32,13 @@ public final class LoopbackProxy implements AutoCloseable {
         while (!listener.isClosed()) {
             try (Socket client = listener.accept();
                     Socket target = new Socket(listener.getInetAddress(), targetPort)) {
-                requests.add(HttpHead.read(client, Duration.ofSeconds(30)).line());
+                requests.add(new HeadReader()
+                        .read(SocketInput.unbuffered(client, Duration.ofSeconds(30)))
+                        .line());
                 client.getOutputStream().write("HTTP/1.1 200 OK\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
                 Thread.ofVirtual().start(() -> copy(target, client));
                 copy(client, target);
-            } catch (IOException | HttpException ended) {
+            } catch (IOException ended) {
                 // The test sees that its connection has failed.
             }
         }

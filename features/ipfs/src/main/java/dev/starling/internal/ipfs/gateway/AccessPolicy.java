@@ -1,6 +1,6 @@
 package dev.starling.internal.ipfs.gateway;
 
-import dev.starling.internal.http.HttpException;
+import dev.starling.internal.core.http.HttpException;
 import dev.starling.internal.http.HttpExchange;
 import dev.starling.internal.http.RequestGuard;
 import java.util.Locale;

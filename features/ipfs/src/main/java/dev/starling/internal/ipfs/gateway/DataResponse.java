@@ -4,8 +4,8 @@ import dev.starling.core.Bytes;
 import dev.starling.encoding.Cid;
 import dev.starling.encoding.PeerId;
 import dev.starling.internal.core.crypto.Hashes;
+import dev.starling.internal.core.http.HttpException;
 import dev.starling.internal.http.ContentDisposition;
-import dev.starling.internal.http.HttpException;
 import dev.starling.ipfs.CarSelection;
 import dev.starling.ipfs.IpfsPath;
 import dev.starling.ipfs.IpfsRetrieval;
@@ -51,7 +51,7 @@ final class DataResponse {
         }
     }
 
-    void car(IpfsPath path) throws IOException, HttpException {
+    void car(IpfsPath path) throws IOException {
         carParameter("version", "1");
         carParameter("order", "dfs");
         String dups = carParameter("dups", "n");
@@ -113,7 +113,7 @@ final class DataResponse {
         }
     }
 
-    void tar(IpfsPath path) throws IOException, HttpException {
+    void tar(IpfsPath path) throws IOException {
         IpfsRetrieval retrieval = fetch.of(path);
         Cid cid = wholeBlock(retrieval.resolve(path));
         if (cid.codec() != Cid.RAW && cid.codec() != Cid.DAG_PB) {
@@ -130,7 +130,7 @@ final class DataResponse {
     }
 
     /** Sends a CBOR or JSON block as it is. Gateways do not convert between codecs (IPIP-524), because the result would not match the CID. */
-    void value(ResolvedPath resolved) throws IOException, HttpException {
+    void value(ResolvedPath resolved) throws IOException {
         Cid cid = wholeBlock(resolved);
         ResponseFormat own = ResponseFormat.ofCodec(cid.codec()).orElse(ResponseFormat.RAW);
         ResponseFormat format = request.format() == ResponseFormat.WEB ? own : request.format();
@@ -176,7 +176,7 @@ final class DataResponse {
         return true;
     }
 
-    void record(NameCache names) throws IOException, HttpException {
+    void record(NameCache names) throws IOException {
         Optional<PeerId> name = request.path().ipnsName();
         if (name.isEmpty() || !request.path().segmentBytes().isEmpty()) {
             throw new HttpException(400, "Only /ipns/KEY, without a further path, has an IPNS record.");

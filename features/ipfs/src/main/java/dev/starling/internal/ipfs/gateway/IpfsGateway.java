@@ -1,10 +1,10 @@
 package dev.starling.internal.ipfs.gateway;
 
+import dev.starling.internal.core.http.HttpException;
 import dev.starling.internal.host.flow.ByteBudget;
 import dev.starling.internal.host.problems.Limit;
 import dev.starling.internal.host.problems.ProblemLog;
 import dev.starling.internal.host.serving.InFlight;
-import dev.starling.internal.http.HttpException;
 import dev.starling.internal.http.HttpExchange;
 import dev.starling.internal.http.HttpServer;
 import dev.starling.internal.http.ServerLimits;
@@ -113,7 +113,7 @@ public final class IpfsGateway implements AutoCloseable {
         }
 
         @Override
-        public void handle(HttpExchange exchange) throws IOException, HttpException {
+        public void handle(HttpExchange exchange) throws IOException {
             try (InFlight.Work work = inFlight.admit(REQUEST, exchange::close);
                     ByteBudget.Lease memory = Reply.BUDGET.lease()) {
                 if (work == null) {

@@ -2,8 +2,8 @@ package dev.starling.internal.ipfs.gateway;
 
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
+import dev.starling.internal.core.http.HttpException;
 import dev.starling.internal.core.util.BoundedMap;
-import dev.starling.internal.http.HttpException;
 import dev.starling.ipfs.Ipfs;
 import dev.starling.ipfs.IpfsPath;
 import dev.starling.ipfs.ResolvedName;

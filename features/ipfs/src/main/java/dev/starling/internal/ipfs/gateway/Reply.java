@@ -126,7 +126,7 @@ final class Reply {
         String opaque = withoutWeakness(tag);
         for (String known : exchange.head().tokens("if-none-match")) {
             if (known.equals("*") || withoutWeakness(known).equals(opaque)) {
-                exchange.respondWithoutBody(304, headers);
+                exchange.respond(304, headers, new byte[0]);
                 return true;
             }
         }

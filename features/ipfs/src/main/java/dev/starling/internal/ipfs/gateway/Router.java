@@ -1,7 +1,7 @@
 package dev.starling.internal.ipfs.gateway;
 
 import dev.starling.core.Bytes;
-import dev.starling.internal.http.HttpException;
+import dev.starling.internal.core.http.HttpException;
 import dev.starling.internal.http.HttpExchange;
 import dev.starling.internal.http.RequestTarget;
 import dev.starling.ipfs.Ipfs;
@@ -48,7 +48,7 @@ final class Router {
         }
     }
 
-    private void routeUrl(HttpExchange exchange, Site site, Reply reply) throws IOException, HttpException {
+    private void routeUrl(HttpExchange exchange, Site site, Reply reply) throws IOException {
         Request.Url url = Request.Url.of(exchange.target());
         Map<String, String> query = RequestTarget.parse("?" + url.query()).query();
         if (!site.isIsolated() && !CONTENT_PATH.matcher(url.path()).matches()) {
@@ -107,7 +107,7 @@ final class Router {
         });
     }
 
-    private void serve(Request request, Reply reply) throws IOException, HttpException {
+    private void serve(Request request, Reply reply) throws IOException {
         try (Fetch fetch = new Fetch(ipfs, request.isOnlyIfCached())) {
             request.exchange().onDisconnect(fetch::cancel);
             try {
@@ -122,7 +122,7 @@ final class Router {
         }
     }
 
-    private void respond(Request request, Fetch fetch, Reply reply) throws IOException, HttpException {
+    private void respond(Request request, Fetch fetch, Reply reply) throws IOException {
         boolean immutable = request.path().cid().isPresent();
         reply.header("Cache-Control", immutable ? "public, max-age=29030400, immutable" : "public, max-age=60")
                 .header("X-Ipfs-Path", request.path().toUrlPath());

@@ -2,8 +2,8 @@ package dev.starling.internal.ipfs.gateway;
 
 import dev.starling.core.Bytes;
 import dev.starling.encoding.Cid;
+import dev.starling.internal.core.http.HttpException;
 import dev.starling.internal.http.ContentDisposition;
-import dev.starling.internal.http.HttpException;
 import dev.starling.ipfs.IpfsEntry;
 import dev.starling.ipfs.IpfsLink;
 import dev.starling.ipfs.IpfsPath;
@@ -47,7 +47,7 @@ final class WebResponse {
      *
      * @param root the path to which the request's root points
      */
-    void send(IpfsPath root, IpfsPath path) throws IOException, HttpException {
+    void send(IpfsPath root, IpfsPath path) throws IOException {
         ResolvedPath resolved;
         try {
             resolved = fetch.of(root).resolve(path);
@@ -88,7 +88,7 @@ final class WebResponse {
         }
     }
 
-    private void entry(int status, IpfsPath path, ResolvedPath resolved) throws IOException, HttpException {
+    private void entry(int status, IpfsPath path, ResolvedPath resolved) throws IOException {
         if (isValue(resolved.cid())) {
             data.value(resolved);
             return;
@@ -123,7 +123,7 @@ final class WebResponse {
                 (range, out) -> retrieval.copyRange(entry.cid(), range.from(), range.length(), out));
     }
 
-    private void directory(int status, String tag, ResolvedPath resolved) throws IOException, HttpException {
+    private void directory(int status, String tag, ResolvedPath resolved) throws IOException {
         Cid cid = resolved.cid();
         IpfsRetrieval retrieval = fetch.of(cid);
         Optional<IpfsEntry> index = find(IpfsPath.of(cid).resolve(INDEX))
@@ -183,7 +183,7 @@ final class WebResponse {
     }
 
     /** Responds as the first matching rule of the site's {@code _redirects} file says, and returns false if there is none. */
-    private boolean applyRules(IpfsPath root) throws IOException, HttpException {
+    private boolean applyRules(IpfsPath root) throws IOException {
         Optional<ResolvedPath> file = find(root.resolve(RedirectRules.FILE_NAME));
         if (file.isEmpty()) {
             return false;

@@ -6,8 +6,11 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.internal.core.collections.RateTable;
 import dev.starling.internal.core.crypto.Hashes;
-import dev.starling.internal.core.headers.Head;
-import dev.starling.internal.core.headers.HeadReader;
+import dev.starling.internal.core.http.Head;
+import dev.starling.internal.core.http.HeadLimits;
+import dev.starling.internal.core.http.HeadReader;
+import dev.starling.internal.core.http.HttpException;
+import dev.starling.internal.core.http.Syntax;
 import dev.starling.internal.host.link.LinkDriver;
 import dev.starling.internal.host.listen.DatagramServer;
 import dev.starling.internal.host.listen.DualStackListener;
@@ -124,7 +127,8 @@ public final class TrackerServer implements AutoCloseable {
     private final class HttpRequestHandler implements ByteLink.Handler {
         private static final Duration WITHIN = Duration.ofSeconds(15);
 
-        private final HeadReader reader = new HeadReader(REQUEST_BYTES_MAX, StandardCharsets.ISO_8859_1);
+        private final HeadReader reader =
+                new HeadReader(Syntax.LENIENT, HeadLimits.of(REQUEST_BYTES_MAX, HeadReader.HEADERS_MAX));
         private boolean responded;
 
         @Override
@@ -134,12 +138,19 @@ public final class TrackerServer implements AutoCloseable {
 
         @Override
         public void received(ByteLink link, ByteBuffer data) {
-            Head head = responded ? null : reader.read(data);
-            data.position(data.limit());
-            if (head == null) {
-                return;
+            try {
+                Head head = responded ? null : reader.read(data);
+                if (head != null) {
+                    responded = true;
+                    respond(link, head);
+                }
+            } catch (HttpException malformed) {
+                link.abort();
             }
-            responded = true;
+            data.position(data.limit());
+        }
+
+        private void respond(ByteLink link, Head head) {
             String[] line = head.line().split(" ", 3);
             int question = line.length < 2 ? -1 : line[1].indexOf('?');
             Endpoint from = link.link().remoteAddress().endpoint().orElseThrow();
@@ -170,7 +181,7 @@ public final class TrackerServer implements AutoCloseable {
                     .with("Content-Length", Integer.toString(body.length))
                     .with("Connection", "close");
             ByteArrayOutputStream all = new ByteArrayOutputStream();
-            all.writeBytes(head.encode(Head.LineEnd.CR_LF).toArray());
+            all.writeBytes(head.encode());
             all.writeBytes(body);
             link.send(all.toByteArray());
             link.finish();

@@ -5,7 +5,6 @@ import dev.starling.core.IpAddress;
 import dev.starling.core.Subnet;
 import dev.starling.identity.Identity;
 import dev.starling.internal.core.text.Texts;
-import dev.starling.internal.http.HttpException;
 import dev.starling.internal.http.HttpExchange;
 import dev.starling.internal.http.HttpServer;
 import dev.starling.internal.http.RequestGuard;
@@ -169,7 +168,7 @@ public final class FilePage implements AutoCloseable {
 
     private final class Requests implements HttpServer.Handler {
         @Override
-        public void handle(HttpExchange exchange) throws IOException, HttpException {
+        public void handle(HttpExchange exchange) throws IOException {
             exchange.requireHost();
             exchange.requireKnownLength();
             try {

@@ -2,8 +2,8 @@ package dev.starling.internal.transfer.web;
 
 import dev.starling.config.Refusal;
 import dev.starling.core.IpAddress;
+import dev.starling.internal.core.http.HttpException;
 import dev.starling.internal.host.flow.HeapBudgets;
-import dev.starling.internal.http.HttpException;
 import dev.starling.internal.http.HttpExchange;
 import dev.starling.internal.http.HttpServer;
 import dev.starling.internal.http.ServerLimits;
@@ -57,7 +57,7 @@ public final class MailboxWebServer implements AutoCloseable {
         MailboxWebServer opened = new MailboxWebServer(socket, mailboxes);
         opened.server.start("mailbox server", new HttpServer.Handler() {
             @Override
-            public void handle(HttpExchange exchange) throws IOException, HttpException {
+            public void handle(HttpExchange exchange) throws IOException {
                 opened.handle(exchange);
             }
 
@@ -73,7 +73,7 @@ public final class MailboxWebServer implements AutoCloseable {
         return server.port();
     }
 
-    private void handle(HttpExchange exchange) throws IOException, HttpException {
+    private void handle(HttpExchange exchange) throws IOException {
         exchange.requireNoBody();
         IpAddress address = IpAddress.of(exchange.remote().getAddress().getAddress());
         Optional<String> refusal = mailboxes.checkAdmission(address);

@@ -89,7 +89,7 @@ final class UpnpClient implements MappingProtocol {
             if (response.isEmpty()) {
                 return null;
             }
-            String location = response.get().headers().getOrDefault("location", "");
+            String location = response.get().head().first("Location");
             if (!locations.add(location)) {
                 return null;
             }

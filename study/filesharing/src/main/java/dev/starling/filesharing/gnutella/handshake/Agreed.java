@@ -1,7 +1,7 @@
 package dev.starling.filesharing.gnutella.handshake;
 
 import dev.starling.filesharing.gnutella.GnutellaConfig.Role;
-import dev.starling.internal.core.headers.Head;
+import dev.starling.internal.core.http.Head;
 
 /**
  * The result of a handshake.

@@ -7,9 +7,10 @@ import dev.starling.core.LayerInput;
 import dev.starling.core.LayerOutput;
 import dev.starling.core.Machine;
 import dev.starling.filesharing.gnutella.GnutellaConfig.Role;
-import dev.starling.internal.core.headers.Head;
-import dev.starling.internal.core.headers.Head.LineEnd;
-import dev.starling.internal.core.headers.HeadReader;
+import dev.starling.internal.core.http.Head;
+import dev.starling.internal.core.http.Head.LineEnd;
+import dev.starling.internal.core.http.HeadReader;
+import dev.starling.internal.core.http.HttpException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -173,7 +174,7 @@ public final class HandshakeMachine implements Machine<LayerInput, LayerOutput<A
             Head head;
             try {
                 head = reader.read(data);
-            } catch (IllegalArgumentException e) {
+            } catch (HttpException e) {
                 fail("bad-head", String.valueOf(e.getMessage()), env);
                 return;
             }

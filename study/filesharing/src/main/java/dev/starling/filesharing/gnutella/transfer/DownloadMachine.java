@@ -2,8 +2,9 @@ package dev.starling.filesharing.gnutella.transfer;
 
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
-import dev.starling.internal.core.headers.Head;
-import dev.starling.internal.core.headers.HeadReader;
+import dev.starling.internal.core.http.Head;
+import dev.starling.internal.core.http.HeadReader;
+import dev.starling.internal.core.http.HttpException;
 import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -95,7 +96,7 @@ public final class DownloadMachine implements Machine<TransferInput, TransferOut
                 if (head != null) {
                     onResponse(head, env);
                 }
-            } catch (IllegalArgumentException e) {
+            } catch (HttpException | IllegalArgumentException e) {
                 fail("bad-head", String.valueOf(e.getMessage()), env);
             }
         }

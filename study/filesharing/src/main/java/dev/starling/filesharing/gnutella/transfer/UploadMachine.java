@@ -2,8 +2,9 @@ package dev.starling.filesharing.gnutella.transfer;
 
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
-import dev.starling.internal.core.headers.Head;
-import dev.starling.internal.core.headers.HeadReader;
+import dev.starling.internal.core.http.Head;
+import dev.starling.internal.core.http.HeadReader;
+import dev.starling.internal.core.http.HttpException;
 import java.net.URLDecoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -101,7 +102,7 @@ public final class UploadMachine implements Machine<TransferInput, TransferOutpu
                 if (head != null) {
                     request(head, env);
                 }
-            } catch (IllegalArgumentException e) {
+            } catch (HttpException | IllegalArgumentException e) {
                 refuse("400 Bad Request", env);
                 fail("bad-head", String.valueOf(e.getMessage()), env);
             }

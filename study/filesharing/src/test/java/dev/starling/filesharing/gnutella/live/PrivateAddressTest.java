@@ -20,7 +20,8 @@ import dev.starling.filesharing.transfer.Downloads;
 import dev.starling.filesharing.transfer.FileDownload;
 import dev.starling.filesharing.transfer.MemoryShare;
 import dev.starling.filesharing.transfer.SharedFiles;
-import dev.starling.internal.core.headers.HeadReader;
+import dev.starling.internal.core.http.HeadReader;
+import dev.starling.internal.core.http.HttpException;
 import dev.starling.internal.host.runner.ByteLink;
 import dev.starling.internal.host.runner.TimedDial;
 import dev.starling.internal.host.spi.InternalWorld;
@@ -30,6 +31,7 @@ import dev.starling.peer.protocol.LinkAcceptor;
 import dev.starling.sim.NatKind;
 import dev.starling.sim.SimulatedHost;
 import dev.starling.sim.SimulatedWorld;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -184,7 +186,11 @@ class PrivateAddressTest {
         @Override
         public void received(ByteLink link, ByteBuffer data) {
             if (heads < 2) {
-                heads += reader.read(data) == null ? 0 : 1;
+                try {
+                    heads += reader.read(data) == null ? 0 : 1;
+                } catch (HttpException e) {
+                    throw new UncheckedIOException(e);
+                }
                 return;
             }
             GnutellaMessage response = switch (GnutellaCodec.read(data)) {

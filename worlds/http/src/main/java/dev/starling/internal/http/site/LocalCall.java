@@ -1,16 +1,19 @@
 package dev.starling.internal.http.site;
 
-import dev.starling.internal.http.HttpException;
-import dev.starling.internal.http.HttpHead;
+import dev.starling.internal.core.http.Framing;
+import dev.starling.internal.core.http.Head;
+import dev.starling.internal.core.http.HttpException;
+import dev.starling.internal.core.http.Response;
+import dev.starling.internal.http.HttpConnection;
 import dev.starling.internal.http.HttpUrl;
 import dev.starling.internal.http.ProxySettings;
 import dev.starling.internal.http.TcpConnector;
-import java.io.EOFException;
 import java.io.IOException;
-import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -21,8 +24,8 @@ import java.util.Optional;
  * @param token the access token, which is never printed
  */
 public record LocalCall(URI page, String token) {
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    private static final int BODY_BYTES_MAX = 1 << 30;
     private static final String FRAGMENT = "token=";
 
     /** An HTTP response. */
@@ -74,39 +77,31 @@ public record LocalCall(URI page, String token) {
         return request(path, Optional.of(json));
     }
 
-    /** The server is always a {@link LocalServer}, so there are no proxies, redirects or transfer codings. */
     private Answer request(String path, Optional<String> json) throws IOException {
         if (token.chars().anyMatch(Character::isISOControl)) {
             throw new IllegalArgumentException("the token has a control character; copy the page's address again");
         }
         HttpUrl url = HttpUrl.parse(page.resolve(path).toString());
-        byte[] body = json.orElse("").getBytes(StandardCharsets.UTF_8);
-        String head = (json.isPresent() ? "POST " : "GET ") + url.target() + " HTTP/1.1\r\nHost: " + url.authority()
-                + "\r\nOrigin: " + url.origin() + "\r\n" + LocalAccessControl.TOKEN_HEADER + ": " + token
-                + (json.isPresent() ? "\r\nContent-Type: application/json\r\nContent-Length: " + body.length : "")
-                + "\r\nConnection: close\r\n\r\n";
-        TcpConnector connector = new TcpConnector(ProxySettings.NONE, ip -> true, Optional.empty(), CONNECT_TIMEOUT);
-        try (Socket socket = connector.connect(url).socket()) {
-            socket.getOutputStream().write(head.getBytes(StandardCharsets.ISO_8859_1));
-            socket.getOutputStream().write(body);
-            return read(socket);
+        List<Head.Header> headers = new ArrayList<>(List.of(
+                new Head.Header("Origin", url.origin()),
+                new Head.Header(LocalAccessControl.TOKEN_HEADER, token.strip()),
+                Head.Header.CLOSE));
+        json.ifPresent(text -> headers.add(new Head.Header("Content-Type", "application/json")));
+        TcpConnector connector = new TcpConnector(ProxySettings.NONE, ip -> true, Optional.empty(), TIMEOUT);
+        try (HttpConnection connection = HttpConnection.open(url, connector)) {
+            Response response = connection.send(
+                    url,
+                    headers,
+                    json.map(text -> text.getBytes(StandardCharsets.UTF_8)).orElse(null));
+            if (response.framing().kind() != Framing.Kind.LENGTH
+                    || response.framing().length() > BODY_BYTES_MAX) {
+                throw new IOException(
+                        page + " is not a server of Starling: its response has no length, or is too long");
+            }
+            return new Answer(response.status(), new String(connection.readAllBytes(), StandardCharsets.UTF_8));
         } catch (HttpException invalid) {
             throw new IOException(page + " does not respond with HTTP: " + invalid.reason, invalid);
         }
-    }
-
-    private Answer read(Socket socket) throws IOException, HttpException {
-        HttpHead head = HttpHead.read(socket, RESPONSE_TIMEOUT);
-        String length = head.only("content-length");
-        if (!head.line().matches("HTTP/1\\.1 [0-9]{3}.*") || !length.matches("[0-9]{1,9}")) {
-            throw new IOException(page + " is not a server of Starling: its response has no status or no length");
-        }
-        byte[] body = socket.getInputStream().readNBytes(Integer.parseInt(length));
-        if (body.length < Integer.parseInt(length)) {
-            throw new EOFException(
-                    "the response of " + page + " ended after " + body.length + " of " + length + " bytes");
-        }
-        return new Answer(Integer.parseInt(head.line().substring(9, 12)), new String(body, StandardCharsets.UTF_8));
     }
 
     /** Returns the URL without the token. */

@@ -1,6 +1,6 @@
 package dev.starling.internal.http.site;
 
-import dev.starling.internal.http.HttpException;
+import dev.starling.internal.core.http.HttpException;
 import dev.starling.internal.http.HttpExchange;
 import dev.starling.internal.http.HttpServer;
 import dev.starling.internal.http.ServerLimits;
@@ -136,7 +136,7 @@ public final class LocalServer implements AutoCloseable {
                 .toList();
     }
 
-    private void handle(HttpExchange exchange) throws IOException, HttpException {
+    private void handle(HttpExchange exchange) throws IOException {
         switch (answer(exchange)) {
             case WebAnswer.Content content ->
                 exchange.respond(content.status(), headers(content.type()), content.body());
@@ -144,7 +144,7 @@ public final class LocalServer implements AutoCloseable {
         }
     }
 
-    private WebAnswer answer(HttpExchange exchange) throws IOException, HttpException {
+    private WebAnswer answer(HttpExchange exchange) throws IOException {
         URI target;
         try {
             target = new URI(exchange.target());
@@ -153,7 +153,7 @@ public final class LocalServer implements AutoCloseable {
         }
         String path = String.valueOf(target.getPath());
         Optional<WebAnswer> refusal =
-                accessControl.refusal(exchange.method(), path, exchange.head().headers());
+                accessControl.refusal(exchange.method(), path, exchange.head().toMap());
         if (refusal.isPresent()) {
             exchange.closeAfterResponse();
             return refusal.get();

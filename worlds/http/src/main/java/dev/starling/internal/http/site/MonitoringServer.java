@@ -1,6 +1,6 @@
 package dev.starling.internal.http.site;
 
-import dev.starling.internal.http.HttpException;
+import dev.starling.internal.core.http.HttpException;
 import dev.starling.internal.http.HttpExchange;
 import dev.starling.internal.http.HttpServer;
 import dev.starling.internal.http.RequestGuard;
@@ -47,7 +47,7 @@ public final class MonitoringServer implements AutoCloseable {
         return server.port();
     }
 
-    private void handle(HttpExchange exchange) throws IOException, HttpException {
+    private void handle(HttpExchange exchange) throws IOException {
         exchange.requireHost();
         // On loopback, a foreign name indicates DNS rebinding. On other addresses, scrapers may use any name.
         if (loopback

@@ -1,16 +1,15 @@
 package dev.starling.internal.http.websocket;
 
-import dev.starling.internal.http.HttpException;
-import dev.starling.internal.http.HttpHead;
+import dev.starling.internal.core.http.Head;
+import dev.starling.internal.core.http.HttpException;
 import dev.starling.internal.http.HttpUrl;
+import dev.starling.internal.http.SocketInput;
 import dev.starling.internal.http.TcpConnector;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.function.Supplier;
-import javax.net.ssl.SSLParameters;
-import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
@@ -26,8 +25,7 @@ public record WebSocketClient(TcpConnector connector, Supplier<SSLSocketFactory>
         Socket tcp = connector.connect(url).socket();
         boolean upgraded = false;
         try {
-            tcp.setSoTimeout((int) connector.timeout().toMillis());
-            Socket socket = url.secure() ? startTls(tcp, url) : tcp;
+            Socket socket = url.secure() ? connector.withTls(tcp, url, tls.get()) : tcp;
             SecureRandom random = new SecureRandom();
             String key = WsHandshake.newKey(random);
             String request = WsHandshake.request(url.authority(), url.target(), key);
@@ -45,21 +43,12 @@ public record WebSocketClient(TcpConnector connector, Supplier<SSLSocketFactory>
         }
     }
 
-    private HttpHead readResponse(Socket socket) throws IOException {
+    private Head readResponse(Socket socket) throws IOException {
         try {
-            return HttpHead.read(socket, connector.timeout());
+            return WsHandshake.newReader().read(SocketInput.unbuffered(socket, connector.timeout()));
         } catch (HttpException malformed) {
             throw new IOException(
                     "the server did not answer in HTTP, so check the port (" + malformed.reason + ")", malformed);
         }
-    }
-
-    private Socket startTls(Socket tcp, HttpUrl url) throws IOException {
-        SSLSocket socket = (SSLSocket) tls.get().createSocket(tcp, url.host(), url.port(), true);
-        SSLParameters parameters = socket.getSSLParameters();
-        parameters.setEndpointIdentificationAlgorithm("HTTPS");
-        socket.setSSLParameters(parameters);
-        socket.startHandshake();
-        return socket;
     }
 }

@@ -1,6 +1,6 @@
 package dev.starling.internal.http.websocket;
 
-import dev.starling.internal.http.HttpException;
+import dev.starling.internal.core.http.HttpException;
 import dev.starling.internal.http.HttpExchange;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
@@ -107,7 +107,7 @@ public final class WebSocketConnection implements AutoCloseable {
             HttpExchange exchange, String subprotocol, int messageBytesMax, MemoryBudget budget) throws HttpException {
         String key = WsHandshake.checkRequest(exchange.head(), "/");
         WebSocketConnection connection = new WebSocketConnection(exchange.socket(), messageBytesMax, budget, null);
-        connection.transport = exchange::disconnect;
+        connection.transport = exchange::close;
         connection.handshakeResponse = WsHandshake.response(key, subprotocol);
         return connection;
     }

@@ -1,11 +1,13 @@
 package dev.starling.internal.http.websocket;
 
 import dev.starling.internal.core.crypto.Hashes;
-import dev.starling.internal.http.HttpException;
-import dev.starling.internal.http.HttpHead;
+import dev.starling.internal.core.http.Head;
+import dev.starling.internal.core.http.HeadLimits;
+import dev.starling.internal.core.http.HeadReader;
+import dev.starling.internal.core.http.HttpException;
+import dev.starling.internal.core.http.Syntax;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
@@ -13,10 +15,18 @@ import java.util.random.RandomGenerator;
  * addresses grant no rights, and the secure channel inside authenticates the peer.
  */
 public final class WsHandshake {
+    /** The limits of the head that a client receives, or a listener of the WebSocket transport. */
+    public static final HeadLimits LIMITS = new HeadLimits(4 << 10, 8 << 10, 12 << 10, 100, 0);
+
     private static final String ACCEPT_SUFFIX = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
     private static final int KEY_BYTES = 16;
 
     private WsHandshake() {}
+
+    /** Returns a reader for the other side's head. */
+    public static HeadReader newReader() {
+        return new HeadReader(Syntax.STRICT, LIMITS);
+    }
 
     public static String newKey(RandomGenerator random) {
         byte[] key = new byte[KEY_BYTES];
@@ -43,18 +53,17 @@ public final class WsHandshake {
      * @return the request's key
      * @throws HttpException with the status for the response
      */
-    public static String checkRequest(HttpHead head, String path) throws HttpException {
+    public static String checkRequest(Head head, String path) throws HttpException {
         String[] line = head.line().split(" ", -1);
         require(line.length == 3, 400, "the request line is invalid");
         require(line[2].equals("HTTP/1.1"), 400, "another version than HTTP/1.1");
-        require(head.headers().getOrDefault("host", List.of()).size() == 1, 400, "not exactly one Host");
+        require(head.values("host").size() == 1, 400, "not exactly one Host");
         boolean upgrade = head.has("upgrade", "websocket") && head.has("connection", "upgrade");
         require(upgrade, 426, "no request for a WebSocket");
         require(line[0].equals("GET"), 400, "a WebSocket is asked for by GET");
         require(head.only("sec-websocket-version").equals("13"), 426, "another WebSocket version than 13");
-        require(!head.headers().containsKey("transfer-encoding"), 400, "a request with a body");
-        List<String> lengths = head.headers().getOrDefault("content-length", List.of("0"));
-        require(lengths.equals(List.of("0")), 400, "a request with a body");
+        require(!head.has("transfer-encoding"), 400, "a request with a body");
+        require(head.value("content-length").orElse("0").equals("0"), 400, "a request with a body");
         int query = line[1].indexOf('?');
         String asked = query < 0 ? line[1] : line[1].substring(0, query);
         require(path.equals("/") || asked.equals(path), 404, "another path than " + path);
@@ -72,9 +81,9 @@ public final class WsHandshake {
     }
 
     /** Returns the first offered subprotocol, as Node's {@code ws} does, or the empty string. */
-    public static String subprotocol(HttpHead head) {
+    public static String subprotocol(Head head) {
         return head.tokens("sec-websocket-protocol").stream()
-                .filter(token -> token.matches("[\\w!#$%&'*+.^`|~-]+"))
+                .filter(Head::isToken)
                 .findFirst()
                 .orElse("");
     }
@@ -89,28 +98,12 @@ public final class WsHandshake {
                 + "\r\n\r\n";
     }
 
-    public static String refusal(HttpException why) {
-        String reason = switch (why.status) {
-            case 404 -> "Not Found";
-            case 414 -> "URI Too Long";
-            case 426 -> "Upgrade Required";
-            case 431 -> "Request Header Fields Too Large";
-            default -> "Bad Request";
-        };
-        String upgrade = why.status == 426
-                ? "Upgrade: websocket\r\nSec-WebSocket-Version: 13\r\nConnection: Upgrade, close\r\n"
-                : "Connection: close\r\n";
-        String body = why.reason + "\n";
-        return "HTTP/1.1 " + why.status + " " + reason + "\r\n" + upgrade
-                + "Content-Type: text/plain; charset=us-ascii\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
-    }
-
     /**
      * Validates the server's response.
      *
      * @throws HttpException if it is not a valid upgrade
      */
-    public static void checkResponse(HttpHead head, String key) throws HttpException {
+    public static void checkResponse(Head head, String key) throws HttpException {
         String[] line = head.line().split(" ", 3);
         require(line.length >= 2 && line[0].startsWith("HTTP/1."), 400, "it does not speak HTTP/1.1");
         require(line[1].equals("101"), 400, "it answered with status " + printable(line[1]) + advice(line[1]));

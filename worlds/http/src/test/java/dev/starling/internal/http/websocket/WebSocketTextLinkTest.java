@@ -2,8 +2,8 @@ package dev.starling.internal.http.websocket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.starling.internal.core.http.HttpException;
 import dev.starling.internal.host.link.TextLink;
-import dev.starling.internal.http.HttpException;
 import dev.starling.internal.http.HttpExchange;
 import dev.starling.internal.http.HttpServer;
 import dev.starling.internal.http.LoopbackProxy;
@@ -57,7 +57,7 @@ class WebSocketTextLinkTest implements TextLink.Handler {
         return server;
     }
 
-    private static void echo(HttpExchange exchange) throws IOException, HttpException {
+    private static void echo(HttpExchange exchange) throws IOException {
         if (!exchange.target().equals("/v1")) {
             throw new HttpException(404, "unknown path");
         }

@@ -1,7 +1,7 @@
 package dev.starling.internal.sockets.tcp;
 
-import dev.starling.internal.http.HttpException;
-import dev.starling.internal.http.HttpHead;
+import dev.starling.internal.core.http.Head;
+import dev.starling.internal.core.http.HttpException;
 import dev.starling.internal.http.websocket.WsHandshake;
 import dev.starling.internal.sockets.loop.DriverLoop;
 import io.netty.channel.socket.SocketChannel;
@@ -34,7 +34,7 @@ final class ClientUpgrade extends WebSocketUpgrade {
     }
 
     @Override
-    void complete(HttpHead head) throws HttpException {
+    void complete(Head head) throws HttpException {
         WsHandshake.checkResponse(head, key);
         dialing.connected(upgraded(true));
     }

@@ -1,7 +1,8 @@
 package dev.starling.internal.sockets.tcp;
 
-import dev.starling.internal.http.HttpException;
-import dev.starling.internal.http.HttpHead;
+import dev.starling.internal.core.http.Head;
+import dev.starling.internal.core.http.HttpException;
+import dev.starling.internal.host.http.ResponseHead;
 import dev.starling.internal.http.websocket.WsHandshake;
 import dev.starling.internal.sockets.loop.DriverLoop;
 import dev.starling.peer.protocol.LinkAcceptor;
@@ -45,7 +46,7 @@ final class ServerUpgrade extends WebSocketUpgrade {
     }
 
     @Override
-    void complete(HttpHead head) throws HttpException {
+    void complete(Head head) throws HttpException {
         String key = WsHandshake.checkRequest(head, path);
         send(WsHandshake.response(key));
         WsLink link = upgraded(false);
@@ -56,7 +57,7 @@ final class ServerUpgrade extends WebSocketUpgrade {
     @Override
     void refuse(HttpException why) {
         driver.counts().upgradesRefused.increment();
-        send(WsHandshake.refusal(why)).addListener(ChannelFutureListener.CLOSE);
+        send(ResponseHead.rejection(why, /* isHead= */ false, loop.epochMs())).addListener(ChannelFutureListener.CLOSE);
         Future<?> entry = loop.io().schedule(() -> channel.close(), REFUSAL_MS, TimeUnit.MILLISECONDS);
         channel.closeFuture().addListener(closed -> entry.cancel(false));
     }

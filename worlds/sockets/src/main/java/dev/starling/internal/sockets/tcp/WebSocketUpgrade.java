@@ -1,11 +1,12 @@
 package dev.starling.internal.sockets.tcp;
 
-import dev.starling.internal.http.HttpException;
-import dev.starling.internal.http.HttpHead;
+import dev.starling.internal.core.http.Head;
+import dev.starling.internal.core.http.HeadReader;
+import dev.starling.internal.core.http.HttpException;
 import dev.starling.internal.http.netty.SocketBuffers;
+import dev.starling.internal.http.websocket.WsHandshake;
 import dev.starling.internal.sockets.loop.DriverLoop;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -13,6 +14,8 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.Future;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +30,7 @@ abstract class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
     final DriverLoop loop;
     final SocketChannel channel;
     private final TcpAddress.Kind kind;
-    private final HttpHead.Collector collector = new HttpHead.Collector();
+    private final HeadReader reader = WsHandshake.newReader();
     private @Nullable Future<?> timeout;
     private boolean over;
 
@@ -47,7 +50,7 @@ abstract class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
     }
 
     /** Handles the remote peer's complete HTTP head. */
-    abstract void complete(HttpHead head) throws HttpException;
+    abstract void complete(Head head) throws HttpException;
 
     /** Handles a rejected head and closes the channel. */
     abstract void refuse(HttpException why);
@@ -61,8 +64,11 @@ abstract class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
         driver.counts().bytesIn.add(in.readableBytes());
         boolean handedOn = false;
         try {
-            if (!over && collector.take(in)) {
-                complete(collector.head());
+            ByteBuffer unread = in.nioBuffer();
+            Head head = over ? null : reader.read(unread);
+            if (head != null) {
+                in.skipBytes(in.readableBytes() - unread.remaining());
+                complete(head);
                 handedOn = over && in.isReadable() && channel.pipeline().last() instanceof TcpLink;
             }
         } catch (HttpException e) {
@@ -83,7 +89,7 @@ abstract class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
 
     /** Returns the first byte that the remote peer sent, or -1. */
     final int firstByte() {
-        return collector.first();
+        return reader.firstByte();
     }
 
     /** Replaces this handler with the link. */
@@ -97,7 +103,11 @@ abstract class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
     }
 
     final ChannelFuture send(String head) {
-        ByteBuf bytes = ByteBufUtil.writeAscii(SocketBuffers.pool(), head);
+        return send(head.getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    final ChannelFuture send(byte[] message) {
+        ByteBuf bytes = SocketBuffers.pool().buffer(message.length).writeBytes(message);
         driver.counts().bytesOut.add(bytes.readableBytes());
         return channel.writeAndFlush(bytes);
     }

@@ -3,11 +3,12 @@ package dev.starling.internal.sockets.tcp;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import dev.starling.internal.http.HttpException;
-import dev.starling.internal.http.HttpHead;
+import dev.starling.internal.core.http.Head;
+import dev.starling.internal.core.http.HeadReader;
+import dev.starling.internal.core.http.HttpException;
+import dev.starling.internal.host.http.ResponseHead;
 import dev.starling.internal.http.websocket.WsHandshake;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
@@ -18,14 +19,18 @@ class HttpHeadTest {
             + "Connection: keep-alive, Upgrade\r\nSec-WebSocket-Key: " + KEY + "\r\nOrigin: http://example.com\r\n"
             + "Sec-WebSocket-Version: 13\r\n\r\n";
 
-    private static HttpHead head(String text) throws HttpException {
-        HttpHead.Collector collector = new HttpHead.Collector();
-        byte[] bytes = text.getBytes(StandardCharsets.ISO_8859_1);
-        for (int i = 0; i < bytes.length; i++) {
-            boolean complete = collector.take(Unpooled.wrappedBuffer(bytes, i, 1));
-            assertThat(complete).isEqualTo(i == bytes.length - 1);
+    private static ByteBuffer bytes(String text) {
+        return ByteBuffer.wrap(text.getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    private static Head head(String text) throws HttpException {
+        HeadReader reader = WsHandshake.newReader();
+        for (int i = 0; i < text.length() - 1; i++) {
+            assertThat(reader.read(bytes(text.substring(i, i + 1)))).isNull();
         }
-        return collector.head();
+        Head head = reader.read(bytes(text.substring(text.length() - 1)));
+        assertThat(head).isNotNull();
+        return head;
     }
 
     private static int status(String text) {
@@ -33,7 +38,7 @@ class HttpHeadTest {
             WsHandshake.checkRequest(head(text), "/");
             return 101;
         } catch (HttpException e) {
-            assertThat(WsHandshake.refusal(e))
+            assertThat(new String(ResponseHead.rejection(e, false, 0), StandardCharsets.UTF_8))
                     .startsWith("HTTP/1.1 " + e.status + " ")
                     .contains(e.reason);
             return e.status;
@@ -57,9 +62,9 @@ class HttpHeadTest {
 
     @Test
     void the_rest_behind_a_head_stays() throws HttpException {
-        ByteBuf in = Unpooled.copiedBuffer(GOOD + "rest", StandardCharsets.ISO_8859_1);
-        assertThat(new HttpHead.Collector().take(in)).isTrue();
-        assertThat(in.toString(StandardCharsets.ISO_8859_1)).isEqualTo("rest");
+        ByteBuffer in = bytes(GOOD + "rest");
+        assertThat(WsHandshake.newReader().read(in)).isNotNull();
+        assertThat(in).isEqualTo(bytes("rest"));
     }
 
     @Test
@@ -104,7 +109,7 @@ class HttpHeadTest {
 
     private static int refusedEarly(String text) {
         try {
-            new HttpHead.Collector().take(Unpooled.copiedBuffer(text, StandardCharsets.ISO_8859_1));
+            WsHandshake.newReader().read(bytes(text));
             return 0;
         } catch (HttpException e) {
             return e.status;
@@ -113,16 +118,16 @@ class HttpHeadTest {
 
     @Test
     void lines_and_headers_have_limits() {
-        int most = HttpHead.LINE_BYTES_MAX;
+        int most = WsHandshake.LIMITS.lineBytesMax();
         String line = "GET /" + "a".repeat(most - 16) + " HTTP/1.1\r\n";
         assertThat(line).hasSize(most);
         assertThat(refusedEarly(line)).isZero();
         assertThat(refusedEarly("GET /" + "a".repeat(most))).isEqualTo(414);
         String start = "GET / HTTP/1.1\r\n";
-        String header = "X: " + "a".repeat(HttpHead.HEADERS_BYTES_MAX - 7) + "\r\n";
+        String header = "X: " + "a".repeat(WsHandshake.LIMITS.headersBytesMax() - 7) + "\r\n";
         assertThat(refusedEarly(start + header + "\r\n")).isZero();
         assertThat(refusedEarly(start + "Y" + header + "\r\n")).isEqualTo(431);
-        assertThat(status(GOOD.replace("Origin:", "X: y\r\n".repeat(HttpHead.HEADERS_MAX) + "X:")))
+        assertThat(status(GOOD.replace("Origin:", "X: y\r\n".repeat(WsHandshake.LIMITS.headersMax()) + "X:")))
                 .isEqualTo(431);
     }
 

@@ -3,7 +3,6 @@ package dev.starling.internal.sockets.tcp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.encoding.Multiaddr;
-import dev.starling.internal.http.HttpHead;
 import dev.starling.internal.http.websocket.WsHandshake;
 import dev.starling.linktesting.Recorder;
 import dev.starling.peer.protocol.Link;
@@ -148,11 +147,11 @@ class WebSocketUpgradeTest {
     @Test
     void heads_without_end_are_refused() throws IOException {
         try (Socket socket = connect(recorder())) {
-            send(socket, "GET /" + "a".repeat(HttpHead.LINE_BYTES_MAX - 4));
+            send(socket, "GET /" + "a".repeat(WsHandshake.LIMITS.lineBytesMax() - 4));
             assertThat(readAll(socket)).startsWith("HTTP/1.1 414 ");
         }
         try (Socket socket = connect(recorder())) {
-            send(socket, REQUEST + "X: " + "a".repeat(HttpHead.HEADERS_BYTES_MAX - REQUEST.length() + 14));
+            send(socket, REQUEST + "X: " + "a".repeat(WsHandshake.LIMITS.headersBytesMax() - REQUEST.length() + 14));
             assertThat(readAll(socket)).startsWith("HTTP/1.1 431 ");
         }
     }
