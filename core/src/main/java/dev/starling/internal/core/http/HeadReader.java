@@ -69,22 +69,44 @@ public final class HeadReader {
      */
     public @Nullable Head read(ByteBuffer in) throws HttpException {
         while (in.hasRemaining()) {
-            byte next = in.get();
-            if (firstByte < 0 || headBytes == 0) {
+            int at = in.position();
+            byte next = in.get(at);
+            if (headBytes == 0) {
                 firstByte = next == '\r' || next == '\n' ? -1 : next & 0xff;
             }
-            count();
+            int end = at + Math.min(in.remaining(), room());
             if (syntax == Syntax.STRICT) {
                 checkStrictly(next);
             }
-            if (next != '\n') {
-                line = lineLength < line.length ? line : Arrays.copyOf(line, 2 * lineLength);
-                line[lineLength++] = next;
-            } else if (endLine()) {
-                return endHead();
+            if (next == '\n') {
+                in.get();
+                headBytes++;
+                if (endLine()) {
+                    return endHead();
+                }
+            } else {
+                // Printable characters need no check of their own, unless they follow a CR.
+                int stop = at + 1;
+                while (next != '\r' && stop < end && isPrintable(in.get(stop))) {
+                    stop++;
+                }
+                append(in, stop - at);
             }
         }
         return null;
+    }
+
+    private static boolean isPrintable(byte character) {
+        return character >= ' ' && character != DELETE;
+    }
+
+    private void append(ByteBuffer in, int count) {
+        if (count > line.length - lineLength) {
+            line = Arrays.copyOf(line, 2 * (lineLength + count));
+        }
+        in.get(line, lineLength, count);
+        lineLength += count;
+        headBytes += count;
     }
 
     static ByteBuffer more(Input in) throws IOException {
@@ -95,22 +117,25 @@ public final class HeadReader {
         return buffer;
     }
 
-    private void count() throws HttpException {
-        if (startLineBytes == 0 && headBytes == limits.lineBytesMax()) {
+    /** Returns how many more bytes the limits allow, which is at least one. */
+    private int room() throws HttpException {
+        int ofPart = startLineBytes == 0
+                ? limits.lineBytesMax() - headBytes
+                : limits.headersBytesMax() - (headBytes - startLineBytes);
+        if (startLineBytes == 0 && ofPart == 0) {
             throw HttpException.tooLarge(414, "start line", headBytes);
         }
-        if (headBytes == limits.bytesMax()
-                || (startLineBytes > 0 && headBytes - startLineBytes == limits.headersBytesMax())) {
+        if (ofPart == 0 || headBytes == limits.bytesMax()) {
             throw HttpException.tooLarge(431, "head", headBytes);
         }
-        headBytes++;
+        return Math.min(ofPart, limits.bytesMax() - headBytes);
     }
 
     private void checkStrictly(byte next) throws HttpException {
         if ((next == '\n') != followsCr()) {
             throw HttpException.malformed("a line does not end with CR LF");
         }
-        if (next == DELETE || (next >= 0 && next < ' ' && next != '\r' && next != '\n' && next != '\t')) {
+        if (next >= 0 && !isPrintable(next) && next != '\r' && next != '\n' && next != '\t') {
             throw HttpException.malformed("its head has a control character");
         }
     }

@@ -19,7 +19,7 @@ public record RequestLine(String method, String target, String version) {
         if (parts.length != 3
                 || !Head.isToken(parts[0])
                 || line.indexOf('\t') >= 0
-                || !VERSION.matcher(parts[2]).matches()) {
+                || !(parts[2].equals("HTTP/1.1") || VERSION.matcher(parts[2]).matches())) {
             throw HttpException.malformed(Head.quote(line) + " is not an HTTP/1 request line");
         }
         String target =

@@ -22,7 +22,8 @@ class ResponseTest {
 
     /** Delivers the text byte by byte. */
     private static Response read(String text, Syntax syntax) throws IOException {
-        ByteBuffer bytes = ByteBuffer.wrap(text.replace("|", "\r\n").getBytes(ISO_8859_1)).limit(0);
+        ByteBuffer bytes =
+                ByteBuffer.wrap(text.replace("|", "\r\n").getBytes(ISO_8859_1)).limit(0);
         return read(() -> bytes.limit(Math.min(bytes.capacity(), bytes.position() + 1)), syntax);
     }
 
@@ -76,9 +77,11 @@ class ResponseTest {
     @Test
     void a_connection_persists_only_after_a_framed_body_and_by_the_rules_of_its_version() throws IOException {
         assertThat(isPersistent("HTTP/1.1 200 OK|Content-Length: 0||")).isTrue();
-        assertThat(isPersistent("HTTP/1.0 200 OK|Content-Length: 0|Connection: Keep-Alive||")).isTrue();
+        assertThat(isPersistent("HTTP/1.0 200 OK|Content-Length: 0|Connection: Keep-Alive||"))
+                .isTrue();
         assertThat(isPersistent("HTTP/1.1 200 OK||")).isFalse();
-        assertThat(isPersistent("HTTP/1.1 200 OK|Content-Length: 0|Connection: close||")).isFalse();
+        assertThat(isPersistent("HTTP/1.1 200 OK|Content-Length: 0|Connection: close||"))
+                .isFalse();
         assertThat(isPersistent("HTTP/1.0 200 OK|Content-Length: 0||")).isFalse();
     }
 
